@@ -153,3 +153,10 @@ func (f *FIFO) reachByLocked(resourceVersion string) {
 func (f *FIFO) newsLocked(o *wire.Object) news {
 	return news{object: o, initial: f.initial && f.unseen != nil, received: time.Now()}
 }
+
+// Check runs the transform on an object and returns its error. It queues nothing.
+// A reflector uses it to find a transform that cannot work before any object exists.
+func (f *FIFO) Check(o *wire.Object) error {
+	_, err := f.transform(o)
+	return err
+}

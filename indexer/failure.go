@@ -49,7 +49,7 @@ func (x *Indexer) logFailures(ctx context.Context, seen int64) int64 {
 	x.unheard = nil
 	x.mu.Unlock()
 	for _, f := range unheard {
-		klog.FromContext(ctx).Error(f.Err, "Index function panicked; the index does without the object",
+		klog.FromContext(ctx).Error(f.Err, "Index function panicked; the object is left out of the index",
 			"indexer", x.name, "index", f.Index, "object", f.Key)
 	}
 	return now

@@ -280,3 +280,13 @@ func Label(key string) func(o *wire.Object, add func(string)) {
 		}
 	}
 }
+
+// Annotation indexes objects by the value of one annotation, in either format.
+// Objects without the annotation are left out.
+func Annotation(key string) func(o *wire.Object, add func(string)) {
+	return func(o *wire.Object, add func(string)) {
+		if value, ok := o.Annotation(key); ok {
+			add(value)
+		}
+	}
+}

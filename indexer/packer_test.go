@@ -2,6 +2,7 @@ package indexer_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"strings"
@@ -592,9 +593,11 @@ func TestReadersMayLookWhileThePackerPacks(t *testing.T) {
 	packer := indexer.NewPacker(x, indexer.PackConfig{After: 1, Every: 1})
 	ctx, stop := context.WithCancel(t.Context())
 	done := make(chan struct{})
+	var reading sync.RWMutex
 	for range 3 {
 		go func() {
 			for i := 0; ctx.Err() == nil; i++ {
+				reading.RLock()
 				name := fmt.Sprintf("p%03d", i%100)
 				if o, ok := x.Object(key(name)); !ok || o.Key().Name != name {
 					t.Errorf("%s is %v", name, o)
@@ -602,6 +605,7 @@ func TestReadersMayLookWhileThePackerPacks(t *testing.T) {
 				if i%50 == 0 && (len(apps.Objects("web")) != 100 || len(x.Objects("n")) != 100) {
 					t.Error("a list lacks some")
 				}
+				reading.RUnlock()
 				time.Sleep(50 * time.Microsecond)
 			}
 			done <- struct{}{}
@@ -610,6 +614,14 @@ func TestReadersMayLookWhileThePackerPacks(t *testing.T) {
 	// Whether a reader comes by between two sweeps is up to the scheduler.
 	met := func() bool { s := x.Stats(); return s.Packs > 0 && s.Unpacks > 0 }
 	for i := 0; i < 25 || i < 5000 && !met(); i++ {
+		if i%5 == 4 { // fast readers could otherwise keep every object from being packed
+			reading.Lock()
+			err := errors.Join(packer.Sweep(ctx), packer.Sweep(ctx), packer.Sweep(ctx))
+			reading.Unlock()
+			if err != nil {
+				t.Fatal(err)
+			}
+		}
 		if err := packer.Sweep(ctx); err != nil {
 			t.Fatal(err)
 		}

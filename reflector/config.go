@@ -31,7 +31,7 @@ type Config struct {
 	ShardFiltered bool
 	// Format is what is asked for with Accept. A server that has no protobuf of
 	// this resource answers in JSON, and that is read as well. Default wire.JSON,
-	// which every resource has.
+	// which every resource has. JSON is also used if one of the Facets needs it.
 	Format wire.Format
 	// DropManagedFields asks the server to leave metadata.managedFields out
 	// (KEP-5958), which saves its work and the network's. One that does not know

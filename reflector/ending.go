@@ -47,7 +47,7 @@ const (
 )
 
 var (
-	errSilent = errors.New("nothing came from the server for too long")
+	errSilent = errors.New("timed out waiting for data from the API server")
 	errNoEnd  = errors.New("the initial events did not end in time")
 	errEarly  = errors.New("the server closed the watch before the initial events ended")
 	errHasty  = errors.New("the server closed the watch soon after it began")

@@ -62,12 +62,13 @@ func (r *Reflector) listOptions(p position) metav1.ListOptions {
 
 // listing is a list on its way to the sink.
 type listing struct {
-	r     *Reflector
-	began time.Time
-	begun bool // the sink was told
-	items int
-	gap   bool
-	stamp uint64 // what was refused after it, this list has refused
+	r      *Reflector
+	began  time.Time
+	begun  bool // the sink was told
+	items  int
+	gap    bool
+	format wire.Format // of the response
+	stamp  uint64      // what was refused after it, this list has refused
 
 	deadline *time.Timer // ends one that is streamed; nil for pages
 	until    time.Time   // when it does; later by what the sink was waited for
@@ -81,6 +82,7 @@ func (l *listing) page(ctx context.Context, request *rest.Request, opts metav1.L
 	}
 	defer s.close()
 	l.begin()
+	defer func() { l.format = s.detected }()
 	return l.r.readList(s, func(o *wire.Object, err error) error { return l.item(ctx, o, err) })
 }
 
@@ -150,6 +152,13 @@ func (l *listing) unreadable(err error) {
 
 func (l *listing) commit(resourceVersion string, done List) {
 	l.begin() // a list may be empty
+	if l.items == 0 && l.format == wire.Protobuf {
+		l.r.checkSink()
+	}
+	if l.r.misconfigured.Load() != nil {
+		l.abort()
+		return
+	}
 	l.r.sink.Commit(resourceVersion)
 	l.r.releaseBefore(l.stamp)
 	done.Items, done.Took = l.items, time.Since(l.began)

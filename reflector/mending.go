@@ -17,7 +17,7 @@ const (
 )
 
 // errGap is why we end a watch that goes on past something that it has not told.
-var errGap = errors.New("something was passed over that only a list can bring")
+var errGap = errors.New("an event was skipped, so a relist is needed")
 
 // mending ends a stream some time after a gap was seen in it.
 type mending struct {

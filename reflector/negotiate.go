@@ -46,7 +46,7 @@ func (r *Reflector) accept(p position) string {
 	return ways[len(ways)-1-p.spellings]
 }
 
-var errTable = errors.New("the answer is a Table, made for people to look at: something on the way asks for as=Table")
+var errTable = errors.New("the response is a Table; check for a proxy that adds as=Table to the Accept header")
 
 // whitespace is what may stand before a JSON value.
 const whitespace = " \t\r\n"
@@ -89,7 +89,8 @@ func (s *stream) format() (wire.Format, error) {
 		n, err := s.Read(head)
 		if n > 0 {
 			s.head = head[:n]
-			return formatOf(s.head)
+			s.detected, err = formatOf(s.head)
+			return s.detected, err
 		}
 		if err != nil {
 			return 0, err

@@ -144,7 +144,7 @@ func (r *Reflector) vanished(was confined) {
 
 var (
 	errStranger = errors.New("the answer is another object")
-	errElsewhen = errors.New("the answer is not the whole of what there was at the resourceVersion that was asked about")
+	errElsewhen = errors.New("the response is not a complete list at the requested resourceVersion")
 )
 
 // refusedAgainError is an answer that was no better than what it was to put right.

@@ -34,6 +34,12 @@ type Reflector struct {
 	// of its own, after that of the watch before has ended.
 	soonest time.Time
 
+	// Set by Run before it starts a goroutine.
+	log  klog.Logger
+	stop context.CancelFunc
+	// misconfigured is the error that ends Run: see stopIfMisconfigured.
+	misconfigured atomic.Pointer[error]
+
 	made     time.Time
 	lastMove atomic.Int64 // the age at which the loop has last taken a step, or read something
 
@@ -68,12 +74,18 @@ func New(client rest.Interface, resource string, sink Sink, cfg Config) *Reflect
 
 // Run lists and watches until ctx ends, which it answers at once whatever it
 // is doing, and then returns nil. It returns an error only when no request can
-// be made at all, as with a resource name that has a slash in it: all that a
-// server or a network can do is tried again.
+// be made at all, as with a resource name that has a slash in it, or when the sink's
+// transform cannot work in protobuf (wire.ErrPath, wire.ErrNoUnmarshal). The list is
+// then not committed, so the cache does not report that it has synced. Server and
+// network errors are always retried.
 func (r *Reflector) Run(ctx context.Context) error {
 	if err := r.request(r.cfg.Namespace, typeJSON).Error(); err != nil {
 		return fmt.Errorf("reflect %s: %w", r.resource, err)
 	}
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	r.log, r.stop = klog.FromContext(ctx), stop
+	r.chooseFormat()
 	var resync sync.WaitGroup
 	resync.Go(func() { r.resyncs(ctx) })
 	defer resync.Wait()
@@ -86,8 +98,13 @@ func (r *Reflector) Run(ctx context.Context) error {
 	if p.stream != nil {
 		p.stream.close()
 	}
+	var err error
+	if cause := r.misconfigured.Load(); cause != nil {
+		err = fmt.Errorf("reflect %s: %w", r.resource, *cause)
+		p.err = err
+	}
 	r.enter(position{state: Stopped, rv: p.rv, err: p.err})
-	return nil
+	return err
 }
 
 // step does the one exchange that a position calls for.
@@ -112,7 +129,7 @@ func (r *Reflector) step(ctx context.Context, p position) position {
 func (r *Reflector) wait(ctx context.Context, p position) outcome {
 	delay := r.cfg.Backoff.delay(p.failures, p.retryAfter, r.random)
 	r.cfg.Trace.failed(Failure{In: p.failedIn, Err: p.err, Failures: p.failures, Wait: delay})
-	klog.FromContext(ctx).Info("Cannot reflect, will try again",
+	klog.FromContext(ctx).Info("List or watch failed; retrying",
 		"resource", r.resource, "state", p.failedIn, "failures", p.failures, "wait", delay, "err", p.err)
 
 	return r.pause(ctx, p, delay)

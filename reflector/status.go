@@ -64,7 +64,7 @@ func (r *Reflector) LastError() error { return r.Status().Err }
 func (r *Reflector) Stuck() error {
 	idle := r.age() - time.Duration(r.lastMove.Load())
 	if longest := r.cfg.longestIdle(); idle > longest && r.State() != Stopped {
-		return fmt.Errorf("the reflector of %s has not moved for %v, and never needs more than %v", r.resource, idle.Round(time.Second), longest)
+		return fmt.Errorf("the reflector of %s has been stalled for %v (limit %v)", r.resource, idle.Round(time.Second), longest)
 	}
 	return nil
 }
@@ -117,7 +117,9 @@ func (r *Reflector) refuse(f Refusal) {
 	r.mu.Lock()
 	r.status.Refused++
 	r.mu.Unlock()
+	r.log.Error(f.Err, "Object rejected; the cache keeps its previous version, if any", "resource", r.resource, "key", f.Key, "resourceVersion", f.ResourceVersion)
 	r.cfg.Trace.refused(f)
+	r.stopIfMisconfigured(f.Err)
 }
 
 // confine puts the key of what was refused into quarantine. It reports false if

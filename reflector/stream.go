@@ -21,6 +21,8 @@ import (
 // Its timers call cancel from goroutines of their own; everything else belongs
 // to the goroutine that opened it.
 type stream struct {
+	detected wire.Format // set by format
+
 	body   io.ReadCloser
 	head   []byte            // read already, to see what the answer is
 	events *wire.EventReader // of a watch; reads through Read below

@@ -24,7 +24,7 @@ type Trace struct {
 	Event func(wire.EventType)
 	// Failed: an exchange failed; called once for each pause.
 	Failed func(Failure)
-	// Refused: an object was not taken in. Nothing else tells of it.
+	// Refused: an object was not taken in. It is also logged.
 	Refused func(Refusal)
 	// Quarantined: the sink lacks the newest state of a key; called once, however
 	// often the object is refused. Released: it has it, or there is no such object

@@ -44,6 +44,7 @@ func (r *Reflector) watchList(ctx context.Context, p position) outcome {
 		return r.streamEnded(ctx, s, outcome{opened: true}, "watch-list", err, errEarly)
 	}
 	s.patience = r.cfg.SilenceTimeout
+	l.format = s.detected
 	l.commit(resourceVersion, List{Cause: p.cause, Streamed: true, Pages: 1})
 	return outcome{end: complete, now: time.Now(), rv: resourceVersion, gap: l.gap, bookmarked: true, stream: s}
 }

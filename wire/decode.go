@@ -47,7 +47,8 @@ func Decode[T any](o *Object) (T, error) {
 	return into, nil
 }
 
-var errNoUnmarshal = errors.New("the object is protobuf, and the type has no Unmarshal for that")
+// ErrNoUnmarshal means that a protobuf object was decoded into a type without protobuf support.
+var ErrNoUnmarshal = errors.New("the object is protobuf, and the type has no Unmarshal method; use a generated API type or wire.JSON")
 
 // unmarshal decodes a protobuf object. into is the address of a T, which may be
 // a pointer itself; value is that T.
@@ -58,7 +59,7 @@ func (o *Object) unmarshal(into any, value reflect.Value) error {
 	}
 	t, ok := into.(interface{ Unmarshal(data []byte) error })
 	if !ok {
-		return errNoUnmarshal
+		return ErrNoUnmarshal
 	}
 	apiVersion, kind, body := o.sealed()
 	// Generated types copy what they keep.

@@ -209,7 +209,8 @@ func eventOf(kind EventType, o *Object, err error) (Event, error) {
 	}
 	ev := Event{Type: kind, Object: o}
 	if kind == Bookmark {
-		ev.InitialEventsEnd = o.annotation(metav1.InitialEventsAnnotationKey) == "true"
+		end, _ := o.Annotation(metav1.InitialEventsAnnotationKey)
+		ev.InitialEventsEnd = end == "true"
 	}
 	return ev, nil
 }

@@ -109,7 +109,7 @@ func ExampleObject_Cut_protobuf() {
 	// Output:
 	// shop/web@ <nil>
 	// 20 bytes less <nil>
-	// cut spec.containers.env out of shop/web: wire: a path that a protobuf object does not show
+	// cut spec.containers.env out of shop/web: wire: this path is not supported in protobuf; use a path under metadata, the whole status, or wire.JSON
 	// decoded: a Pod on n1 <nil>
 }
 

@@ -3,7 +3,11 @@ package wire
 import (
 	"errors"
 	"fmt"
+	"reflect"
+	"slices"
 	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // Facet is a small value that a scan takes out of each object of a resource, so
@@ -30,6 +34,7 @@ type facetStep struct {
 	kind        stepKind
 	name, value string // of a member: its name; of an item: the member that it must have
 	number      int32  // of that member's field in protobuf; 0 if it is not known
+	inMap       bool   // name is a key of a protobuf map
 }
 
 type stepKind uint8
@@ -52,14 +57,25 @@ const (
 // Anything else, and what is not there, is no value. What a path says twice is
 // as the ordinary decoder into a map has it: the last one counts.
 //
-// Of an object in protobuf it is not known: see NewFacetOf. It panics if the path
+// Paths under metadata, such as metadata.annotations["example.com/owner"], also work
+// in protobuf. Other paths need NewFacetOf for that. It panics if the path
 // cannot be read: it is a constant of the program.
 func NewFacet(path string) Facet {
 	steps, err := parseFacet(path)
 	if err != nil {
 		panic(fmt.Sprintf("wire: facet %q: %v", path, err))
 	}
+	// Every built-in kind has its metadata in the same protobuf field.
+	numbered := &facet{text: path, path: slices.Clone(steps)}
+	if numbered.number(reflect.TypeFor[metav1.PartialObjectMetadata]()) == nil {
+		return Facet{numbered}
+	}
 	return Facet{&facet{text: path, path: steps}}
+}
+
+// Supports reports whether a scan can extract the facet from objects in that format.
+func (f Facet) Supports(format Format) bool {
+	return format != Protobuf || f.def == nil || f.def.inProtobuf
 }
 
 // String is the path.

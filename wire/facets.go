@@ -17,7 +17,7 @@ const unkept = 1<<14 - 1
 // Facet is the value of a facet, of several the first, "" if there is none.
 //
 // It is known if the object has come through a Scanner that has this facet; in
-// protobuf, one that NewFacetOf has made. It is not known of any other object,
+// protobuf, one that Supports it. It is not known of any other object,
 // such as one that the function Scan has read. Nor is one known that has no room:
 // the facets of an object have 1 KiB together, and are given it in the order in which
 // the Scanner has them; of an object with more than a thousand values none is. Who is
@@ -39,6 +39,40 @@ func (o *Object) Facets(list []Facet, values []string) (known bool) {
 // the list; of another facet the one there is. See Facet.
 func (o *Object) FacetValues(f Facet) (values []string, known bool) {
 	return allValues(o.values(f))
+}
+
+// WithFacetsOf returns o with the facets of from. A transform that encodes an object
+// again uses it to keep the values that the API server sent, as Cut does.
+func (o *Object) WithFacetsOf(from *Object) *Object {
+	n := *o.Own()
+	n.facets = from.facets
+	if from.loan != nil {
+		n.facets = from.loan.scanner.shareFacets(from.loan.facets)
+	}
+	if from.format == Protobuf {
+		n.facets = n.facets.knownInProtobuf()
+	}
+	return &n
+}
+
+// knownInProtobuf marks the facets that a protobuf scan cannot extract as unknown,
+// so that they do not read as empty on a JSON object.
+func (s *facets) knownInProtobuf() *facets {
+	if s == nil || !slices.Contains(s.tree.inProtobuf, false) {
+		return s
+	}
+	var text []byte
+	rest := s.text
+	for _, known := range s.tree.inProtobuf {
+		_, _, next := cutValues(rest)
+		if known {
+			text = append(text, rest[:len(rest)-len(next)]...)
+		} else {
+			text = binary.AppendUvarint(text, unkept)
+		}
+		rest = next
+	}
+	return &facets{s.tree, string(text)}
 }
 
 // values is the facet's part of the object's facets.

@@ -25,6 +25,7 @@ type facetNode struct {
 	every   *facetNode
 	below   []int // the facets that end here or further on
 	spelled spelling
+	isMap   bool // in protobuf, the members are keys of a map
 }
 
 type facetEdge struct {
@@ -39,24 +40,17 @@ func newFacetTree(list []Facet) *facetTree {
 		return nil
 	}
 	t := &facetTree{}
-	// Of two for the same path, the one that knows more.
-	for _, f := range slices.SortedStableFunc(slices.Values(list), moreFirst) {
-		if f.def != nil && !slices.Contains(t.facets, f.def.text) {
-			t.add(f.def)
+	for _, f := range list {
+		if f.def == nil || slices.Contains(t.facets, f.def.text) {
+			continue
 		}
+		// Of two facets with the same path, prefer the one that works in protobuf.
+		if i := slices.IndexFunc(list, func(g Facet) bool { return g.String() == f.String() && g.Supports(Protobuf) }); i >= 0 {
+			f = list[i]
+		}
+		t.add(f.def)
 	}
 	return t
-}
-
-func moreFirst(a, b Facet) int {
-	switch more, other := a.def != nil && a.def.inProtobuf, b.def != nil && b.def.inProtobuf; {
-	case more == other:
-		return 0
-	case more:
-		return -1
-	default:
-		return 1
-	}
 }
 
 func (t *facetTree) add(f *facet) {
@@ -67,6 +61,7 @@ func (t *facetTree) add(f *facet) {
 			n.counts = append(n.counts, i)
 			break
 		}
+		n.isMap = n.isMap || s.inMap
 		n = n.next(s)
 		n.below = append(n.below, i)
 	}

@@ -24,20 +24,21 @@ func lookup(data []byte, p Path) (value []byte, ok bool) {
 	return value, ok
 }
 
-// annotation is the value of one annotation, or "".
-func (o *Object) annotation(key string) string {
+// Annotation returns the value of an annotation and whether it is set. It reads the
+// object's bytes on each call, so it has no size limit and does not see an annotation
+// that a transform has stripped.
+func (o *Object) Annotation(key string) (string, bool) {
 	if o.format == Protobuf {
 		return o.protobufAnnotation(key)
 	}
 	value, ok := lookup(o.Bytes(), Path{"metadata", "annotations", key})
 	if !ok || len(value) < 2 || value[0] != '"' {
-		return ""
+		return "", false
 	}
-	return string(unquoted(value))
+	return string(unquoted(value)), true
 }
 
-func (o *Object) protobufAnnotation(key string) string {
-	value := ""
+func (o *Object) protobufAnnotation(key string) (value string, found bool) {
 	_, _, body := o.sealed()
 	w := messageOf(body)
 	for n, k, ok := w.next(); ok; n, k, ok = w.next() {
@@ -50,9 +51,9 @@ func (o *Object) protobufAnnotation(key string) string {
 			if n != annotationsField {
 				inner.skip(k)
 			} else if e := inner.entry(k); string(body[e.key.from:e.key.to]) == key {
-				value = string(body[e.value.from:e.value.to])
+				value, found = string(body[e.value.from:e.value.to]), true
 			}
 		}
 	}
-	return value
+	return value, found
 }

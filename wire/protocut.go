@@ -9,7 +9,7 @@ import (
 
 // ErrPath is the fault of a path that leads where the fields of a protobuf
 // object have no names for us: see Cut.
-var ErrPath = errors.New("wire: a path that a protobuf object does not show")
+var ErrPath = errors.New("wire: this path is not supported in protobuf; use a path under metadata, the whole status, or wire.JSON")
 
 // cutProtobuf is Cut for protobuf.
 func (o *Object) cutProtobuf(paths []Path) (*Object, error) {

@@ -13,8 +13,8 @@ import (
 // Go type, such as corev1.Pod, whose tags say which numbers the fields on the
 // way have. What a field is worth is the same in both formats.
 //
-// The value must be a string, an int32, an int64 or a bool, and what is on the
-// way to it no map. It panics where that is not so.
+// The value must be a string, an int32, an int64 or a bool. The only maps
+// on the path may be maps of strings, such as labels and annotations. It panics where that is not so.
 func NewFacetOf[T any](path string) Facet {
 	f := NewFacet(path)
 	if err := f.def.number(reflect.TypeFor[T]()); err != nil {
@@ -50,6 +50,10 @@ func (f *facet) number(t reflect.Type) error {
 		s := &f.path[i]
 		if t.Kind() == reflect.Pointer {
 			t = t.Elem()
+		}
+		if s.kind == toMember && t.Kind() == reflect.Map && t.Elem().Kind() == reflect.String {
+			s.inMap, f.spelled, t = true, 0, t.Elem()
+			continue
 		}
 		inList := s.kind != toMember
 		if inList != (t.Kind() == reflect.Slice) || t.Kind() == reflect.Slice && t.Elem().Kind() == reflect.Uint8 {
@@ -178,6 +182,8 @@ func (m *meta) messageFacets(w *message, n *facetNode, since int, lists *[]liste
 		switch {
 		case to == nil:
 			w.skip(k)
+		case to.isMap:
+			m.entryFacets(w, k, to, since)
 		case to.isList():
 			i := slices.IndexFunc(*lists, func(l listed) bool { return l.node == to })
 			if i < 0 {
@@ -187,6 +193,17 @@ func (m *meta) messageFacets(w *message, n *facetNode, since int, lists *[]liste
 			m.itemFacets(w, k, &(*lists)[i])
 		default:
 			m.valueFacets(w, k, to, since, lists)
+		}
+	}
+}
+
+// entryFacets reads one entry of a map of strings. For a repeated key the last entry wins.
+func (m *meta) entryFacets(w *message, k kind, n *facetNode, since int) {
+	e := w.entry(k)
+	for _, member := range n.members {
+		if w.err == nil && member.name == string(w.data[e.key.from:e.key.to]) {
+			m.forget(member.to, since)
+			m.note(member.to.ends, noted{at: e.value})
 		}
 	}
 }

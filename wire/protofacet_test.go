@@ -23,6 +23,7 @@ var podFacets = func() []wire.Facet {
 		`status.containerStatuses[name=a].restartCount`, `status.containerStatuses[name=a].state.terminated.exitCode`,
 		`status.containerStatuses[name=b].state.terminated.message`, `status.initContainerStatuses[#]`, `status.containerStatuses[].started`,
 		`spec.nodeName`, `spec.priority`, `spec.hostNetwork`, `spec.terminationGracePeriodSeconds`, `spec.containers[].image`, `spec.containers[name=a].args[]`,
+		`metadata.labels.app`, `metadata.labels["tekton.dev/taskRun"]`, `metadata.annotations.a`, `spec.nodeSelector.disk`,
 		`metadata.generation`, `metadata.finalizers[]`, `metadata.ownerReferences[kind=TaskRun].name`, `metadata.managedFields[#]`,
 	} {
 		list = append(list, wire.NewFacetOf[corev1.Pod](path))
@@ -47,6 +48,9 @@ func podWithStatus(r *rand.Rand) *corev1.Pod {
 		p.Status.ContainerStatuses = append(p.Status.ContainerStatuses, s)
 	}
 	p.Spec.NodeName = pick("", "n1")
+	p.Spec.NodeSelector = map[string]string{pick("disk", "zone"): pick("", "ssd")}
+	metav1.SetMetaDataLabel(&p.ObjectMeta, pick("app", "tekton.dev/taskRun"), pick("", "x"))
+	metav1.SetMetaDataAnnotation(&p.ObjectMeta, pick("a", "ab"), pick("", "y"))
 	for i := range p.Spec.Containers {
 		p.Spec.Containers[i].Name = pick("a", "b")
 	}
@@ -195,7 +199,7 @@ func TestAPathThatIsNoneInProtobufIsNamed(t *testing.T) {
 		`kind`:                       "no field kind",
 		`status`:                     "no value",
 		`metadata.creationTimestamp`: "no value",
-		`metadata.labels.app`:        "no field app",
+		`spec.overhead.cpu`:          "no field cpu",
 		`status.conditions.type`:     "no place",
 		`status.phase[#]`:            "no place",
 		`status.conditions[status`:   "not closed",
