@@ -80,14 +80,14 @@ func (l *Leader) AwaitUnclaimed(ctx context.Context) error {
 		case err == nil:
 			l.unsure.Store(nil)
 			if told.is(why) {
-				klog.FromContext(ctx).Info("Leads, and waits for replicas that share the work", "why", why)
+				klog.FromContext(ctx).Info("Acquired leadership; waiting for sharded replicas to stop", "why", why)
 			}
 			pauses = calm
 			pause(ctx, l.poll)
 		case ctx.Err() == nil:
 			l.unsure.Store(&err)
 			if told.is(err.Error()) {
-				klog.FromContext(ctx).Error(err, "Leads, cannot see whether others share the work, and goes on trying")
+				klog.FromContext(ctx).Error(err, "Acquired leadership but cannot read shard Leases; retrying")
 			}
 			pause(ctx, pauses.Step())
 		}
@@ -100,7 +100,7 @@ func (l *Leader) AwaitUnclaimed(ctx context.Context) error {
 // to, and an update would wait for this one first.
 func (l *Leader) Ready() error {
 	if err := l.unsure.Load(); err != nil {
-		return fmt.Errorf("it leads, and cannot see whether others share the work: %w", *err)
+		return fmt.Errorf("acquired leadership but cannot read shard Leases: %w", *err)
 	}
 	return nil
 }

@@ -108,7 +108,7 @@ func (l *Leases) look(ctx context.Context) (view, error) {
 		} else if lease.Name == DivisionLease {
 			v.lease = lease
 			v.division, err = ParseDivision(lease.Annotations[onDivision])
-			l.complainLocked(ctx, lease, onDivision, err, "Everything is divided anew")
+			l.complainLocked(ctx, lease, onDivision, err, "Cannot parse the shard assignments; rebalancing all namespaces")
 		}
 	}
 	maps.DeleteFunc(l.seen, func(name string, _ sighting) bool { return !there[name] })
@@ -163,13 +163,13 @@ func (l *Leases) slotLocked(ctx context.Context, lease *coordinationv1.Lease, as
 		s.cells, err = parseCells(cells)
 	}
 	s.told = err == nil
-	l.complainLocked(ctx, lease, onWeights, err, "What a share weighs cannot be read")
+	l.complainLocked(ctx, lease, onWeights, err, "Cannot parse a shard's weight")
 	if s.holder != "" && s.holder != l.cfg.Identity && l.silentLocked(lease, asked) {
 		s.holder, s.silent = "", true
 	}
 	if text := lease.Annotations[onClaim]; text != "" && s.holder != "" {
 		claim, err := ParseRange(text) // who claims what nobody can read may be at work anywhere
-		l.complainLocked(ctx, lease, onClaim, err, "A claim cannot be read, and nobody can begin beside it")
+		l.complainLocked(ctx, lease, onClaim, err, "Cannot parse a shard's range; other shards cannot start until its Lease is corrected or expires")
 		s.claim = &claim
 	}
 	return s
@@ -274,7 +274,7 @@ func (l *Leases) Update(ctx context.Context, record resourcelock.LeaderElectionR
 		}
 		if record.HolderIdentity == "" { // it is given back, once all work has ended
 			if !ours {
-				return nil, errors.New("give a Lease back: it is another replica's by now")
+				return nil, errors.New("release a Lease: another replica holds it")
 			}
 			l.intend(nil)
 		}

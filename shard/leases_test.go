@@ -51,13 +51,13 @@ func TestWhatCannotBeReadIsSaidOnceUntilItChanges(t *testing.T) {
 	says := func(when string, claims, weights, divisions int, spoil func()) {
 		t.Helper()
 		spoil()
-		before := [...]int{out.count("A claim cannot"), out.count("What a share weighs cannot"), out.count("Everything is divided anew")}
+		before := [...]int{out.count("Cannot parse a shard's range"), out.count("Cannot parse a shard's weight"), out.count("Cannot parse the shard assignments; rebalancing all namespaces")}
 		for range 3 {
 			if _, err := l.look(out.in(t)); err != nil {
 				t.Fatal(err)
 			}
 		}
-		said := [...]int{out.count("A claim cannot") - before[0], out.count("What a share weighs cannot") - before[1], out.count("Everything is divided anew") - before[2]}
+		said := [...]int{out.count("Cannot parse a shard's range") - before[0], out.count("Cannot parse a shard's weight") - before[1], out.count("Cannot parse the shard assignments; rebalancing all namespaces") - before[2]}
 		if want := [...]int{claims, weights, divisions}; said != want {
 			t.Errorf("%s: said of claims, weights and the division %v times, want %v", when, said, want)
 		}

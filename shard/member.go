@@ -77,7 +77,7 @@ func (m *Member) Run(ctx context.Context, work func(context.Context, Range) erro
 // if a leader works on everything.
 func (m *Member) Ready() error {
 	if w := m.waiting.Load(); w != nil && !w.led {
-		return errors.New("its share of the namespaces changes: " + w.why)
+		return errors.New("the shard assignment is changing: " + w.why)
 	}
 	return nil
 }
@@ -95,7 +95,7 @@ func (m *Member) work(ctx context.Context, r Range, work func(context.Context, R
 	if m.cfg.Trace.Ended != nil {
 		defer m.cfg.Trace.Ended(r)
 	}
-	klog.FromContext(ctx).Info("Works on a share of the namespaces", "range", r.String())
+	klog.FromContext(ctx).Info("Starting work on the assigned namespace range", "range", r.String())
 	ctx, stop := context.WithCancel(ctx)
 	var watching sync.WaitGroup
 	watching.Go(func() {
@@ -118,9 +118,9 @@ func (m *Member) await(ctx context.Context) (Range, bool) {
 			return r, true
 		}
 		if err != nil && ctx.Err() == nil {
-			m.waits(ctx, delay{why: "the server does not let it look, or claim: " + err.Error()}, false)
+			m.waits(ctx, delay{why: "cannot read or update shard Leases: " + err.Error()}, false)
 		}
-		m.complain(ctx, &failed, err, "Cannot get its share of the namespaces, and goes on trying")
+		m.complain(ctx, &failed, err, "Cannot acquire the shard assignment; retrying")
 		if !again {
 			pause(ctx, m.patience(err))
 		}
@@ -178,13 +178,13 @@ func (m *Member) claim(ctx context.Context) (r Range, ok, again bool, err error)
 func (m *Member) claimBeside(ctx context.Context, v view, shard int, claimed *Range) (r Range, ok, again bool, err error) {
 	want, has := v.division.Of(shard)
 	if !has {
-		m.waits(ctx, delay{why: "the namespaces are still to be divided for it"}, false)
+		m.waits(ctx, delay{why: "waiting for rebalancing"}, false)
 		return Range{}, false, false, m.drop(ctx, claimed)
 	}
 	obstacle := v.obstacle(shard, want)
 	why := obstacle
 	if why == "" {
-		why = "it is being claimed"
+		why = "the range is being acquired"
 	}
 	m.waits(ctx, delay{why: why}, obstacle != "")
 	switch {
@@ -203,7 +203,7 @@ func (m *Member) claimBeside(ctx context.Context, v view, shard int, claimed *Ra
 func (m *Member) waits(ctx context.Context, now delay, long bool) {
 	m.waiting.Store(&now)
 	if long && m.told.is(now.why) {
-		klog.FromContext(ctx).Info("Waits for its share of the namespaces", "why", now.why)
+		klog.FromContext(ctx).Info("Waiting for a shard assignment", "why", now.why)
 	}
 }
 
@@ -237,7 +237,7 @@ func (m *Member) follow(ctx context.Context, r Range) {
 				return
 			}
 		}
-		m.complain(ctx, &failed, err, "Cannot see who shares the namespaces, and goes on trying")
+		m.complain(ctx, &failed, err, "Cannot read shard Leases; retrying")
 		pause(ctx, m.cfg.Poll)
 	}
 }
@@ -284,7 +284,7 @@ func (m *Member) look(ctx context.Context) (view, error) {
 			if err := m.leases.divide(ctx, v, next); err != nil {
 				return view{}, err
 			}
-			klog.FromContext(ctx).Info("The namespaces are divided anew", "shards", next.shards(), "version", next.Version)
+			klog.FromContext(ctx).Info("Rebalanced the namespaces", "shards", next.shards(), "version", next.Version)
 			if v, err = m.leases.look(ctx); err != nil {
 				return view{}, err
 			}

@@ -322,7 +322,7 @@ func (q *Queue[K]) Drain(ctx context.Context) error {
 	case <-ctx.Done():
 	}
 	s := q.Stats()
-	return fmt.Errorf("drain workqueue %q with %d keys queued and %d at work: %w",
+	return fmt.Errorf("drain workqueue %q with %d keys queued and %d in flight: %w",
 		q.cfg.Name, s.Ready+s.Dirty, s.Processing+s.Dirty, context.Cause(ctx))
 }
 

@@ -29,6 +29,23 @@ func newRig(t *testing.T, cfg workqueue.Config[string]) *rig {
 	return &rig{workqueue.New(cfg), t}
 }
 
+// Explain, Len and Stats first let a timer that is due now fire. Otherwise their result
+// would depend on which goroutine runs first.
+func (r *rig) Explain(key string) workqueue.Explanation {
+	synctest.Wait()
+	return r.Queue.Explain(key)
+}
+
+func (r *rig) Len() int {
+	synctest.Wait()
+	return r.Queue.Len()
+}
+
+func (r *rig) Stats() workqueue.Stats {
+	synctest.Wait()
+	return r.Queue.Stats()
+}
+
 func because(event string) workqueue.Cause {
 	return workqueue.Cause{Source: "test", Event: event}
 }
@@ -847,7 +864,7 @@ func TestDrainSaysWhatIsLeftWhenItsTimeIsUp(t *testing.T) {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 		defer cancel()
 		err := r.Drain(ctx)
-		want := `drain workqueue "taskrun" with 2 keys queued and 1 at work: context deadline exceeded`
+		want := `drain workqueue "taskrun" with 2 keys queued and 1 in flight: context deadline exceeded`
 		if !errors.Is(err, context.DeadlineExceeded) || err.Error() != want {
 			t.Errorf("Drain = %v, want %s", err, want)
 		}

@@ -25,6 +25,9 @@ func (r *rig) ail(want string, retryAfter time.Duration) {
 func (r *rig) due(key string) time.Duration {
 	r.t.Helper()
 	x := r.Explain(key)
+	if x.State == workqueue.Ready {
+		return 0
+	}
 	if x.Due.IsZero() {
 		r.t.Fatalf("%s is %v", key, x.State)
 	}
