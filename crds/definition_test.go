@@ -22,6 +22,7 @@ var kinds = map[string]reflect.Type{
 	"tekton.dev_pipelineruns.yaml":                  reflect.TypeFor[PipelineRun](),
 	"tekton.dev_customruns.yaml":                    reflect.TypeFor[CustomRun](),
 	"resolution.tekton.dev_resolutionrequests.yaml": reflect.TypeFor[ResolutionRequest](),
+	"tekton.dev_verificationpolicies.yaml":          reflect.TypeFor[VerificationPolicy](),
 }
 
 // definition is as much of a CustomResourceDefinition as is looked at here.
@@ -103,6 +104,7 @@ func TestGroupAndVersionAreThoseOfTheDefinitions(t *testing.T) {
 		"tekton.dev_stepactions.yaml":                   Group + "/" + VersionStepActions,
 		"tekton.dev_customruns.yaml":                    APIVersionCustomRuns,
 		"resolution.tekton.dev_resolutionrequests.yaml": APIVersionResolution,
+		"tekton.dev_verificationpolicies.yaml":          Group + "/" + VersionVerificationPolicies,
 	}
 	for file := range kinds {
 		d := decodeDefinition(t, file)

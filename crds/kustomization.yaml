@@ -10,6 +10,7 @@ resources:
 - tekton.dev_stepactions.yaml
 - tekton.dev_tasks.yaml
 - tekton.dev_taskruns.yaml
+- tekton.dev_verificationpolicies.yaml
 labels:
 - includeSelectors: false
   pairs:

@@ -58,12 +58,21 @@ func IsGroup(apiVersion string) bool {
 	return apiVersion == "" || group == Group
 }
 
+// ResolverCluster is the built-in resolver, which needs no configuration.
+const ResolverCluster = "cluster"
+
+// LabelTask names the Task of a TaskRun.
+const LabelTask = "tekton.dev/task"
+
 // LabelResolver says which resolver a ResolutionRequest is for.
 const LabelResolver = "resolution.tekton.dev/type"
 
-// IsReservedAnnotation tells the annotations that are for Tekton's Chains and Results to
-// write. They say of a run that it was signed or recorded, and that there is nothing left
-// to do; so nobody else may bring one along, and nothing may hand one on.
+// AnnotationRelease holds the version of the controller that runs a TaskRun.
+const AnnotationRelease = "pipeline.tekton.dev/release"
+
+// IsReservedAnnotation reports whether an annotation belongs to Tekton Chains. Such an
+// annotation can mark a run as signed, so it is removed from a run that is being created.
+// A run still inherits it from its Task or Pipeline.
 func IsReservedAnnotation(name string) bool {
-	return strings.HasPrefix(name, "chains.tekton.dev/") || strings.HasPrefix(name, "results.tekton.dev/")
+	return strings.HasPrefix(name, "chains.tekton.dev/")
 }

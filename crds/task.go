@@ -45,7 +45,7 @@ type TaskSpec struct {
 
 // TaskResult declares one result of a Task.
 //
-// +kubebuilder:validation:XValidation:rule="!has(self.type) || self.type != 'object' || has(self.properties)",message="name the keys of the object",fieldPath=".properties",reason=FieldValueRequired
+// +kubebuilder:validation:XValidation:rule="!has(self.type) || self.type != 'object' || has(self.properties)",message="declare the keys of the object",fieldPath=".properties",reason=FieldValueRequired
 type TaskResult struct {
 	// What the result is called in $(results.<name>.path).
 	// +kubebuilder:validation:Pattern=`^([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]$`

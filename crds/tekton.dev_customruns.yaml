@@ -85,11 +85,11 @@ spec:
                 type: object
                 x-kubernetes-validations:
                 - fieldPath: .apiVersion
-                  message: say by the apiVersion whose custom task it is
+                  message: specify the apiVersion of the custom task
                   reason: FieldValueRequired
                   rule: has(self.apiVersion) && self.apiVersion != ""
                 - fieldPath: .kind
-                  message: say of which kind the custom task is
+                  message: specify the kind of the custom task
                   reason: FieldValueRequired
                   rule: has(self.kind) && self.kind != ""
               customSpec:
@@ -122,11 +122,11 @@ spec:
                 type: object
                 x-kubernetes-validations:
                 - fieldPath: .apiVersion
-                  message: say by the apiVersion whose custom task it is
+                  message: specify the apiVersion of the custom task
                   reason: FieldValueRequired
                   rule: has(self.apiVersion) && self.apiVersion != ""
                 - fieldPath: .kind
-                  message: say of which kind the custom task is
+                  message: specify the kind of the custom task
                   reason: FieldValueRequired
                   rule: has(self.kind) && self.kind != ""
               params:
@@ -858,19 +858,19 @@ spec:
                   - name
                   type: object
                   x-kubernetes-validations:
-                  - message: give exactly one of volumeClaimTemplate, persistentVolumeClaim,
+                  - message: specify exactly one of volumeClaimTemplate, persistentVolumeClaim,
                       emptyDir, configMap, secret, projected and csi
                     rule: '(has(self.volumeClaimTemplate) ? 1 : 0) + (has(self.persistentVolumeClaim)
                       ? 1 : 0) + (has(self.emptyDir) ? 1 : 0) + (has(self.configMap)
                       ? 1 : 0) + (has(self.secret) ? 1 : 0) + (has(self.projected)
                       ? 1 : 0) + (has(self.csi) ? 1 : 0) == 1'
                   - fieldPath: .secret.secretName
-                    message: name the Secret in secretName
+                    message: specify the name of the Secret
                     reason: FieldValueRequired
                     rule: '!has(self.secret) || has(self.secret.secretName) && self.secret.secretName
                       != ""'
                   - fieldPath: .configMap.name
-                    message: name the ConfigMap in name
+                    message: specify the name of the ConfigMap
                     reason: FieldValueRequired
                     rule: '!has(self.configMap) || has(self.configMap.name) && self.configMap.name
                       != ""'
@@ -878,11 +878,10 @@ spec:
             type: object
             x-kubernetes-validations:
             - fieldPath: .customRef
-              message: give exactly one of customRef and customSpec
+              message: specify exactly one of customRef and customSpec
               rule: has(self.customRef) != has(self.customSpec)
             - fieldPath: .statusMessage
-              message: 'it says why the run was cancelled: give status as well, or
-                leave it out'
+              message: 'statusMessage requires status: set status, or remove statusMessage'
               reason: FieldValueForbidden
               rule: '!has(self.statusMessage) || self.statusMessage == "" || has(self.status)
                 && self.status != ""'

@@ -116,14 +116,14 @@ spec:
                 type: object
                 x-kubernetes-validations:
                 - fieldPath: .name
-                  message: name a Pipeline of the namespace, or a resolver that is
-                    told by params what to fetch, but not both
+                  message: 'name and resolver are mutually exclusive: remove one of
+                    them'
                   reason: FieldValueForbidden
                   rule: '!has(self.name) || self.name == "" || !has(self.resolver)
                     || self.resolver == ""'
                 - fieldPath: .params
-                  message: these are for a resolver, and none is named; parameters
-                    of the pipeline go beside pipelineRef
+                  message: 'these params require a resolver: set resolver, or move
+                    the Pipeline''s params to spec.params'
                   reason: FieldValueForbidden
                   rule: '!has(self.params) || size(self.params) == 0 || has(self.resolver)
                     && self.resolver != ""'
@@ -327,8 +327,8 @@ spec:
                           type: object
                           x-kubernetes-validations:
                           - fieldPath: .name
-                            message: name a Task of the namespace, or a resolver that
-                              is told by params what to fetch, but not both
+                            message: 'name and resolver are mutually exclusive: remove
+                              one of them'
                             reason: FieldValueForbidden
                             rule: '!has(self.name) || self.name == "" || !has(self.resolver)
                               || self.resolver == ""'
@@ -396,6 +396,7 @@ spec:
                                     additionalProperties:
                                       description: PropertySpec declares one key of
                                         an object.
+                                      nullable: true
                                       properties:
                                         type:
                                           description: Always string.
@@ -435,6 +436,7 @@ spec:
                                     additionalProperties:
                                       description: PropertySpec declares one key of
                                         an object.
+                                      nullable: true
                                       properties:
                                         type:
                                           description: Always string.
@@ -1701,6 +1703,7 @@ spec:
                                           additionalProperties:
                                             description: PropertySpec declares one
                                               key of an object.
+                                            nullable: true
                                             properties:
                                               type:
                                                 description: Always string.
@@ -2769,8 +2772,7 @@ spec:
                           type: object
                           x-kubernetes-validations:
                           - fieldPath: .kind
-                            message: say which kind of that apiVersion the custom
-                              task is
+                            message: specify the kind of the custom task
                             reason: FieldValueRequired
                             rule: '!has(self.apiVersion) || self.apiVersion == ""
                               || has(self.kind) && self.kind != ""'
@@ -2834,20 +2836,20 @@ spec:
                       - name
                       type: object
                       x-kubernetes-validations:
-                      - message: give exactly one of taskRef and taskSpec (or pipelineRef
-                          and pipelineSpec)
+                      - message: specify exactly one of taskRef, taskSpec, pipelineRef
+                          and pipelineSpec
                         rule: '(has(self.taskRef) ? 1 : 0) + (has(self.taskSpec) ?
                           1 : 0) + (has(self.pipelineRef) ? 1 : 0) + (has(self.pipelineSpec)
                           ? 1 : 0) == 1'
                       - fieldPath: .onError
-                        message: 'a task whose failure does not matter is not tried
-                          again: leave out retries, or onError'
+                        message: 'onError: continue cannot be combined with retries:
+                          remove one of them'
                         rule: '!has(self.onError) || self.onError != ''continue''
                           || !has(self.retries) || self.retries <= 0'
                     type: array
                     x-kubernetes-validations:
-                    - message: 'tasks of finally have no order among themselves, and
-                        run after all others: leave out runAfter'
+                    - message: 'finally tasks run in parallel after all other tasks:
+                        remove runAfter'
                       rule: self.all(t, !has(t.runAfter) || size(t.runAfter) == 0)
                   params:
                     description: What a run may or must set.
@@ -2876,6 +2878,7 @@ spec:
                         properties:
                           additionalProperties:
                             description: PropertySpec declares one key of an object.
+                            nullable: true
                             properties:
                               type:
                                 description: Always string.
@@ -3118,8 +3121,8 @@ spec:
                           type: object
                           x-kubernetes-validations:
                           - fieldPath: .name
-                            message: name a Task of the namespace, or a resolver that
-                              is told by params what to fetch, but not both
+                            message: 'name and resolver are mutually exclusive: remove
+                              one of them'
                             reason: FieldValueForbidden
                             rule: '!has(self.name) || self.name == "" || !has(self.resolver)
                               || self.resolver == ""'
@@ -3187,6 +3190,7 @@ spec:
                                     additionalProperties:
                                       description: PropertySpec declares one key of
                                         an object.
+                                      nullable: true
                                       properties:
                                         type:
                                           description: Always string.
@@ -3226,6 +3230,7 @@ spec:
                                     additionalProperties:
                                       description: PropertySpec declares one key of
                                         an object.
+                                      nullable: true
                                       properties:
                                         type:
                                           description: Always string.
@@ -4492,6 +4497,7 @@ spec:
                                           additionalProperties:
                                             description: PropertySpec declares one
                                               key of an object.
+                                            nullable: true
                                             properties:
                                               type:
                                                 description: Always string.
@@ -5560,8 +5566,7 @@ spec:
                           type: object
                           x-kubernetes-validations:
                           - fieldPath: .kind
-                            message: say which kind of that apiVersion the custom
-                              task is
+                            message: specify the kind of the custom task
                             reason: FieldValueRequired
                             rule: '!has(self.apiVersion) || self.apiVersion == ""
                               || has(self.kind) && self.kind != ""'
@@ -5625,14 +5630,14 @@ spec:
                       - name
                       type: object
                       x-kubernetes-validations:
-                      - message: give exactly one of taskRef and taskSpec (or pipelineRef
-                          and pipelineSpec)
+                      - message: specify exactly one of taskRef, taskSpec, pipelineRef
+                          and pipelineSpec
                         rule: '(has(self.taskRef) ? 1 : 0) + (has(self.taskSpec) ?
                           1 : 0) + (has(self.pipelineRef) ? 1 : 0) + (has(self.pipelineSpec)
                           ? 1 : 0) == 1'
                       - fieldPath: .onError
-                        message: 'a task whose failure does not matter is not tried
-                          again: leave out retries, or onError'
+                        message: 'onError: continue cannot be combined with retries:
+                          remove one of them'
                         rule: '!has(self.onError) || self.onError != ''continue''
                           || !has(self.retries) || self.retries <= 0'
                     type: array
@@ -8988,21 +8993,20 @@ spec:
                 type: object
                 x-kubernetes-validations:
                 - fieldPath: .tasks
-                  message: 'the tasks have no longer than the whole run: at most what
-                    pipeline says'
+                  message: 'must be greater than 0 and at most timeouts.pipeline:
+                    adjust one of them'
                   rule: '!has(self.pipeline) || !has(self.tasks) || duration(self.pipeline)
                     == duration(''0s'') || duration(self.tasks) > duration(''0s'')
                     && duration(self.tasks) <= duration(self.pipeline)'
                 - fieldPath: .finally
-                  message: 'the tasks of finally have no longer than the whole run:
-                    at most what pipeline says'
+                  message: 'must be greater than 0 and at most timeouts.pipeline:
+                    adjust one of them'
                   rule: '!has(self.pipeline) || !has(self.finally) || duration(self.pipeline)
                     == duration(''0s'') || duration(self.finally) > duration(''0s'')
                     && duration(self.finally) <= duration(self.pipeline)'
                 - fieldPath: .tasks
-                  message: 'tasks and finally together have no longer than the whole
-                    run: at most what pipeline says; without a limit on that (0),
-                    limit one of them at most'
+                  message: 'tasks plus finally exceeds timeouts.pipeline: shorten
+                    one of them; if pipeline is 0, set only one of them'
                   rule: '!has(self.pipeline) || !has(self.tasks) || !has(self.finally)
                     || duration(self.tasks) + duration(self.finally) <= duration(self.pipeline)'
               workspaces:
@@ -9587,19 +9591,19 @@ spec:
                   - name
                   type: object
                   x-kubernetes-validations:
-                  - message: give exactly one of volumeClaimTemplate, persistentVolumeClaim,
+                  - message: specify exactly one of volumeClaimTemplate, persistentVolumeClaim,
                       emptyDir, configMap, secret, projected and csi
                     rule: '(has(self.volumeClaimTemplate) ? 1 : 0) + (has(self.persistentVolumeClaim)
                       ? 1 : 0) + (has(self.emptyDir) ? 1 : 0) + (has(self.configMap)
                       ? 1 : 0) + (has(self.secret) ? 1 : 0) + (has(self.projected)
                       ? 1 : 0) + (has(self.csi) ? 1 : 0) == 1'
                   - fieldPath: .secret.secretName
-                    message: name the Secret in secretName
+                    message: specify the name of the Secret
                     reason: FieldValueRequired
                     rule: '!has(self.secret) || has(self.secret.secretName) && self.secret.secretName
                       != ""'
                   - fieldPath: .configMap.name
-                    message: name the ConfigMap in name
+                    message: specify the name of the ConfigMap
                     reason: FieldValueRequired
                     rule: '!has(self.configMap) || has(self.configMap.name) && self.configMap.name
                       != ""'
@@ -9607,11 +9611,10 @@ spec:
             type: object
             x-kubernetes-validations:
             - fieldPath: .pipelineRef
-              message: give exactly one of pipelineRef and pipelineSpec
+              message: specify exactly one of pipelineRef and pipelineSpec
               rule: has(self.pipelineRef) != has(self.pipelineSpec)
             - fieldPath: .managedBy
-              message: 'cannot be changed: which controller executes a run is settled
-                when it is made'
+              message: 'managedBy cannot be changed: create a new run'
               rule: has(self.managedBy) == has(oldSelf.managedBy) && (!has(self.managedBy)
                 || self.managedBy == oldSelf.managedBy)
           status:

@@ -236,8 +236,8 @@ spec:
                       type: object
                       x-kubernetes-validations:
                       - fieldPath: .name
-                        message: name a Task of the namespace, or a resolver that
-                          is told by params what to fetch, but not both
+                        message: 'name and resolver are mutually exclusive: remove
+                          one of them'
                         reason: FieldValueForbidden
                         rule: '!has(self.name) || self.name == "" || !has(self.resolver)
                           || self.resolver == ""'
@@ -303,6 +303,7 @@ spec:
                                 additionalProperties:
                                   description: PropertySpec declares one key of an
                                     object.
+                                  nullable: true
                                   properties:
                                     type:
                                       description: Always string.
@@ -342,6 +343,7 @@ spec:
                                 additionalProperties:
                                   description: PropertySpec declares one key of an
                                     object.
+                                  nullable: true
                                   properties:
                                     type:
                                       description: Always string.
@@ -1971,6 +1973,7 @@ spec:
                                       additionalProperties:
                                         description: PropertySpec declares one key
                                           of an object.
+                                        nullable: true
                                         properties:
                                           type:
                                             description: Always string.
@@ -3449,8 +3452,7 @@ spec:
                       type: object
                       x-kubernetes-validations:
                       - fieldPath: .kind
-                        message: say which kind of that apiVersion the custom task
-                          is
+                        message: specify the kind of the custom task
                         reason: FieldValueRequired
                         rule: '!has(self.apiVersion) || self.apiVersion == "" || has(self.kind)
                           && self.kind != ""'
@@ -3512,20 +3514,20 @@ spec:
                   - name
                   type: object
                   x-kubernetes-validations:
-                  - message: give exactly one of taskRef and taskSpec (or pipelineRef
-                      and pipelineSpec)
+                  - message: specify exactly one of taskRef, taskSpec, pipelineRef
+                      and pipelineSpec
                     rule: '(has(self.taskRef) ? 1 : 0) + (has(self.taskSpec) ? 1 :
                       0) + (has(self.pipelineRef) ? 1 : 0) + (has(self.pipelineSpec)
                       ? 1 : 0) == 1'
                   - fieldPath: .onError
-                    message: 'a task whose failure does not matter is not tried again:
-                      leave out retries, or onError'
+                    message: 'onError: continue cannot be combined with retries: remove
+                      one of them'
                     rule: '!has(self.onError) || self.onError != ''continue'' || !has(self.retries)
                       || self.retries <= 0'
                 type: array
                 x-kubernetes-validations:
-                - message: 'tasks of finally have no order among themselves, and run
-                    after all others: leave out runAfter'
+                - message: 'finally tasks run in parallel after all other tasks: remove
+                    runAfter'
                   rule: self.all(t, !has(t.runAfter) || size(t.runAfter) == 0)
               params:
                 description: What a run may or must set.
@@ -3554,6 +3556,7 @@ spec:
                     properties:
                       additionalProperties:
                         description: PropertySpec declares one key of an object.
+                        nullable: true
                         properties:
                           type:
                             description: Always string.
@@ -3792,8 +3795,8 @@ spec:
                       type: object
                       x-kubernetes-validations:
                       - fieldPath: .name
-                        message: name a Task of the namespace, or a resolver that
-                          is told by params what to fetch, but not both
+                        message: 'name and resolver are mutually exclusive: remove
+                          one of them'
                         reason: FieldValueForbidden
                         rule: '!has(self.name) || self.name == "" || !has(self.resolver)
                           || self.resolver == ""'
@@ -3859,6 +3862,7 @@ spec:
                                 additionalProperties:
                                   description: PropertySpec declares one key of an
                                     object.
+                                  nullable: true
                                   properties:
                                     type:
                                       description: Always string.
@@ -3898,6 +3902,7 @@ spec:
                                 additionalProperties:
                                   description: PropertySpec declares one key of an
                                     object.
+                                  nullable: true
                                   properties:
                                     type:
                                       description: Always string.
@@ -5527,6 +5532,7 @@ spec:
                                       additionalProperties:
                                         description: PropertySpec declares one key
                                           of an object.
+                                        nullable: true
                                         properties:
                                           type:
                                             description: Always string.
@@ -7005,8 +7011,7 @@ spec:
                       type: object
                       x-kubernetes-validations:
                       - fieldPath: .kind
-                        message: say which kind of that apiVersion the custom task
-                          is
+                        message: specify the kind of the custom task
                         reason: FieldValueRequired
                         rule: '!has(self.apiVersion) || self.apiVersion == "" || has(self.kind)
                           && self.kind != ""'
@@ -7068,14 +7073,14 @@ spec:
                   - name
                   type: object
                   x-kubernetes-validations:
-                  - message: give exactly one of taskRef and taskSpec (or pipelineRef
-                      and pipelineSpec)
+                  - message: specify exactly one of taskRef, taskSpec, pipelineRef
+                      and pipelineSpec
                     rule: '(has(self.taskRef) ? 1 : 0) + (has(self.taskSpec) ? 1 :
                       0) + (has(self.pipelineRef) ? 1 : 0) + (has(self.pipelineSpec)
                       ? 1 : 0) == 1'
                   - fieldPath: .onError
-                    message: 'a task whose failure does not matter is not tried again:
-                      leave out retries, or onError'
+                    message: 'onError: continue cannot be combined with retries: remove
+                      one of them'
                     rule: '!has(self.onError) || self.onError != ''continue'' || !has(self.retries)
                       || self.retries <= 0'
                 type: array
@@ -7109,8 +7114,8 @@ spec:
                 has(self.workspaces) || has(self.results) || has(self.displayName)
                 || has(self.finally)
             - fieldPath: .finally
-              message: 'these run after tasks, and there are none: move one of them
-                there'
+              message: 'tasks must not be empty when finally is set: add a task, or
+                move one from finally'
               rule: '!has(self.finally) || size(self.finally) == 0 || has(self.tasks)
                 && size(self.tasks) > 0'
         type: object

@@ -179,6 +179,7 @@ spec:
                     properties:
                       additionalProperties:
                         description: PropertySpec declares one key of an object.
+                        nullable: true
                         properties:
                           type:
                             description: Always string.
@@ -216,6 +217,7 @@ spec:
                     properties:
                       additionalProperties:
                         description: PropertySpec declares one key of an object.
+                        nullable: true
                         properties:
                           type:
                             description: Always string.
@@ -384,11 +386,11 @@ spec:
             type: object
             x-kubernetes-validations:
             - fieldPath: .image
-              message: name the image to run
+              message: specify the image to run
               reason: FieldValueRequired
               rule: has(self.image) && self.image != ""
             - fieldPath: .script
-              message: 'a script is what the action runs: leave out command, or script'
+              message: 'script and command are mutually exclusive: remove one of them'
               reason: FieldValueForbidden
               rule: '!has(self.script) || self.script == "" || !has(self.command)
                 || size(self.command) == 0'
@@ -559,6 +561,7 @@ spec:
                     properties:
                       additionalProperties:
                         description: PropertySpec declares one key of an object.
+                        nullable: true
                         properties:
                           type:
                             description: Always string.
@@ -596,6 +599,7 @@ spec:
                     properties:
                       additionalProperties:
                         description: PropertySpec declares one key of an object.
+                        nullable: true
                         properties:
                           type:
                             description: Always string.
@@ -764,11 +768,11 @@ spec:
             type: object
             x-kubernetes-validations:
             - fieldPath: .image
-              message: name the image to run
+              message: specify the image to run
               reason: FieldValueRequired
               rule: has(self.image) && self.image != ""
             - fieldPath: .script
-              message: 'a script is what the action runs: leave out command, or script'
+              message: 'script and command are mutually exclusive: remove one of them'
               reason: FieldValueForbidden
               rule: '!has(self.script) || self.script == "" || !has(self.command)
                 || size(self.command) == 0'

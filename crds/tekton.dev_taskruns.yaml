@@ -2369,14 +2369,14 @@ spec:
                 type: object
                 x-kubernetes-validations:
                 - fieldPath: .name
-                  message: name a Task of the namespace, or a resolver that is told
-                    by params what to fetch, but not both
+                  message: 'name and resolver are mutually exclusive: remove one of
+                    them'
                   reason: FieldValueForbidden
                   rule: '!has(self.name) || self.name == "" || !has(self.resolver)
                     || self.resolver == ""'
                 - fieldPath: .params
-                  message: these are for a resolver, and none is named; parameters
-                    of the task go beside taskRef
+                  message: 'these params require a resolver: set resolver, or move
+                    the Task''s params to spec.params'
                   reason: FieldValueForbidden
                   rule: '!has(self.params) || size(self.params) == 0 || has(self.resolver)
                     && self.resolver != ""'
@@ -2416,6 +2416,7 @@ spec:
                         properties:
                           additionalProperties:
                             description: PropertySpec declares one key of an object.
+                            nullable: true
                             properties:
                               type:
                                 description: Always string.
@@ -2454,6 +2455,7 @@ spec:
                         properties:
                           additionalProperties:
                             description: PropertySpec declares one key of an object.
+                            nullable: true
                             properties:
                               type:
                                 description: Always string.
@@ -2480,7 +2482,7 @@ spec:
                       type: object
                       x-kubernetes-validations:
                       - fieldPath: .properties
-                        message: name the keys of the object
+                        message: declare the keys of the object
                         reason: FieldValueRequired
                         rule: '!has(self.type) || self.type != ''object'' || has(self.properties)'
                     type: array
@@ -3423,8 +3425,8 @@ spec:
                       type: object
                       x-kubernetes-validations:
                       - fieldPath: .script
-                        message: 'a script is what the sidecar runs: leave out command,
-                          or script'
+                        message: 'script and command are mutually exclusive: remove
+                          one of them'
                         reason: FieldValueForbidden
                         rule: '!has(self.script) || self.script == "" || !has(self.command)
                           || size(self.command) == 0'
@@ -4060,6 +4062,7 @@ spec:
                                 additionalProperties:
                                   description: PropertySpec declares one key of an
                                     object.
+                                  nullable: true
                                   properties:
                                     type:
                                       description: Always string.
@@ -4324,13 +4327,13 @@ spec:
                       type: object
                       x-kubernetes-validations:
                       - fieldPath: .script
-                        message: 'a script is what the step runs: leave out command,
-                          or script'
+                        message: 'script and command are mutually exclusive: remove
+                          one of them'
                         reason: FieldValueForbidden
                         rule: '!has(self.script) || self.script == "" || !has(self.command)
                           || size(self.command) == 0'
-                      - message: 'the StepAction brings image, command, args and script:
-                          leave them out, or ref'
+                      - message: 'ref cannot be combined with image, command, args
+                          or script: remove them, or remove ref'
                         reason: FieldValueForbidden
                         rule: '!has(self.ref) || (!has(self.image) || self.image ==
                           "") && (!has(self.script) || self.script == "") && (!has(self.command)
@@ -6233,19 +6236,19 @@ spec:
                   - name
                   type: object
                   x-kubernetes-validations:
-                  - message: give exactly one of volumeClaimTemplate, persistentVolumeClaim,
+                  - message: specify exactly one of volumeClaimTemplate, persistentVolumeClaim,
                       emptyDir, configMap, secret, projected and csi
                     rule: '(has(self.volumeClaimTemplate) ? 1 : 0) + (has(self.persistentVolumeClaim)
                       ? 1 : 0) + (has(self.emptyDir) ? 1 : 0) + (has(self.configMap)
                       ? 1 : 0) + (has(self.secret) ? 1 : 0) + (has(self.projected)
                       ? 1 : 0) + (has(self.csi) ? 1 : 0) == 1'
                   - fieldPath: .secret.secretName
-                    message: name the Secret in secretName
+                    message: specify the name of the Secret
                     reason: FieldValueRequired
                     rule: '!has(self.secret) || has(self.secret.secretName) && self.secret.secretName
                       != ""'
                   - fieldPath: .configMap.name
-                    message: name the ConfigMap in name
+                    message: specify the name of the ConfigMap
                     reason: FieldValueRequired
                     rule: '!has(self.configMap) || has(self.configMap.name) && self.configMap.name
                       != ""'
@@ -6253,17 +6256,15 @@ spec:
             type: object
             x-kubernetes-validations:
             - fieldPath: .taskRef
-              message: give exactly one of taskRef and taskSpec
+              message: specify exactly one of taskRef and taskSpec
               rule: has(self.taskRef) != has(self.taskSpec)
             - fieldPath: .statusMessage
-              message: 'it says why the run was cancelled: give status as well, or
-                leave it out'
+              message: 'statusMessage requires status: set status, or remove statusMessage'
               reason: FieldValueForbidden
               rule: '!has(self.statusMessage) || self.statusMessage == "" || has(self.status)
                 && self.status != ""'
             - fieldPath: .managedBy
-              message: 'cannot be changed: which controller executes a run is settled
-                when it is made'
+              message: 'managedBy cannot be changed: create a new run'
               rule: has(self.managedBy) == has(oldSelf.managedBy) && (!has(self.managedBy)
                 || self.managedBy == oldSelf.managedBy)
           status:

@@ -76,6 +76,7 @@ spec:
                     properties:
                       additionalProperties:
                         description: PropertySpec declares one key of an object.
+                        nullable: true
                         properties:
                           type:
                             description: Always string.
@@ -114,6 +115,7 @@ spec:
                     properties:
                       additionalProperties:
                         description: PropertySpec declares one key of an object.
+                        nullable: true
                         properties:
                           type:
                             description: Always string.
@@ -140,7 +142,7 @@ spec:
                   type: object
                   x-kubernetes-validations:
                   - fieldPath: .properties
-                    message: name the keys of the object
+                    message: declare the keys of the object
                     reason: FieldValueRequired
                     rule: '!has(self.type) || self.type != ''object'' || has(self.properties)'
                 type: array
@@ -1071,8 +1073,8 @@ spec:
                   type: object
                   x-kubernetes-validations:
                   - fieldPath: .script
-                    message: 'a script is what the sidecar runs: leave out command,
-                      or script'
+                    message: 'script and command are mutually exclusive: remove one
+                      of them'
                     reason: FieldValueForbidden
                     rule: '!has(self.script) || self.script == "" || !has(self.command)
                       || size(self.command) == 0'
@@ -1701,6 +1703,7 @@ spec:
                           properties:
                             additionalProperties:
                               description: PropertySpec declares one key of an object.
+                              nullable: true
                               properties:
                                 type:
                                   description: Always string.
@@ -1964,13 +1967,13 @@ spec:
                   type: object
                   x-kubernetes-validations:
                   - fieldPath: .script
-                    message: 'a script is what the step runs: leave out command, or
-                      script'
+                    message: 'script and command are mutually exclusive: remove one
+                      of them'
                     reason: FieldValueForbidden
                     rule: '!has(self.script) || self.script == "" || !has(self.command)
                       || size(self.command) == 0'
-                  - message: 'the StepAction brings image, command, args and script:
-                      leave them out, or ref'
+                  - message: 'ref cannot be combined with image, command, args or
+                      script: remove them, or remove ref'
                     reason: FieldValueForbidden
                     rule: '!has(self.ref) || (!has(self.image) || self.image == "")
                       && (!has(self.script) || self.script == "") && (!has(self.command)

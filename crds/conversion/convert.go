@@ -37,7 +37,7 @@ func Convert(object map[string]any, to string) (map[string]any, error) {
 		return nil, err
 	}
 	if size := annotationsSize(converted); size > annotationsLimit {
-		return nil, fmt.Errorf("metadata.annotations: %d bytes with what %s has no field for, %d at most", size, to, annotationsLimit)
+		return nil, fmt.Errorf("metadata.annotations: %d bytes including the fields that %s lacks, over the limit of %d: remove deprecated fields or annotations", size, to, annotationsLimit)
 	}
 	return converted, nil
 }
@@ -103,7 +103,7 @@ func checkFields(object map[string]any) error {
 		return fmt.Errorf("metadata: want an object, have %T", object["metadata"])
 	}
 	if !isTexts(metadata["annotations"]) {
-		return fmt.Errorf("metadata.annotations: want an object whose values are text")
+		return fmt.Errorf("metadata.annotations: want an object whose values are strings")
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/json"
+	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
 // WithoutEffect says of an object of V1, as JSON, which fields of its spec it has as
@@ -32,11 +33,30 @@ func WithoutEffect(raw []byte) (sentences []string) {
 	return sentences
 }
 
+// Removed returns an error for each field that an object of V1, as JSON, had as V1Beta1
+// and that is unsafe to ignore: without it a task would run unguarded, or with another
+// ServiceAccount.
+func Removed(raw []byte) field.ErrorList {
+	var object map[string]any
+	if !bytes.Contains(raw, []byte(AnnotationKept)) || json.Unmarshal(raw, &object) != nil {
+		return nil
+	}
+	var errs field.ErrorList
+	for _, c := range takeKept(object, AnnotationKept) {
+		for _, f := range []struct{ name, successor string }{{"conditions", "when"}, {"serviceAccountNames", "taskRunSpecs"}} {
+			if list, _ := c.Is[f.name].([]any); len(list) > 0 && len(c.At) > 0 && c.At[0] == "spec" {
+				errs = append(errs, field.Forbidden(field.NewPath(spell(c.At), f.name), fmt.Sprintf("unknown field %q: it was removed from v1beta1; use %s instead", f.name, f.successor)))
+			}
+		}
+	}
+	return errs
+}
+
 func sentence(place string, fields ...string) string {
 	if len(fields) == 1 {
-		return fmt.Sprintf("%s.%s: v1 has no such field, and it has no effect: leave it out", place, fields[0])
+		return fmt.Sprintf("%s.%s: this field does not exist in v1 and has no effect: remove it", place, fields[0])
 	}
-	return fmt.Sprintf("%s: v1 has no fields %s, and they have no effect: leave them out", place, strings.Join(fields, ", "))
+	return fmt.Sprintf("%s: the fields %s do not exist in v1 and have no effect: remove them", place, strings.Join(fields, ", "))
 }
 
 // spell writes a way as people do: spec.steps[compile].

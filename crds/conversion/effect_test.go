@@ -13,11 +13,11 @@ func TestFieldsWithoutEffectAreNamed(t *testing.T) {
 		want         []string
 	}{
 		{"of a step, and of the task", "{kind: Task, spec: {resources: {}, steps: [{name: a, image: i}, {name: compile, image: i, tty: true, ports: []}]}}", []string{
-			"spec.resources: v1 has no such field, and it has no effect: leave it out",
-			"spec.steps[compile]: v1 has no fields ports, tty, and they have no effect: leave them out",
+			"spec.resources: this field does not exist in v1 and has no effect: remove it",
+			"spec.steps[compile]: the fields ports, tty do not exist in v1 and have no effect: remove them",
 		}},
 		{"of a step without a name", "{kind: Task, spec: {steps: [{image: i, stdin: true}]}}", []string{
-			"spec.steps[0].stdin: v1 has no such field, and it has no effect: leave it out",
+			"spec.steps[0].stdin: this field does not exist in v1 and has no effect: remove it",
 		}},
 		{"not what has its effect under another name", "{kind: PipelineRun, spec: {timeout: 1h, pipelineRef: {name: a, bundle: b}, serviceAccountName: s}}", nil},
 		{"not of a status", "{kind: TaskRun, spec: {taskRef: {name: a}}, status: {cloudEvents: [], provenance: {configSource: {}}}}", nil},

@@ -161,7 +161,9 @@ func (w walk) taskRunTemplate(spec map[string]any) {
 // stays there on the way down, unless it was kept that it was a timeout.
 func (w walk) timeout(spec map[string]any) {
 	if timeout, ok := spec["timeout"]; ok && w.up {
-		spec["timeouts"] = map[string]any{"pipeline": timeout}
+		if timeout != nil {
+			spec["timeouts"] = map[string]any{"pipeline": timeout}
+		}
 		delete(spec, "timeout")
 	}
 }

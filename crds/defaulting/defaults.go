@@ -29,6 +29,9 @@ type Defaults struct {
 	// Resolver is for references that name neither an object nor a resolver:
 	// default-resolver-type. Default: none, and such a reference is refused.
 	Resolver string
+	// Release is the value of crds.AnnotationRelease on TaskRuns that have not started.
+	// Default: no annotation.
+	Release string
 }
 
 // RunTimeout is how long a run may take that does not say; 0 is for ever.

@@ -60,7 +60,7 @@ func TestTwiceIsOnce(t *testing.T) {
 	t.Run("a Task", func(t *testing.T) {
 		becomes(t, tekton.Task,
 			`spec: {params: [{name: a}, {name: b, default: [x]}, {name: c, default: {k: v}}, {name: d, properties: {k: {}}}, {name: e, type: array}], results: [{name: r}, {name: o, properties: {k: {}}}], steps: [{image: i, results: [{name: r}]}]}`,
-			`spec: {params: [{name: a, type: string}, {name: b, type: array, default: [x]}, {name: c, type: object, default: {k: v}}, {name: d, type: object, properties: {k: {type: string}}}, {name: e, type: array}], results: [{name: r, type: string}, {name: o, type: object, properties: {k: {type: string}}}], steps: [{image: i, results: [{name: r, type: string}]}]}`)
+			`spec: {params: [{name: a, type: string}, {name: b, type: array, default: [x]}, {name: c, type: object, default: {k: v}}, {name: d, type: object, properties: {k: {type: string}}}, {name: e, type: array}], results: [{name: r, type: string}, {name: o, type: object, properties: {k: {type: string}}}], steps: [{image: i, results: [{name: r}]}]}`)
 	})
 	t.Run("a StepAction", func(t *testing.T) {
 		becomes(t, tekton.StepAction, `spec: {image: i, params: [{name: a}], results: [{name: r}]}`, `spec: {image: i, params: [{name: a, type: string}], results: [{name: r, type: string}]}`)

@@ -1,6 +1,10 @@
 package defaulting
 
-import "millrace/crds"
+import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/crds"
+)
 
 // TaskRun fills in a TaskRun.
 func (d Defaults) TaskRun(run *crds.TaskRun) {
@@ -11,6 +15,9 @@ func (d Defaults) TaskRun(run *crds.TaskRun) {
 	spec.PodTemplate = MergePodTemplate(spec.PodTemplate, d.PodTemplate)
 	if spec.TaskSpec != nil {
 		d.TaskSpec(spec.TaskSpec)
+	}
+	if d.Release != "" && !run.HasStarted() {
+		metav1.SetMetaDataAnnotation(&run.ObjectMeta, crds.AnnotationRelease, d.Release)
 	}
 	if _, labelled := run.Labels[LabelManagedBy]; !labelled {
 		if run.Labels == nil {

@@ -66,7 +66,7 @@ func Evaluate(expression string) (bool, error) {
 	}
 	holds, ok := value.Value().(bool)
 	if !ok {
-		return false, fmt.Errorf("it is a %s, and must be true or false", value.Type().TypeName())
+		return false, fmt.Errorf("the expression has type %s: it must evaluate to true or false", value.Type().TypeName())
 	}
 	return holds, nil
 }
@@ -114,15 +114,15 @@ var constant = regexp.MustCompile(`^(true|false|-?[0-9]+(\.[0-9]+)?)$`)
 func (p Place) Literal(value string) (string, error) {
 	switch {
 	case p.escaped:
-		return "", errors.New("comes after a backslash")
+		return "", errors.New("follows a backslash: remove the backslash")
 	case p.quote == "" || p.quote == "\n":
 		if !constant.MatchString(value) {
-			return "", errors.New("is not within quotes, where its value can only be a number, true or false")
+			return "", errors.New("is unquoted and its value is not a number, true or false: put it in quotes")
 		}
 		return value, nil
 	case p.raw:
 		if strings.ContainsAny(value, "'\"\r\n") {
-			return "", errors.New("is within a raw string, where its value can have no quotes and no line ends")
+			return "", errors.New("is in a raw string and its value contains a quote or line break: use an ordinary string")
 		}
 		return value, nil
 	default:

@@ -7,7 +7,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"millrace/internal/intime"
+	"millrace/internal/testing/intime"
 )
 
 // Whatever a value is, where it may stand it is a value: the expression that it is put

@@ -69,7 +69,7 @@ func Draw(spec *crds.PipelineSpec, at *field.Path) (*Graph, []Fault) {
 	if circle := g.sort(len(spec.Tasks)); circle != "" {
 		l.fault(Fault{
 			Kind: Cycle, At: at.Child("tasks"), Value: circle,
-			Detail: "these tasks wait for each other in a cycle, and none could begin: take out one of these runAfter, or of the references to results that make one wait",
+			Detail: "cycle detected among these tasks: remove one of the runAfter entries or result references between them",
 		})
 	}
 	return g, l.faults
@@ -84,8 +84,24 @@ func (g *Graph) Find(name string) (at int, there bool) {
 func (g *Graph) add(tasks []crds.PipelineTask, final bool) {
 	for i := range tasks {
 		g.byName[tasks[i].Name] = len(g.Nodes)
-		g.Nodes = append(g.Nodes, Node{PipelineTask: single(&tasks[i]), Final: final})
+		g.Nodes = append(g.Nodes, Node{PipelineTask: single(&tasks[i]), Final: final, DynamicMatrix: usesTasks(tasks[i].Matrix)})
 	}
+}
+
+// usesTasks reports whether a value of the matrix refers to another task.
+func usesTasks(m *crds.Matrix) bool {
+	uses := false
+	walk{found: func(text Text) {
+		reference.EachTask(text.Text, func(r reference.Task) { uses = uses || text.Place == Matrix && r.Task != "" })
+	}}.matrix(m, nil)
+	return uses
+}
+
+// hasStaticMatrix reports whether the length of a task's matrix is known from the start,
+// so that a reference to it does not wait for the task.
+func (g *Graph) hasStaticMatrix(name string) bool {
+	i, ok := g.byName[name]
+	return ok && g.Nodes[i].Matrix != nil && !g.Nodes[i].DynamicMatrix
 }
 
 // single is a task without its matrix if that says nothing: to Tekton it is none, and the
@@ -134,8 +150,7 @@ func (l *linking) link(i int, at *field.Path) {
 			} else {
 				t.Refs = append(t.Refs, r)
 			}
-			t.DynamicMatrix = t.DynamicMatrix || text.Place == Matrix && r.Task != ""
-			if r.Task == "" || r.Kind == reference.State {
+			if r.Task == "" || r.Kind == reference.State || r.Kind == reference.MatrixLength && l.hasStaticMatrix(r.Task) {
 				return
 			}
 			if f, ok := l.need(i, r.Task); !ok {
@@ -156,11 +171,11 @@ func (l *linking) need(i int, name string) (f Fault, ok bool) {
 	case len(l.faults) >= mostFaults && (!there || other == i || l.Nodes[other].Final):
 		return f, false // which is not told
 	case !there:
-		return Fault{Kind: Missing, Final: t.Final, Detail: fmt.Sprintf("task %q depends on %q, which is no task of this pipeline: add a task of that name, or correct the name", t.Name, name)}, false
+		return Fault{Kind: Missing, Final: t.Final, Detail: fmt.Sprintf("task %q depends on %q, which is not in this pipeline: add that task, or correct the name", t.Name, name)}, false
 	case other == i:
-		return Fault{Kind: OnItself, Final: t.Final, Detail: fmt.Sprintf("task %q depends on itself: a task cannot wait for itself or use its own results", t.Name)}, false
+		return Fault{Kind: OnItself, Final: t.Final, Detail: fmt.Sprintf("task %q depends on itself: remove the runAfter entry or result reference", t.Name)}, false
 	case l.Nodes[other].Final:
-		return Fault{Kind: OnFinally, Final: t.Final, Detail: fmt.Sprintf("task %q depends on %q, which is in finally: nothing runs after that; use results of tasks only", t.Name, name)}, false
+		return Fault{Kind: OnFinally, Final: t.Final, Detail: fmt.Sprintf("task %q depends on finally task %q: depend only on entries of tasks", t.Name, name)}, false
 	case !t.Final: // those of finally wait for the whole graph
 		t.Needs = append(t.Needs, other)
 	}

@@ -1,6 +1,7 @@
 package reference
 
 import (
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -123,7 +124,14 @@ func IsStepResult(name string) bool {
 	return ok && strings.HasPrefix(name, "steps.") && step != "" && result != "" && !strings.ContainsAny(name, " \n\t'\"$")
 }
 
-// IsArtifact tells Tekton's names for artifacts, which are not served.
+var stepArtifact = regexp.MustCompile(`^steps\.[\w-]+\.(?:in|out)puts\.`)
+
+// IsStepArtifact reports whether a name starts with steps.<step>.inputs. or steps.<step>.outputs.
+func IsStepArtifact(name string) bool {
+	return strings.HasPrefix(name, "steps.") && stepArtifact.MatchString(name[:min(len(name), 128)]) // step names are shorter
+}
+
+// IsArtifact reports whether a name is one of Tekton's artifact variables.
 func IsArtifact(name string) bool {
 	if name == "artifacts.path" || name == "step.artifacts.path" {
 		return true

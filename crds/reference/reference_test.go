@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"millrace/crds"
-	"millrace/internal/intime"
+	"millrace/internal/testing/intime"
 )
 
 func TestEach(t *testing.T) {

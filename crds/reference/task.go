@@ -18,7 +18,7 @@ type Kind int
 // What of a task can be meant.
 const (
 	Result       Kind = iota // $(tasks.t.results.r), with [*], [i] or .key
-	Output                   // $(tasks.t.outputs), an artifact: orders, and is not replaced
+	Output                   // an artifact: $(tasks.t.outputs.a) or $(tasks.t.inputs.a)
 	MatrixLength             // $(tasks.t.matrix.length)
 	ResultLength             // $(tasks.t.matrix.r.length)
 	State                    // $(tasks.t.status), $(tasks.t.reason) or $(tasks.status)
@@ -43,7 +43,7 @@ func OfTask(name string) (r Task, ok bool) {
 	switch {
 	case rest == "status" || rest == "reason":
 		r.Kind = State
-	case rest == "outputs" || strings.HasPrefix(rest, "outputs."):
+	case IsArtifact(name):
 		r.Kind = Output
 	case rest == "matrix.length":
 		r.Kind = MatrixLength

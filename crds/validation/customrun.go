@@ -14,9 +14,9 @@ func CustomRun(run *crds.CustomRun, o Options) (errs field.ErrorList, warnings [
 	r.metadata(&run.ObjectMeta)
 	switch {
 	case spec.CustomRef == nil && spec.CustomSpec == nil:
-		r.required(at.Child("customRef"), "say what to run: refer to a custom task here, or write one in customSpec")
+		r.required(at.Child("customRef"), "specify customRef or customSpec")
 	case spec.CustomRef != nil && spec.CustomSpec != nil:
-		r.forbidden(at.Child("customSpec"), "a run has one custom task, and this one has customRef, too: leave one of them")
+		r.forbidden(at.Child("customSpec"), "customRef and customSpec are mutually exclusive: remove one of them")
 	case spec.CustomRef != nil:
 		r.customRunKind(spec.CustomRef.APIVersion, spec.CustomRef.Kind, at.Child("customRef"))
 	default:
@@ -26,10 +26,10 @@ func CustomRun(run *crds.CustomRun, o Options) (errs field.ErrorList, warnings [
 	r.params(spec.Params, at.Child("params"))
 	r.workspaceBindings(spec.Workspaces, at.Child("workspaces"))
 	if spec.Retries < 0 {
-		r.warn(at.Child("retries"), "it is negative, and means the same as 0: leave it out")
+		r.warn(at.Child("retries"), "a negative value is treated as 0: remove it")
 	}
 	if spec.Timeout != nil && spec.Timeout.Duration < 0 {
-		r.warn(at.Child("timeout"), "it is negative, and what that means the controller of the custom task decides: give it a time, or 0 for no limit")
+		r.warn(at.Child("timeout"), "a negative timeout is interpreted by the custom task's controller: use a positive duration, or 0 for no timeout")
 	}
 	return r.result()
 }
@@ -37,18 +37,18 @@ func CustomRun(run *crds.CustomRun, o Options) (errs field.ErrorList, warnings [
 // customRunKind: a controller finds its runs by both.
 func (r *report) customRunKind(apiVersion, kind string, at *field.Path) {
 	if apiVersion == "" {
-		r.required(at.Child("apiVersion"), "the controller of the custom task finds the run by it: write group/version, such as example.dev/v1")
+		r.required(at.Child("apiVersion"), "specify the custom task's group/version, such as example.dev/v1")
 	}
 	if kind == "" {
-		r.required(at.Child("kind"), "the controller of the custom task finds the run by it: write the kind")
+		r.required(at.Child("kind"), "specify the kind of the custom task")
 	}
 }
 
 func (r *report) customRunStatus(spec *crds.CustomRunSpec, at *field.Path) {
 	switch {
 	case spec.Status == "" && spec.StatusMessage != "":
-		r.forbidden(at.Child("statusMessage"), "it is a word about status, which is empty: set that, or leave it out")
+		r.forbidden(at.Child("statusMessage"), "statusMessage requires status: set status, or remove statusMessage")
 	case spec.Status != "" && spec.Status != crds.CustomRunSpecStatusCancelled:
-		r.warn(at.Child("status"), "%q does nothing: write %s to stop the run, or leave it out", spec.Status, crds.CustomRunSpecStatusCancelled)
+		r.warn(at.Child("status"), "%q has no effect: use %s to cancel the run, or remove it", spec.Status, crds.CustomRunSpecStatusCancelled)
 	}
 }

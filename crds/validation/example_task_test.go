@@ -21,6 +21,6 @@ func Example() {
 	fmt.Println(errs.ToAggregate())
 	fmt.Println(len(warnings), "warning")
 	// Output:
-	// spec.steps[1].args[0]: Invalid value: $(params.brunch): there is no such parameter: declare it in params, or correct the name
+	// spec.steps[1].args[0]: Invalid value: $(params.brunch): non-existent variable: declare it in params, or correct the name
 	// 1 warning
 }

@@ -25,12 +25,12 @@ func (r *report) unfitParams(given crds.Params, wanted crds.ParamSpecs, at *fiel
 		_, whole := reference.Whole(value.StringVal)
 		switch {
 		case !ok && spec.Default == nil:
-			r.warn(at.Index(i), "the run will fail: parameter %q has no default, and the run does not give it: add it to spec.params", cut(spec.Name))
+			r.warn(at.Index(i), "the run will fail: param %q has no value and no default: add it to spec.params", cut(spec.Name))
 		case !ok || has == want || whole:
 		case has == crds.ParamTypeObject && spec.Properties == nil:
-			r.required(at.Index(i).Child("properties"), "the run gives an object, and parameter %q is declared as of type %s: declare the keys of an object here, or give a value of that type", cut(spec.Name), cut(string(want)))
+			r.required(at.Index(i).Child("properties"), "param %q has type %s but the run passes an object: declare its properties, or pass a value of the declared type", cut(spec.Name), cut(string(want)))
 		default:
-			r.warn(at.Index(i), "the run will fail: parameter %q is of type %s, and the run gives it a value of type %s: change one of them", cut(spec.Name), cut(string(want)), has)
+			r.warn(at.Index(i), "the run will fail: param %q has type %s but the run passes a value of type %s: change one of them", cut(spec.Name), cut(string(want)), has)
 		}
 	}
 }

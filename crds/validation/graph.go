@@ -16,13 +16,16 @@ import (
 func (r *report) graph(spec *crds.PipelineSpec, at *field.Path) {
 	g, faults := graph.Draw(spec, at)
 	for _, f := range faults {
-		if f.Kind != graph.Cycle && !looksAt(f.Final, f.Place) {
+		switch {
+		case f.Kind == graph.Cycle: // not r.invalid, which omits a long value: it names the tasks
+			r.refuse(field.Invalid(f.At, f.Value, f.Detail))
+		case looksAt(f.Final, f.Place):
+			r.invalid(f.At, f.Value, "%s", f.Detail)
+		default:
 			r.fails(f.At, f.Value, "%s", f.Detail)
-			continue
 		}
-		r.invalid(f.At, f.Value, "%s", f.Detail)
 	}
-	t := tie{report: r, graph: g}
+	t := tie{report: r, graph: g, results: declaredResults(g)}
 	for i := range spec.Tasks {
 		t.task(&g.Nodes[i], at.Child("tasks").Index(i))
 	}
@@ -43,8 +46,25 @@ func looksAt(final bool, place graph.Place) bool {
 type tie struct {
 	*report
 
-	graph *graph.Graph
-	of    *graph.Node
+	graph   *graph.Graph
+	of      *graph.Node
+	results map[resultKey]crds.ParamType
+}
+
+type resultKey struct{ task, result string }
+
+// declaredResults indexes the types of the results that embedded tasks declare.
+func declaredResults(g *graph.Graph) map[resultKey]crds.ParamType {
+	types := map[resultKey]crds.ParamType{}
+	for _, node := range g.Nodes {
+		if node.TaskSpec == nil {
+			continue
+		}
+		for _, result := range node.TaskSpec.Results {
+			types[resultKey{node.Name, result.Name}] = defaulting.ParamType(crds.ParamSpec{Type: result.Type, Properties: result.Properties})
+		}
+	}
+	return types
 }
 
 func (t tie) task(of *graph.Node, at *field.Path) {
@@ -72,6 +92,16 @@ func (t tie) complain(refuse bool, text graph.Text, one reference.Task, why stri
 	t.fails(text.At, field.OmitValueType{}, "%s", what)
 }
 
+// misplacedState rejects a reference to a task's status where Tekton does. Elsewhere the
+// reference stays as text.
+func (t tie) misplacedState(reject bool, text graph.Text, one reference.Task, why string) {
+	if reject {
+		t.complain(true, text, one, why)
+		return
+	}
+	t.warn(text.At, "$(%s): %s", one.Name, why)
+}
+
 // reference looks at one. besides tells that the text has the result of a task, too,
 // which keeps Tekton from looking at states in it.
 func (t tie) reference(one reference.Task, text graph.Text, besides bool) {
@@ -82,14 +112,14 @@ func (t tie) reference(one reference.Task, text graph.Text, besides bool) {
 	early := text.Place == graph.Params || text.Place == graph.When
 	switch {
 	case one.Kind == reference.State && !t.of.Final:
-		t.complain(early && !besides, text, one, "how tasks have ended is known when all have: refer to it in finally, or to a result of the task")
+		t.misplacedState(early && !besides, text, one, "task status is available only in finally tasks: move the task to finally, or use a result")
 	case one.Kind == reference.State && one.Task != "" && (from == nil || from.Final):
-		t.complain(early && !besides, text, one, fmt.Sprintf("the pipeline has no task %q among its tasks: add it, or correct the name", one.Task))
-	case one.Kind == reference.Output:
-		t.complain(text.Place == graph.Params, text, one, "artifacts are not served: have the task leave a result instead")
+		t.misplacedState(early && !besides, text, one, fmt.Sprintf("task %q is not in the pipeline's tasks: add it, or correct the name", one.Task))
+	case one.Kind == reference.Output && !t.Artifacts:
+		t.complain(text.Place == graph.Params, text, one, artifactsDisabled)
 	case from == nil || one.Kind == reference.State: // which the graph has told
 	case (one.Kind == reference.MatrixLength || one.Kind == reference.ResultLength) && from.Matrix == nil:
-		t.complain(false, text, one, fmt.Sprintf("task %q has no matrix: take the reference out", one.Task))
+		t.complain(false, text, one, fmt.Sprintf("task %q has no matrix: remove the reference", one.Task))
 	case one.Kind == reference.Result:
 		t.result(one, text, from)
 	}
@@ -100,18 +130,15 @@ func (t tie) reference(one reference.Task, text graph.Text, besides bool) {
 func (t tie) result(one reference.Task, text graph.Text, from *graph.Node) {
 	looks := text.Place == graph.Params && !t.of.Final
 	if from.Matrix != nil && !one.Whole {
-		t.complain(looks, text, one, fmt.Sprintf("task %q has a run for each combination of its matrix, and each leaves a result: refer to all of them, as $(tasks.%s.results.%s[*])", one.Task, one.Task, one.Result))
+		t.complain(looks, text, one, fmt.Sprintf("task %q has a matrix, so its results are aggregated: use $(tasks.%s.results.%s[*])", one.Task, one.Task, one.Result))
 		return
 	}
 	if from.TaskSpec == nil || from.TaskSpec.IsCustom() {
 		return
 	}
-	for _, declared := range from.TaskSpec.Results {
-		if declared.Name != one.Result {
-			continue
-		}
-		if kind := defaulting.ParamType(crds.ParamSpec{Type: declared.Type, Properties: declared.Properties}); from.Matrix != nil && kind != crds.ParamTypeString {
-			t.complain(looks, text, one, fmt.Sprintf("it is of type %s, and of the runs of a matrix only results of type string can be put together: declare it as a string", kind))
+	if kind, declared := t.results[resultKey{one.Task, one.Result}]; declared {
+		if from.Matrix != nil && kind != crds.ParamTypeString {
+			t.complain(looks, text, one, fmt.Sprintf("the result has type %s, but a matrix aggregates only strings: declare it as a string", kind))
 		}
 		return
 	}

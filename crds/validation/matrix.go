@@ -37,11 +37,11 @@ func (r *report) matrix(t *crds.PipelineTask, at *field.Path) {
 	names := matrixNames(m)
 	for i, param := range t.Params {
 		if names[param.Name] {
-			r.forbidden(at.Child("params").Index(i), "%q is in the matrix, too, and a run gets one value: leave one of them", param.Name)
+			r.forbidden(at.Child("params").Index(i), "param %q is also in the matrix: remove one of them", param.Name)
 		}
 	}
 	if most := r.maxMatrix(); combinations(m, most) > most {
-		r.invalid(inside, field.OmitValueType{}, "it has more than %d combinations, each of which would be a run: give it fewer, or have default-max-matrix-combinations-count raised in the ConfigMap config-defaults", most)
+		r.invalid(inside, field.OmitValueType{}, "the matrix has more than %d combinations: reduce them, or raise default-max-matrix-combinations-count in the config-defaults ConfigMap", most)
 	}
 }
 
@@ -50,7 +50,7 @@ func (r *report) matrix(t *crds.PipelineTask, at *field.Path) {
 func (r *report) matrixValue(param crds.Param, want crds.ParamType, at *field.Path) {
 	_, whole := reference.Whole(param.Value.StringVal)
 	if kind := defaulting.ValueType(param.Value); kind != want && !whole {
-		r.warn(at.Child("value"), "the run will fail: it is of type %s and must be of type %s: write it as that", kind, want)
+		r.warn(at.Child("value"), "the run will fail: the value has type %s: change it to type %s", kind, want)
 	}
 }
 

@@ -8,6 +8,12 @@ type Options struct {
 	// Alpha allows fields that Tekton has behind enable-api-fields: alpha, where they are
 	// served. Default: they are refused.
 	Alpha bool
+	// Stable rejects beta fields: enable-api-fields: stable.
+	Stable bool
+	// Artifacts allows artifact variables: feature flag enable-artifacts.
+	Artifacts bool
+	// DisableInlineSpec lists the kinds that may not embed a spec: taskrun, pipelinerun, pipeline.
+	DisableInlineSpec []string
 	// ParamEnum allows enum in the declaration of a parameter: feature flag
 	// enable-param-enum. Default: refused.
 	ParamEnum bool
@@ -22,6 +28,8 @@ type Options struct {
 	// Resolver tells whether a resolver of that name may be asked; one that may not is
 	// warned about. Default: any may.
 	Resolver func(name string) bool
+	// CheckResolver returns why a known resolver is disabled, for a warning. Optional.
+	CheckResolver func(name string) error
 	// Strict refuses what Tekton's admission accepts and cannot work, instead of warning
 	// of it: for who is about to run the object. Default:
 	// warnings.

@@ -20,7 +20,7 @@ var (
 // params looks at values that somebody gives. Names that differ in capitals only are one.
 func (r *report) params(given crds.Params, at *field.Path) {
 	twice(given, func(p crds.Param) string { return strings.ToLower(p.Name) }, func(i int, name string) {
-		r.invalid(at.Index(i).Child("name"), given[i].Name, "there is another value for %q before, and names that differ in capitals only are one: leave one of them", name)
+		r.invalid(at.Index(i).Child("name"), given[i].Name, "duplicate param %q (names are case-insensitive): remove one of them", name)
 	})
 }
 
@@ -35,7 +35,7 @@ func (r *report) paramSpecs(specs crds.ParamSpecs, at *field.Path) {
 // paramTypes looks at what a pipeline declares, which may have any name.
 func (r *report) paramTypes(specs crds.ParamSpecs, at *field.Path) {
 	twice(specs, func(p crds.ParamSpec) string { return p.Name }, func(i int, name string) {
-		r.invalid(at.Index(i).Child("name"), name, "the parameter is declared before: leave one declaration")
+		r.invalid(at.Index(i).Child("name"), name, "duplicate param: remove one of the declarations")
 	})
 	for i, spec := range specs {
 		r.paramSpec(spec, at.Index(i))
@@ -48,7 +48,7 @@ func (r *report) paramSpec(spec crds.ParamSpec, at *field.Path) {
 		return
 	}
 	if spec.Default != nil && defaulting.ValueType(*spec.Default) != kind {
-		r.invalid(at.Child("default"), field.OmitValueType{}, "it is a value of type %s, and the type of the parameter is %s: change one of them", defaulting.ValueType(*spec.Default), kind)
+		r.invalid(at.Child("default"), field.OmitValueType{}, "the default has type %s but the param has type %s: change one of them", defaulting.ValueType(*spec.Default), kind)
 	}
 	r.properties(spec.Properties, at.Child("properties"))
 	r.enum(spec, kind, at)
@@ -57,12 +57,12 @@ func (r *report) paramSpec(spec crds.ParamSpec, at *field.Path) {
 func (r *report) paramName(spec crds.ParamSpec, at *field.Path) {
 	if defaulting.ParamType(spec) != crds.ParamTypeObject {
 		if !paramName.MatchString(spec.Name) {
-			r.invalid(at.Child("name"), spec.Name, "a name can have letters, digits, _, - and ., with a letter or _ first: choose another")
+			r.invalid(at.Child("name"), spec.Name, "invalid param name: use letters, digits, _, - and ., starting with a letter or _")
 		}
 		return
 	}
 	if !objectName.MatchString(spec.Name) {
-		r.invalid(at.Child("name"), spec.Name, "the name of an object can have letters, digits, _ and -, with a letter or _ first; a dot comes before a key: choose another")
+		r.invalid(at.Child("name"), spec.Name, "invalid object param name: use letters, digits, _ and -, starting with a letter or _")
 	}
 	for _, key := range slices.Sorted(maps.Keys(spec.Properties)) {
 		r.keyName(key, at.Child("properties").Key(key))
@@ -71,7 +71,7 @@ func (r *report) paramName(spec crds.ParamSpec, at *field.Path) {
 
 func (r *report) keyName(key string, at *field.Path) {
 	if !objectName.MatchString(key) {
-		r.invalid(at, key, "a key can have letters, digits, _ and -, with a letter or _ first: choose another")
+		r.invalid(at, key, "invalid key: use letters, digits, _ and -, starting with a letter or _")
 	}
 }
 
@@ -109,14 +109,14 @@ func (r *report) enum(spec crds.ParamSpec, kind crds.ParamType, at *field.Path) 
 	case len(spec.Enum) == 0:
 		return
 	case !r.ParamEnum:
-		r.forbidden(at, "it needs the feature flag enable-param-enum: set that to \"true\" in the ConfigMap feature-flags, or leave enum out")
+		r.forbidden(at, "enum is disabled: set enable-param-enum to \"true\" in the feature-flags ConfigMap, or remove enum")
 	case kind != crds.ParamTypeString:
-		r.forbidden(at, "it is for parameters of type string, and this one is of type %s: leave it out", kind)
+		r.forbidden(at, "enum requires type string but the param has type %s: remove enum", kind)
 	}
 	twice(spec.Enum, func(value string) string { return value }, func(i int, value string) {
-		r.invalid(at.Index(i), value, "the value is there before: leave one of them")
+		r.invalid(at.Index(i), value, "duplicate enum value: remove one of them")
 	})
 	if spec.Default != nil && spec.Default.StringVal != "" && !slices.Contains(spec.Enum, spec.Default.StringVal) {
-		r.invalid(at, field.OmitValueType{}, "the default is not among the values: add it, or choose another default")
+		r.invalid(at, field.OmitValueType{}, "the default is not in the enum: add it, or choose another default")
 	}
 }

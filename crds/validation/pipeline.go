@@ -13,6 +13,7 @@ import (
 func Pipeline(pipeline *crds.Pipeline, o Options) (field.ErrorList, []string) {
 	r := &report{Options: o}
 	r.metadata(&pipeline.ObjectMeta)
+	r.annotations(crds.KindPipeline, pipeline.Annotations, nil)
 	at := field.NewPath("spec")
 	r.pipelineSpec(&pipeline.Spec, at)
 	r.pipelineUses(&pipeline.Spec, at)
@@ -40,7 +41,7 @@ func (r *report) pipelineTasks(spec *crds.PipelineSpec, at *field.Path) {
 	tasks, finally := at.Child("tasks"), at.Child("finally")
 	switch {
 	case len(spec.Tasks) == 0 && len(spec.Finally) > 0:
-		r.required(tasks, "tasks of finally run when others have ended, and there are none: make them tasks")
+		r.required(tasks, "tasks must not be empty when finally is set: add a task, or move one from finally")
 	case len(spec.Tasks) == 0 && empty(spec):
 		r.required(tasks, "a pipeline needs at least one task")
 	case len(spec.Tasks) == 0:
@@ -54,7 +55,7 @@ func (r *report) pipelineTasks(spec *crds.PipelineSpec, at *field.Path) {
 		t, at := &spec.Finally[i], finally.Index(i)
 		r.pipelineTask(t, names, at)
 		if len(t.RunAfter) > 0 {
-			r.forbidden(at.Child("runAfter"), "tasks of finally begin when all tasks have ended, all at once: leave it out")
+			r.forbidden(at.Child("runAfter"), "finally tasks run in parallel after all other tasks: remove runAfter")
 		}
 	}
 	r.lastContexts(spec.Tasks, tasks)
@@ -70,11 +71,11 @@ func empty(spec *crds.PipelineSpec) bool {
 // pipelineWorkspaces looks at what a pipeline asks for.
 func (r *report) pipelineWorkspaces(declared []crds.PipelineWorkspaceDeclaration, at *field.Path) {
 	twice(declared, func(w crds.PipelineWorkspaceDeclaration) string { return w.Name }, func(i int, name string) {
-		r.invalid(at.Index(i).Child("name"), name, "the workspace is declared before: leave one declaration")
+		r.invalid(at.Index(i).Child("name"), name, "duplicate workspace: remove one of the declarations")
 	})
 	for i, w := range declared {
 		if w.Name == "" {
-			r.required(at.Index(i).Child("name"), "tasks name the workspace by it")
+			r.required(at.Index(i).Child("name"), "specify the name of the workspace")
 		}
 	}
 }
@@ -108,10 +109,22 @@ func isPlain(t crds.PipelineTask) bool {
 	return t.TaskSpec != nil && t.TaskSpec.APIVersion == "" && len(t.TaskSpec.Steps) > 0
 }
 
+// passedParams returns the names of the params that a pipeline task passes to its run.
+func passedParams(t *crds.PipelineTask) map[string]bool {
+	passed := map[string]bool{}
+	if t.Matrix != nil {
+		passed = matrixNames(t.Matrix)
+	}
+	for _, p := range t.Params {
+		passed[p.Name] = true
+	}
+	return passed
+}
+
 // embeddedUses holds such a task to what it declares itself, and to what is known beyond.
 func (r *report) embeddedUses(t *crds.PipelineTask, known *scope, at *field.Path) {
 	s := scopeOf(&t.TaskSpec.TaskSpec)
-	s.beyond = known
+	s.beyond, s.passed = known, passedParams(t)
 	for _, w := range t.Workspaces {
 		s.workspaces[w.Name] = true
 	}

@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
-	"millrace/internal/intime"
+	"millrace/internal/testing/intime"
 )
 
 // pipelineOf has so many tasks in rows of ten, of which each needs five of the row

@@ -13,7 +13,7 @@ import (
 
 // lastContexts looks for variables of the scope "context" that nobody knows. Tekton
 // looks at the last task of a list alone, and at its parameters; in others they stay as
-// they are written, and ours ends such a run.
+// they are written.
 func (r *report) lastContexts(tasks []crds.PipelineTask, at *field.Path) {
 	known := contexts()
 	for i := range tasks {
@@ -34,10 +34,10 @@ func (r *report) lastContexts(tasks []crds.PipelineTask, at *field.Path) {
 }
 
 func (r *report) unknownContext(looks bool, scope, name string, names []string, at *field.Path) {
-	const what = "$(%s) is not known, and of %s there is %s: correct the name"
+	const what = "unknown variable $(%s), %s has only %s: correct the name"
 	if looks {
 		r.invalid(at, "$("+name+")", what, name, scope, strings.Join(names, ", "))
 		return
 	}
-	r.fails(at, "$("+name+")", what, name, scope, strings.Join(names, ", "))
+	r.warn(at, what, name, scope, strings.Join(names, ", "))
 }

@@ -25,7 +25,7 @@ func (r *report) pipelineResults(spec *crds.PipelineSpec, at *field.Path) {
 		sources["finally."+t.Name] = true
 	}
 	twice(spec.Results, func(result crds.PipelineResult) string { return result.Name }, func(i int, name string) {
-		r.warn(at.Index(i).Child("name"), "there is a result %q before, and a run shows both: choose another", name)
+		r.warn(at.Index(i).Child("name"), "duplicate result %q, both will appear in the status: rename one of them", name)
 	})
 	for i, result := range spec.Results {
 		r.pipelineResult(result.Value, sources, at.Index(i).Child("value"))
@@ -38,10 +38,10 @@ func (r *report) pipelineResult(value crds.ParamValue, sources map[string]bool, 
 		if found++; source == "" || sources[source] || value.StringVal != "" {
 			return
 		}
-		r.fails(at, field.OmitValueType{}, "there is no %s in the pipeline: correct the name", source)
+		r.fails(at, field.OmitValueType{}, "%s is not in the pipeline: correct the name", source)
 	})
 	if found == 0 {
-		r.invalid(at, field.OmitValueType{}, "a result of a pipeline comes from its tasks: write $(tasks.<task>.results.<name>), or $(finally.<task>.results.<name>)")
+		r.invalid(at, field.OmitValueType{}, "a pipeline result must refer to a task result: use $(tasks.<task>.results.<name>) or $(finally.<task>.results.<name>)")
 		return
 	}
 	r.resultText(value.StringVal, sources, at)
@@ -52,15 +52,15 @@ func (r *report) pipelineResult(value crds.ParamValue, sources map[string]bool, 
 func (r *report) resultText(text string, sources map[string]bool, at *field.Path) {
 	first, rest, refers := strings.Cut(text, "$")
 	if refers && first != "" && !r.Strict {
-		r.invalid(at, text, "a result of a pipeline begins with a reference: leave out the text before it, or have a task put it there")
+		r.invalid(at, text, "a pipeline result must start with a result reference: remove the prefix, or add it in the task")
 		return
 	}
 	reference.Each("$"+rest, func(name string) {
 		switch source := resultSource(name); {
 		case source == "":
-			r.invalid(at, "$("+name+")", "only results of tasks are known here: write $(tasks.<task>.results.<name>), or $(finally.<task>.results.<name>)")
+			r.invalid(at, "$("+name+")", "only task results are allowed here: use $(tasks.<task>.results.<name>) or $(finally.<task>.results.<name>)")
 		case !sources[source]:
-			r.invalid(at, "$("+name+")", "the pipeline has no such task there: correct the name, or write finally for one of finally and tasks for any other")
+			r.invalid(at, "$("+name+")", "task not found: correct the name, and use the prefix finally for finally tasks and tasks for the others")
 		}
 	})
 }

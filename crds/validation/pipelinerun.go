@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
+	"millrace/crds/defaulting"
 	"millrace/crds/reference"
 )
 
@@ -38,7 +39,9 @@ func RunningPipelineRun(run *crds.PipelineRun, o Options) field.ErrorList {
 func (r *report) pipelineRun(run *crds.PipelineRun) {
 	spec, at := &run.Spec, field.NewPath("spec")
 	r.metadata(&run.ObjectMeta)
+	r.annotations(crds.KindPipelineRun, run.Annotations, nil)
 	r.pipelineOfRun(spec, at)
+	r.inlineSpec(spec.PipelineSpec != nil, "pipelinerun", at, "pipeline")
 	r.params(spec.Params, at.Child("params"))
 	for i, param := range spec.Params {
 		r.noResults(param, at.Child("params").Index(i).Child("value"))
@@ -48,7 +51,7 @@ func (r *report) pipelineRun(run *crds.PipelineRun) {
 	r.taskRunSpecs(spec, at.Child("taskRunSpecs"))
 	r.podTemplate(spec.TaskRunTemplate.PodTemplate, at.Child("taskRunTemplate", "podTemplate"))
 	twice(spec.Workspaces, func(b crds.WorkspaceBinding) string { return b.Name }, func(i int, name string) {
-		r.invalid(at.Child("workspaces").Index(i).Child("name"), name, "the workspace is bound before: leave one of them")
+		r.invalid(at.Child("workspaces").Index(i).Child("name"), name, "duplicate workspace binding: remove one of them")
 	})
 	for i, b := range spec.Workspaces {
 		r.workspaceBinding(b, at.Child("workspaces").Index(i))
@@ -58,9 +61,9 @@ func (r *report) pipelineRun(run *crds.PipelineRun) {
 func (r *report) pipelineOfRun(spec *crds.PipelineRunSpec, at *field.Path) {
 	switch {
 	case spec.PipelineRef == nil && spec.PipelineSpec == nil:
-		r.required(at.Child("pipelineRef"), "say what to run: name a Pipeline here, or write one in pipelineSpec")
+		r.required(at.Child("pipelineRef"), "specify pipelineRef or pipelineSpec")
 	case spec.PipelineRef != nil && spec.PipelineSpec != nil:
-		r.forbidden(at.Child("pipelineSpec"), "a run has one pipeline, and this one has pipelineRef, too: leave one of them")
+		r.forbidden(at.Child("pipelineSpec"), "pipelineRef and pipelineSpec are mutually exclusive: remove one of them")
 	}
 	if ref := spec.PipelineRef; ref != nil {
 		r.ref(ref.Name, ref.ResolverRef, at.Child("pipelineRef"))
@@ -76,7 +79,7 @@ func (r *report) noResults(param crds.Param, at *field.Path) {
 		}
 	})
 	if first != "" {
-		r.invalid(at, field.OmitValueType{}, "$(%s): what tasks leave is not known when the run begins: refer to it in the params of a task, or in the results of the pipeline", first)
+		r.invalid(at, field.OmitValueType{}, "$(%s): task results are not available in a run's params: use it in a task's params or in the pipeline's results", first)
 	}
 }
 
@@ -89,17 +92,21 @@ func (r *report) pipelineRunStatus(run *crds.PipelineRun, at *field.Path) {
 	case run.Spec.Status != "" && !slices.Contains(known, run.Spec.Status):
 		r.refuse(field.NotSupported(at, run.Spec.Status, known))
 	case run.IsPending() && run.HasStarted():
-		r.forbidden(at, "the run has started, and cannot wait any more: cancel it with %s", crds.PipelineRunSpecStatusCancelled)
+		r.forbidden(at, "a run that has started cannot become pending: to stop it, use %s", crds.PipelineRunSpecStatusCancelled)
 	}
 }
 
 // taskRunSpecs are what the runs of single tasks get.
 func (r *report) taskRunSpecs(spec *crds.PipelineRunSpec, at *field.Path) {
 	twice(spec.TaskRunSpecs, func(s crds.PipelineTaskRunSpec) string { return s.PipelineTaskName }, func(i int, name string) {
-		r.warn(at.Index(i).Child("pipelineTaskName"), "there is one for task %q before, and this alone counts: put them together", name)
+		r.warn(at.Index(i).Child("pipelineTaskName"), "duplicate entry for task %q, only the last one applies: merge them", name)
 	})
 	for i, one := range spec.TaskRunSpecs {
 		at := at.Index(i)
+		r.betaOverrides(len(one.StepSpecs), len(one.SidecarSpecs), one.ComputeResources != nil, at)
+		if one.Metadata != nil {
+			r.annotations(crds.KindTaskRun, one.Metadata.Annotations, at)
+		}
 		r.stepSpecs(one.StepSpecs, at.Child("stepSpecs"))
 		r.sidecarSpecs(one.SidecarSpecs, at.Child("sidecarSpecs"))
 		if one.ComputeResources != nil {
@@ -121,7 +128,7 @@ func (r *report) missingOfRun(run *crds.PipelineRun, at *field.Path) {
 	}
 	for i, w := range spec.Workspaces {
 		if !w.Optional && !bound[w.Name] {
-			r.warn(at.Child("workspaces").Index(i), "the run will fail: it does not bind workspace %q: add it to spec.workspaces, or make it optional", w.Name)
+			r.warn(at.Child("workspaces").Index(i), "the run will fail: workspace %q is not bound: add it to spec.workspaces, or make it optional", w.Name)
 		}
 	}
 	tasks := map[string]bool{}
@@ -150,7 +157,7 @@ func (r *report) inlineUses(run *crds.PipelineRun, at *field.Path) {
 	}
 	for i := range spec.Finally {
 		t, at := &spec.Finally[i], at.Child("finally").Index(i)
-		r.doubt(func(r *report) { r.paramUses(t, known, at) })
+		r.paramUses(t, &scope{beyond: known, open: true}, at)
 		if isPlain(*t) {
 			s := scopeOf(&t.TaskSpec.TaskSpec)
 			s.open = true
@@ -180,13 +187,15 @@ func (r *report) inlineNames(run *crds.PipelineRun, at *field.Path) {
 	}
 }
 
-// doubt is a look at what Tekton's admission does not look at: what is wrong there, the
-// run finds out.
-func (r *report) doubt(look func(*report)) {
-	aside := &report{Options: r.Options}
-	look(aside)
-	for _, err := range aside.errs {
-		r.fails(field.NewPath(err.Field), field.OmitValueType{}, "%s", err.Detail)
+// addTaskParam adds a param that a pipeline task passes. The keys of an object are merged
+// with those that are already known.
+func (s *scope) addTaskParam(p crds.Param) {
+	known, ok := s.params[p.Name]
+	switch {
+	case !ok:
+		s.params[p.Name] = param{kind: defaulting.ValueType(p.Value), keys: keysOf(p.Value)}
+	case known.keys != nil:
+		maps.Copy(known.keys, keysOf(p.Value))
 	}
 }
 
@@ -200,9 +209,7 @@ func inlineScope(run *crds.PipelineRun) *scope {
 	}
 	for _, t := range spec.Tasks {
 		for _, p := range t.Params {
-			if _, there := s.params[p.Name]; !there {
-				s.give(crds.Params{p}, nil)
-			}
+			s.addTaskParam(p)
 		}
 		for _, w := range t.Workspaces {
 			s.workspaces[w.Name] = true

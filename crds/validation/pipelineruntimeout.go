@@ -36,9 +36,9 @@ func (r *report) part(part *metav1.Duration, whole time.Duration, at *field.Path
 	switch {
 	case part == nil || whole <= 0 || part.Duration < 0:
 	case part.Duration == 0:
-		r.invalid(at, "0s", "it has no limit, and the whole run has %s: give it one, or set timeouts.pipeline to 0", whole)
+		r.invalid(at, "0s", "0 means no timeout, but timeouts.pipeline is %s: set a duration, or set timeouts.pipeline to 0", whole)
 	case part.Duration > whole:
-		r.invalid(at, part.Duration.String(), "it is longer than the whole run may take, which is %s: make it shorter, or timeouts.pipeline longer", whole)
+		r.invalid(at, part.Duration.String(), "exceeds timeouts.pipeline (%s): shorten it, or raise timeouts.pipeline", whole)
 	}
 }
 
@@ -46,9 +46,9 @@ func (r *report) part(part *metav1.Duration, whole time.Duration, at *field.Path
 func (r *report) parts(tasks, finally, whole time.Duration, at *field.Path) {
 	switch {
 	case whole == 0 && tasks+finally > 0 && !r.Strict:
-		r.forbidden(at.Child("finally"), "timeouts.pipeline is 0, and of a run without a limit only tasks or finally can have one: leave one of them out, or give timeouts.pipeline at least %s", tasks+finally)
+		r.forbidden(at.Child("finally"), "tasks and finally cannot both be set when timeouts.pipeline is 0: remove one of them, or set timeouts.pipeline to at least %s", tasks+finally)
 	case whole > 0 && tasks <= whole && finally <= whole && tasks+finally > whole:
-		r.invalid(at.Child("finally"), finally.String(), "together with tasks it is %s, and the whole run may take %s: make one of them shorter, or timeouts.pipeline longer", tasks+finally, whole)
+		r.invalid(at.Child("finally"), finally.String(), "tasks plus finally (%s) exceeds timeouts.pipeline (%s): shorten one of them, or raise timeouts.pipeline", tasks+finally, whole)
 	}
 }
 
@@ -63,7 +63,7 @@ func (r *report) timeoutsOfTasks(spec *crds.PipelineRunSpec, whole time.Duration
 	}
 	for i, one := range spec.TaskRunSpecs {
 		if one.Timeout != nil && one.Timeout.Duration > most {
-			r.invalid(at.Index(i).Child("timeout"), one.Timeout.Duration.String(), "it is longer than %s, which is %s: make it shorter, or that longer", name, most)
+			r.invalid(at.Index(i).Child("timeout"), one.Timeout.Duration.String(), "exceeds %s (%s): shorten it, or raise that timeout", name, most)
 		}
 	}
 }

@@ -18,5 +18,6 @@ func PipelineRunUpdate(now, old *crds.PipelineRun, o Options) field.ErrorList {
 		waits:   now.IsPending() && !old.IsPending(),
 		cancel:  string(crds.PipelineRunSpecStatusCancelled),
 	})
+	r.rerunUnchanged(now, old)
 	return r.errs
 }

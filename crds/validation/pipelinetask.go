@@ -15,33 +15,37 @@ import (
 func (r *report) pipelineTask(t *crds.PipelineTask, names map[string]bool, at *field.Path) {
 	switch {
 	case len(validation.IsDNS1123Label(t.Name)) > 0:
-		r.invalid(at.Child("name"), t.Name, "a task's name is part of the names of its runs: up to %d lower-case letters, digits and -, with a letter or a digit first and last", maxName)
+		r.invalid(at.Child("name"), t.Name, "invalid task name: use at most %d lowercase letters, digits and -, starting and ending with a letter or digit", maxName)
 	case names[t.Name]:
-		r.invalid(at.Child("name"), t.Name, "a task before it has that name, and others could not tell them apart: choose another")
+		r.invalid(at.Child("name"), t.Name, "duplicate task name: rename one of the tasks")
 	}
 	names[t.Name] = true
 	r.whatToRun(t, at)
+	r.betaField(t.OnError != "", at, "onError")
+	r.betaField(t.Matrix != nil && len(t.Matrix.Params)+len(t.Matrix.Include) > 0, at, "matrix")
 	r.taskOnError(t, at)
 	r.when(t.When, at.Child("when"))
 	r.taskParams(t.Params, at.Child("params"))
 	r.matrix(t, at)
 	if t.Retries < 0 {
-		r.warn(at.Child("retries"), "it is negative, and means the same as 0: leave it out")
+		r.warn(at.Child("retries"), "a negative value is treated as 0: remove it")
 	}
 	if t.Timeout != nil && t.Timeout.Duration < 0 {
-		r.fails(at.Child("timeout"), t.Timeout.Duration.String(), "it is negative: give it a time, or 0 for no limit")
+		r.fails(at.Child("timeout"), t.Timeout.Duration.String(), "must not be negative: use a duration such as 90s or 1h30m, or 0 for no timeout")
 	}
 }
 
 // whatToRun wants exactly one thing to run, and that in order.
 func (r *report) whatToRun(t *crds.PipelineTask, at *field.Path) {
 	r.alpha(t, at)
+	r.inlineSpec(t.TaskSpec != nil, "pipeline", at, "task")
+	r.inlineSpec(t.PipelineSpec != nil, "pipeline", at, "pipeline")
 	switch given := whatIsGiven(t); len(given) {
 	case 0:
-		r.required(at.Child("taskRef"), "say what to run: taskRef for a Task of the cluster, or taskSpec for one that is given here")
+		r.required(at.Child("taskRef"), "specify taskRef or taskSpec")
 	case 1:
 	default:
-		r.forbidden(at.Child(given[1]), "a task runs one thing, and this one has %s: leave one of them", strings.Join(given, " and "))
+		r.forbidden(at.Child(given[1]), "%s are mutually exclusive: keep only one", strings.Join(given, " and "))
 	}
 	if t.TaskRef != nil {
 		r.taskRef(t.TaskRef, at.Child("taskRef"))
@@ -75,7 +79,7 @@ func whatIsGiven(t *crds.PipelineTask) []string {
 
 // alpha keeps pipelines from being tasks of others, unless that is allowed.
 func (r *report) alpha(t *crds.PipelineTask, at *field.Path) {
-	const need = "it needs the feature flag enable-api-fields: set that to \"alpha\" in the ConfigMap feature-flags, or make the tasks of that pipeline tasks of this one"
+	const need = "nested pipelines are disabled: set enable-api-fields to \"alpha\" in the feature-flags ConfigMap, or move the tasks into this pipeline"
 	if t.PipelineRef != nil && !r.Alpha {
 		r.forbidden(at.Child("pipelineRef"), need)
 	}
@@ -89,7 +93,7 @@ func (r *report) alpha(t *crds.PipelineTask, at *field.Path) {
 func (r *report) taskRef(ref *crds.TaskRef, at *field.Path) {
 	switch {
 	case ref.Kind == "ClusterTask" && ref.APIVersion == "":
-		r.invalid(at.Child("apiVersion"), "", "there are no ClusterTasks any more: make it a Task of a namespace, and refer to it with resolver: cluster")
+		r.invalid(at.Child("apiVersion"), "", "ClusterTasks were removed: create a Task and refer to it with resolver: cluster")
 	case ref.APIVersion != "" || ref.Kind != "" && ref.Kind != crds.KindTask:
 		r.customKind(ref.APIVersion, ref.Kind, at)
 	default:
@@ -99,11 +103,12 @@ func (r *report) taskRef(ref *crds.TaskRef, at *field.Path) {
 
 // embedded looks at a task that is given in the pipeline.
 func (r *report) embedded(t *crds.EmbeddedTask, at *field.Path) {
+	r.annotations(crds.KindTask, t.Metadata.Annotations, at)
 	if len(t.Steps) > 0 && t.APIVersion != "" {
-		r.forbidden(at.Child("apiVersion"), "it is for custom tasks, and this one has steps: leave one of them out")
+		r.forbidden(at.Child("apiVersion"), "this field is for custom tasks and cannot be combined with steps: remove one of them")
 	}
 	if len(t.Steps) > 0 && t.Kind != "" {
-		r.forbidden(at.Child("kind"), "it is for custom tasks, and this one has steps: leave one of them out")
+		r.forbidden(at.Child("kind"), "this field is for custom tasks and cannot be combined with steps: remove one of them")
 	}
 	if t.APIVersion != "" || t.Kind != "" && t.Kind != crds.KindTask {
 		r.customKind(t.APIVersion, t.Kind, at)
@@ -120,12 +125,12 @@ func (r *report) customKind(apiVersion, kind string, at *field.Path) {
 	group, version, _ := strings.Cut(apiVersion, "/")
 	switch {
 	case apiVersion == "":
-		r.required(at.Child("apiVersion"), "a custom task is found by apiVersion and kind: write group/version, or leave out kind for a Task")
+		r.required(at.Child("apiVersion"), "a custom task requires apiVersion: specify group/version, or remove kind to run a Task")
 	case group == "" || version == "" || strings.Contains(version, "/"):
-		r.invalid(at.Child("apiVersion"), apiVersion, "write group/version, such as example.dev/v1")
+		r.invalid(at.Child("apiVersion"), apiVersion, "invalid apiVersion: use group/version, such as example.dev/v1")
 	}
 	if kind == "" {
-		r.required(at.Child("kind"), "a custom task is found by apiVersion and kind: write the kind, or leave out apiVersion for a Task")
+		r.required(at.Child("kind"), "a custom task requires kind: specify it, or remove apiVersion to run a Task")
 	}
 }
 
@@ -139,13 +144,13 @@ func (r *report) taskOnError(t *crds.PipelineTask, at *field.Path) {
 	case !slices.Contains(known, t.OnError):
 		r.refuse(field.NotSupported(at, t.OnError, known))
 	case t.OnError == crds.PipelineTaskContinue && t.Retries > 0:
-		r.forbidden(at, "a failure that is ignored is not tried again: leave out retries, or onError")
+		r.forbidden(at, "onError: continue cannot be combined with retries: remove one of them")
 	}
 }
 
 // taskParams are what a task of a pipeline is given. Capitals count here.
 func (r *report) taskParams(given crds.Params, at *field.Path) {
 	twice(given, func(p crds.Param) string { return p.Name }, func(i int, name string) {
-		r.invalid(at.Index(i).Child("name"), name, "there is another value for it before: leave one of them")
+		r.invalid(at.Index(i).Child("name"), name, "duplicate param: remove one of them")
 	})
 }

@@ -14,7 +14,7 @@ import (
 // workspaceUses looks at which workspaces of its pipeline a task is shown.
 func (r *report) workspaceUses(bindings []crds.WorkspacePipelineTaskBinding, declared map[string]bool, at *field.Path) {
 	twice(bindings, func(w crds.WorkspacePipelineTaskBinding) string { return w.Name }, func(i int, name string) {
-		r.invalid(at.Index(i).Child("name"), name, "the task is shown a workspace of that name before: leave one of them")
+		r.invalid(at.Index(i).Child("name"), name, "duplicate workspace binding: remove one of them")
 	})
 	for i, w := range bindings {
 		name := w.Name
@@ -22,7 +22,7 @@ func (r *report) workspaceUses(bindings []crds.WorkspacePipelineTaskBinding, dec
 			name = w.Workspace
 		}
 		if !declared[name] {
-			r.invalid(at.Index(i), name, "the pipeline declares no such workspace: declare it in its workspaces, or correct the name")
+			r.invalid(at.Index(i), name, "undeclared workspace: add it to the pipeline's workspaces, or correct the name")
 		}
 	}
 }
@@ -86,9 +86,12 @@ func (r *report) use(text string, known *scope, what fits, at *field.Path) {
 			first, name = f, one
 		}
 	})
+	v, _ := reference.Of("params", name)
 	switch {
 	case first == nil:
-	case first.refused:
+	case known.open && (known.declares(v.Name) || known.declares(v.Name+v.Rest)): // the run's values decide
+		r.warn(at, "$(%s): %s", name, first.why)
+	case first.refused && !known.open:
 		r.invalid(at, field.OmitValueType{}, "$(%s): %s", name, first.why)
 	default:
 		r.fails(at, field.OmitValueType{}, "$(%s): %s", name, first.why)
@@ -105,7 +108,7 @@ func (s *scope) judgeUse(name, text string, what fits) *fault {
 	_, hasKey := of.keys[key]
 	switch {
 	case deep(v) && strings.HasPrefix(name, "params."):
-		return wrong("it has more than two dots; if the name of a parameter has them, write $(params[\"<name>\"])")
+		return wrong("too many dots: if the param's name contains dots, use $(params[\"<name>\"])")
 	case noReference(name, ok):
 		return unquoted()
 	case !ok || !declared:
@@ -113,12 +116,12 @@ func (s *scope) judgeUse(name, text string, what fits) *fault {
 	case of.kind == crds.ParamTypeArray && (indexed || isolated && what == wholeArray || isolated && v.Whole() && what != onlyText):
 		return nil
 	case of.kind == crds.ParamTypeArray:
-		return wrong("parameter %q is an array, which cannot be part of a text: make $(params.%s[*]) the whole value or an element of its own, or take one of its elements, $(params.%s[0])", v.Name, v.Name, v.Name)
+		return wrong("array param %q cannot be part of a string: use $(params.%s[*]) as a whole value or element, or index it as in $(params.%s[0])", v.Name, v.Name, v.Name)
 	case of.kind != crds.ParamTypeObject, keyed && (hasKey || len(of.keys) == 0), isolated && v.Whole() && what == anything:
 		return nil
 	case keyed:
 		return wrong("object %q has no key %q: declare it in its properties, or correct the name", v.Name, key)
 	default:
-		return wrong("parameter %q is an object, which cannot be part of a text: make $(params.%s[*]) the whole value, or take one of its keys, $(params.%s.<key>)", v.Name, v.Name, v.Name)
+		return wrong("object param %q cannot be part of a string: use $(params.%s[*]) as the whole value, or select a key with $(params.%s.<key>)", v.Name, v.Name, v.Name)
 	}
 }

@@ -17,26 +17,31 @@ var address = regexp.MustCompile(`[\w-]+:/`)
 func (r *report) ref(name string, from crds.ResolverRef, at *field.Path) {
 	switch {
 	case from.Resolver != "" && name != "":
-		r.forbidden(at.Child("name"), "a resolver is told by params what to fetch: leave out name, or resolver")
+		r.forbidden(at.Child("name"), "name and resolver are mutually exclusive: remove one of them")
 	case from.Resolver == "" && len(from.Params) > 0 && name == "":
-		r.required(at.Child("resolver"), "params tell a resolver what to fetch: name it; parameters for what is run go beside the reference, not into it")
+		r.required(at.Child("resolver"), "a reference's params require a resolver: set resolver, or move params one level up")
 	case from.Resolver == "" && len(from.Params) > 0:
-		r.forbidden(at.Child("params"), "they are for a resolver, and none is named: name it in resolver; parameters for what is run go beside the reference, not into it")
+		r.forbidden(at.Child("params"), "a reference's params require a resolver: set resolver, or move params one level up")
 	case from.Resolver == "" && name == "":
-		r.required(at.Child("name"), "name an object of the namespace, or a resolver")
+		r.required(at.Child("name"), "specify name or resolver")
 	case from.Resolver == "":
 		r.refName(name, at.Child("name"))
-	case r.Resolver != nil && !r.Resolver(from.Resolver):
-		r.warn(at.Child("resolver"), "resolver %q is not allowed here, and the run will fail: apply the object to the cluster, and refer to it by name", from.Resolver)
+	case from.Resolver != crds.ResolverCluster && r.Resolver != nil && !r.Resolver(from.Resolver):
+		r.warn(at.Child("resolver"), "the run will fail: resolver %q is not enabled: add it to --resolvers, or apply the object to the cluster and refer to it by name", from.Resolver)
+	case r.CheckResolver != nil:
+		if err := r.CheckResolver(from.Resolver); err != nil {
+			r.warn(at.Child("resolver"), "the run will fail: %v", err)
+		}
 	}
+	r.betaField(from.Resolver != "", at, "resolver")
 	r.params(from.Params, at.Child("params"))
 }
 
 func (r *report) refName(name string, at *field.Path) {
 	switch {
 	case address.MatchString(name):
-		r.invalid(at, name, "an address is for a resolver: name that in resolver, and say in its params what to fetch")
+		r.invalid(at, name, "a URL requires a resolver: set resolver and pass the location in its params")
 	case len(validation.IsQualifiedName(name)) > 0:
-		r.invalid(at, name, "it is not the name of an object: %s", strings.Join(validation.IsQualifiedName(name), "; "))
+		r.invalid(at, name, "invalid object name: %s", strings.Join(validation.IsQualifiedName(name), "; "))
 	}
 }

@@ -11,7 +11,7 @@ import (
 func ResolutionRequest(request *crds.ResolutionRequest, o Options) (errs field.ErrorList, warnings []string) {
 	r := &report{Options: o}
 	if request.Labels[crds.LabelResolver] == "" {
-		r.required(field.NewPath("metadata", "labels").Key(crds.LabelResolver), "a resolver finds its requests by it: write the resolver's name, such as git")
+		r.required(field.NewPath("metadata", "labels").Key(crds.LabelResolver), "specify the name of the resolver, such as git")
 	}
 	return r.result()
 }

@@ -32,13 +32,13 @@ func (r *report) stepResults(results []crds.StepResult, at *field.Path) {
 		r.declaredResult(result.Name, result.Type, result.Properties, at.Index(i))
 	}
 	twice(results, func(result crds.StepResult) string { return result.Name }, func(i int, name string) {
-		r.fails(at.Index(i).Child("name"), name, "another result of the step has the name: choose another")
+		r.warn(at.Index(i).Child("name"), "duplicate step result %q: remove one of them", cut(name))
 	})
 }
 
 func (r *report) declaredResult(name string, kind crds.ParamType, properties map[string]crds.PropertySpec, at *field.Path) {
 	if !resultName.MatchString(name) {
-		r.invalid(at.Child("name"), name, "it becomes the name of a file, and can have letters, digits, -, _ and ., with a letter or digit at both ends: choose another")
+		r.invalid(at.Child("name"), name, "invalid result name: use letters, digits, -, _ and ., starting and ending with a letter or digit")
 	}
 	if kind != "" && !r.paramType(kind, at.Child("type")) {
 		return
@@ -64,11 +64,11 @@ func (r *report) resultValue(value crds.ParamValue, steps steps, at *field.Path)
 	result = strings.TrimSuffix(result, "[*]")
 	switch {
 	case value.Type == crds.ParamTypeArray || value.Type == crds.ParamTypeObject:
-		r.invalid(at, field.OmitValueType{}, "it is a text that names the result of a step, also for arrays and objects: write $(steps.<step>.results.<result>)")
-	case value.StringVal == "" && !r.Strict:
+		r.invalid(at, field.OmitValueType{}, "must be a string, also for array and object results: use $(steps.<step>.results.<result>)")
+	case value.StringVal == "":
 	case name == "" || len(validation.IsDNS1123Label(step)) > 0 || !resultName.MatchString(result):
-		r.invalid(at, value.StringVal, "it is not the result of a step: write $(steps.<step>.results.<result>)")
+		r.invalid(at, value.StringVal, "must refer to a step result: use $(steps.<step>.results.<result>)")
 	case !steps.declare(step, result):
-		r.fails(at, value.StringVal, "no step declares such a result: declare it in the results of that step, or correct the name")
+		r.fails(at, value.StringVal, "undeclared step result: add it to that step's results, or correct the name")
 	}
 }

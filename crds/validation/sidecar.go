@@ -1,7 +1,6 @@
 package validation
 
 import (
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
@@ -20,15 +19,12 @@ func (r *report) sidecars(spec *crds.TaskSpec, at *field.Path) {
 		sidecar, at := &spec.Sidecars[i], at.Index(i)
 		r.sidecarName(sidecar.Name, at.Child("name"), taken)
 		if sidecar.Image == "" {
-			r.required(at.Child("image"), "name the image to run")
+			r.required(at.Child("image"), "specify the image to run")
 		}
 		if sidecar.Script != "" && len(sidecar.Command) > 0 {
-			r.forbidden(at.Child("script"), "a sidecar runs a script or a command, and this one has both: leave one of them")
+			r.forbidden(at.Child("script"), "script and command are mutually exclusive: remove one of them")
 		}
-		if policy := sidecar.RestartPolicy; policy != nil && *policy != corev1.ContainerRestartPolicyAlways {
-			r.fails(at.Child("restartPolicy"), *policy, "a sidecar is started again when it ends: write %s, or leave it out", corev1.ContainerRestartPolicyAlways)
-		}
-		r.laterMounts(sidecar.VolumeMounts, at.Child("volumeMounts"))
+		r.sidecarMounts(sidecar.VolumeMounts, at.Child("volumeMounts"))
 		r.workspaceUsages(sidecar.Workspaces, workspaces, at.Child("workspaces"))
 	}
 }
@@ -37,14 +33,14 @@ func (r *report) sidecarName(name string, at *field.Path, taken map[string]bool)
 	container := "sidecar-" + name
 	container = container[:min(len(container), validation.DNS1123LabelMaxLength)]
 	switch {
-	case name == "":
+	case name == "", refers(name) && !r.resolved:
 		return
 	case name == resultsSidecar:
-		r.invalid(at, name, "the controller has a container of that name: choose another")
+		r.invalid(at, name, "this name is reserved: rename the sidecar")
 	case len(validation.IsDNS1123Label(container)) > 0:
-		r.fails(at, name, "it becomes the name of a container, and can have small letters, digits and -, with a letter or digit at both ends: choose another")
+		r.fails(at, name, "invalid container name: use lowercase letters, digits and -, starting and ending with a letter or digit")
 	case taken[container]:
-		r.fails(at, name, "another sidecar's container has the name: choose another")
+		r.fails(at, name, "duplicate sidecar container name: rename one of the sidecars")
 	}
 	taken[container] = true
 }

@@ -20,7 +20,7 @@ const MaxContainers = 100
 func (r *report) steps(spec *crds.TaskSpec, at *field.Path) {
 	workspaces := declaredWorkspaces(spec)
 	if len(spec.Steps) == 0 {
-		r.required(at, "a task does what its steps do: give it at least one")
+		r.required(at, "a task needs at least one step")
 	}
 	r.numbers(spec, at)
 	names := make(map[string]bool, len(spec.Steps))
@@ -38,22 +38,22 @@ func (r *report) steps(spec *crds.TaskSpec, at *field.Path) {
 
 func (r *report) numbers(spec *crds.TaskSpec, at *field.Path) {
 	if n := len(spec.Steps) + len(spec.Sidecars); n > MaxContainers {
-		r.fails(at, field.OmitValueType{}, "the task has %d steps and sidecars and can have %d together, since the kubelet keeps no more of what they say when they end: put several commands into one step", n, MaxContainers)
+		r.fails(at, field.OmitValueType{}, "the task has %d steps and sidecars and the limit is %d, because they share the pod's termination message space: merge some steps", n, MaxContainers)
 	}
 }
 
 // stepName looks at the name of a step, which has another where it has none.
 func (r *report) stepName(own, name string, at *field.Path, taken map[string]bool) {
 	if own != "" && len(validation.IsDNS1123Label(own)) > 0 {
-		r.invalid(at, own, "it becomes the name of a container, and can have small letters, digits and -, a letter or digit at both ends, and %d characters: choose another", validation.DNS1123LabelMaxLength)
+		r.invalid(at, own, "invalid container name: use at most %d lowercase letters, digits and -, starting and ending with a letter or digit", validation.DNS1123LabelMaxLength)
 	}
 	container := "step-" + name
 	container = container[:min(len(container), validation.DNS1123LabelMaxLength)]
 	switch {
 	case own != "" && taken["step "+own]:
-		r.invalid(at, own, "another step has the name: choose another")
+		r.invalid(at, own, "duplicate step name: rename one of the steps")
 	case taken[container]:
-		r.fails(at, name, "another step's container has the name, which begins with the same %d characters: choose another", len(container)-len("step-"))
+		r.fails(at, name, "duplicate container name, only the first %d characters of a step name count: rename one of the steps", len(container)-len("step-"))
 	}
 	taken["step "+own], taken[container] = true, true
 }
@@ -61,13 +61,13 @@ func (r *report) stepName(own, name string, at *field.Path, taken map[string]boo
 // step looks at one that says itself what to run.
 func (r *report) step(spec *crds.TaskSpec, step *crds.Step, at *field.Path) {
 	if step.Image == "" && (spec.StepTemplate == nil || spec.StepTemplate.Image == "") {
-		r.required(at.Child("image"), "name the image to run, here or in stepTemplate")
+		r.required(at.Child("image"), "specify the image, here or in stepTemplate")
 	}
 	if step.Script != "" && len(step.Command) > 0 {
-		r.forbidden(at.Child("script"), "a step runs a script or a command, and this one has both: leave one of them")
+		r.forbidden(at.Child("script"), "script and command are mutually exclusive: remove one of them")
 	}
 	if len(step.Params) > 0 {
-		r.forbidden(at.Child("params"), "they are for a StepAction, and the step refers to none: name it in ref, or use the params of the task")
+		r.forbidden(at.Child("params"), "step params require a StepAction: set ref, or use the task's params")
 	}
 	r.windows(step.Script, at.Child("script"))
 }
@@ -75,16 +75,13 @@ func (r *report) step(spec *crds.TaskSpec, step *crds.Step, at *field.Path) {
 // windows: nodes with Windows have another entrypoint, which there is not.
 func (r *report) windows(script string, at *field.Path) {
 	if strings.HasPrefix(strings.TrimSpace(script), "#!win") {
-		r.forbidden(at, "scripts for Windows are not served: write one for Linux")
+		r.forbidden(at, "Windows scripts are not supported: use a Linux script")
 	}
 }
 
 // referringStep looks at one that a StepAction says what to run for.
 func (r *report) referringStep(step *crds.Step, at *field.Path) {
 	r.ref(step.Ref.Name, step.Ref.ResolverRef, at.Child("ref"))
-	if resolver := step.Ref.Resolver; resolver != "" && step.Ref.Name == "" {
-		r.fails(at.Child("ref", "resolver"), resolver, "resolvers of StepActions are not served: apply the StepAction to the cluster, and refer to it by name")
-	}
 	for _, has := range []struct {
 		field string
 		given bool
@@ -94,7 +91,7 @@ func (r *report) referringStep(step *crds.Step, at *field.Path) {
 		{"volumeMounts", len(step.VolumeMounts) > 0}, {"results", len(step.Results) > 0},
 	} {
 		if has.given {
-			r.forbidden(at.Child(has.field), "the StepAction that the step refers to says what it is: leave it out, or leave out ref")
+			r.forbidden(at.Child(has.field), "this field cannot be combined with ref: set it in the StepAction, or remove ref")
 		}
 	}
 }
@@ -127,7 +124,7 @@ func (r *report) requests(spec *crds.TaskSpec, step *crds.Step, at *field.Path) 
 			limit, ok = spec.StepTemplate.ComputeResources.Limits[resource]
 		}
 		if ok && limit.Cmp(request) < 0 {
-			r.fails(at.Key(string(resource)), request.String(), "it is more than the limit of %s: make it less, or the limit more", limit.String())
+			r.fails(at.Key(string(resource)), request.String(), "the request exceeds the limit of %s: lower the request, or raise the limit", limit.String())
 		}
 	}
 }
@@ -200,7 +197,9 @@ func names(results []crds.StepResult) map[string]bool {
 // runs; but it does say that results of steps are not known in most of them.
 func (r *report) otherVariables(step *crds.Step, i int, at *field.Path, s *scope) {
 	given := place{step: i, values: true, later: true}
-	texts(step.Params, at.Child("params"), func(at *field.Path, text string) { r.text(at, text, s, given) })
+	inlined := given
+	inlined.inlined = true
+	texts(step.Params, at.Child("params"), func(at *field.Path, text string) { r.text(at, text, s, inlined) })
 	texts(step.When, at.Child("when"), func(at *field.Path, text string) { r.text(at, text, s, given) })
 	texts(step.Ref, at.Child("ref"), func(at *field.Path, text string) { r.text(at, text, s, place{step: i, values: true}) })
 	container := crds.Step{EnvFrom: step.EnvFrom, VolumeDevices: step.VolumeDevices, ImagePullPolicy: step.ImagePullPolicy}

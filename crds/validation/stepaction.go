@@ -1,6 +1,8 @@
 package validation
 
 import (
+	"slices"
+
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
@@ -15,13 +17,20 @@ func StepAction(action *crds.StepAction, o Options) (errs field.ErrorList, warni
 	spec := &action.Spec
 	r.metadata(&action.ObjectMeta)
 	if spec.Image == "" {
-		r.required(at.Child("image"), "name the image to run")
+		r.required(at.Child("image"), "specify the image to run")
 	}
 	if spec.Script != "" && len(spec.Command) > 0 {
-		r.forbidden(at.Child("script"), "a StepAction runs a script or a command, and this one has both: leave one of them")
+		r.forbidden(at.Child("script"), "script and command are mutually exclusive: remove one of them")
 	}
 	r.windows(spec.Script, at.Child("script"))
-	r.paramSpecs(spec.Params, at.Child("params"))
+	params := slices.Clone(spec.Params)
+	for i := range params {
+		if len(params[i].Enum) > 0 {
+			r.warn(at.Child("params").Index(i).Child("enum"), "enum is not enforced in a StepAction: declare it on the Task's param")
+			params[i].Enum = nil
+		}
+	}
+	r.paramSpecs(params, at.Child("params"))
 	r.objects(spec.Params, at.Child("params"))
 	r.stepResults(spec.Results, at.Child("results"))
 	r.actionMounts(spec, at.Child("volumeMounts"))
@@ -35,7 +44,7 @@ func (r *report) actionMounts(spec *crds.StepActionSpec, at *field.Path) {
 	for i, mount := range spec.VolumeMounts {
 		name, whole := reference.Whole(mount.Name)
 		if _, isParam := reference.Of("params", name); !whole || !isParam {
-			r.invalid(at.Index(i).Child("name"), mount.Name, "a StepAction has no volumes, and the task that uses it names one by a parameter: write $(params.<name>)")
+			r.invalid(at.Index(i).Child("name"), mount.Name, "a StepAction must take its volume names from params: use $(params.<name>)")
 		}
 	}
 	r.laterMounts(spec.VolumeMounts, at)
@@ -44,13 +53,13 @@ func (r *report) actionMounts(spec *crds.StepActionSpec, at *field.Path) {
 // actionVariables: in a script no parameter may be put at all, since the value would be
 // a part of the program.
 func (r *report) actionVariables(spec *crds.StepActionSpec, at *field.Path) {
-	s := &scope{params: paramsOf(spec.Params), open: false}
+	s := &scope{params: paramsOf(spec.Params), action: true}
 	text := place{strict: true, step: -1}
 	inScript := false
 	reference.Each(spec.Script, func(name string) {
 		_, isParam := reference.Of("params", name)
 		if isParam && !inScript {
-			r.forbidden(at.Child("script"), "$(%s) would be put into the script as it is, so who gives the value could have other commands run: pass it by env, {name: X, value: $(%s)}, and write \"$X\"", name, name)
+			r.forbidden(at.Child("script"), "$(%s) in a script allows command injection: pass it in env, {name: X, value: $(%s)}, and use \"$X\"", name, name)
 		}
 		inScript = inScript || isParam
 	})

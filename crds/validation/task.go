@@ -4,6 +4,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
+	"millrace/crds/defaulting"
 )
 
 // Task tells what is wrong with a Task. Nobody but the Task declares its parameters.
@@ -11,6 +12,7 @@ func Task(task *crds.Task, o Options) (errs field.ErrorList, warnings []string) 
 	r := &report{Options: o}
 	at := field.NewPath("spec")
 	r.metadata(&task.ObjectMeta)
+	r.annotations(crds.KindTask, task.Annotations, nil)
 	r.taskSpec(&task.Spec, at)
 	r.objects(task.Spec.Params, at.Child("params"))
 	r.taskVariables(&task.Spec, at, scopeOf(&task.Spec))
@@ -24,6 +26,22 @@ func ResolvedTask(spec *crds.TaskSpec, at *field.Path, o Options) field.ErrorLis
 	o.Strict = true
 	r := &report{Options: o, resolved: true}
 	r.taskSpec(spec, at)
+	return r.errs
+}
+
+// TaskVariables returns the references in a task that fail a run with these param
+// values. It applies the rules that admission rejects or warns by.
+func TaskVariables(spec *crds.TaskSpec, values map[string]crds.ParamValue, at *field.Path) field.ErrorList {
+	r := &report{Options: Options{Strict: true, Artifacts: true}} // substitution enforces enable-artifacts
+	s := scopeOf(spec)
+	s.supplied = map[string]bool{}
+	for name, value := range values {
+		p := param{kind: defaulting.ValueType(value), keys: keysOf(value)}
+		s.params[name] = p
+		// Admission requires brackets around a name with dots; a run does not.
+		s.supplied["params."+name] = p.kind == crds.ParamTypeString
+	}
+	r.taskVariables(spec, at, s)
 	return r.errs
 }
 
@@ -58,6 +76,7 @@ func (r *report) taskSpec(spec *crds.TaskSpec, at *field.Path) {
 	}
 	r.sidecars(spec, at.Child("sidecars"))
 	r.volumes(spec.Volumes, at.Child("volumes"))
+	r.betaWorkspaces(spec, at)
 	r.workspaceDeclarations(spec, at.Child("workspaces"))
 	r.paramSpecs(spec.Params, at.Child("params"))
 	r.taskResults(spec, at.Child("results"))

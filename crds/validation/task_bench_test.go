@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
-	"millrace/internal/intime"
+	"millrace/internal/testing/intime"
 )
 
 // paramsOfSize is a task whose parameters are so many bytes, each of which each of ten

@@ -171,7 +171,7 @@ func TestResolvedTask(t *testing.T) {
 		"steps: [{image: i, onError: $(params.x)}]":                           "refused spec.taskSpec.steps[0].onError: Unsupported value: \"$(params.x)\": supported values: \"continue\", \"stopAndFail\"\n",
 		"steps: [{image: i, when: [{cel: \"$(context.task.retry-count)\"}]}]": "accepted\n",
 		"steps: [{image: i, script: \"$(params.none)\"}]":                     "accepted\n", // it is a value that looks so
-		"steps: [{image: i}], results: [{name: r, value: \"\"}]":              "refused spec.taskSpec.results[0].value: Invalid value: \"\": it is not the result of a step: write $(steps.<step>.results.<result>)\n",
+		"steps: [{image: i}], results: [{name: r, value: \"\"}]":              "accepted\n",
 	} {
 		var task crds.TaskSpec
 		parse(t, "{"+spec+"}", &task)

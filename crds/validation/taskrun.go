@@ -17,6 +17,7 @@ import (
 func TaskRun(run *crds.TaskRun, o Options) (errs field.ErrorList, warnings []string) {
 	r := &report{Options: o}
 	r.metadata(&run.ObjectMeta)
+	r.annotations(crds.KindTaskRun, run.Annotations, nil)
 	r.taskRunSpec(&run.Spec, field.NewPath("spec"))
 	r.statusMessage(&run.Spec, field.NewPath("spec"))
 	if task := run.Spec.TaskSpec; task != nil {
@@ -46,10 +47,12 @@ func RunningTaskRun(run *crds.TaskRun, o Options) field.ErrorList {
 // taskRunSpec looks at what a run says itself.
 func (r *report) taskRunSpec(spec *crds.TaskRunSpec, at *field.Path) {
 	r.taskOfRun(spec, at)
+	r.inlineSpec(spec.TaskSpec != nil, "taskrun", at, "task")
+	r.betaOverrides(len(spec.StepSpecs), len(spec.SidecarSpecs), spec.ComputeResources != nil, at)
 	r.params(spec.Params, at.Child("params"))
 	r.workspaceBindings(spec.Workspaces, at.Child("workspaces"))
 	if spec.Debug != nil {
-		r.forbidden(at.Child("debug"), "breakpoints are not served: leave it out")
+		r.debug(spec.Debug, at.Child("debug"))
 	}
 	r.stepSpecs(spec.StepSpecs, at.Child("stepSpecs"))
 	r.sidecarSpecs(spec.SidecarSpecs, at.Child("sidecarSpecs"))
@@ -58,7 +61,7 @@ func (r *report) taskRunSpec(spec *crds.TaskRunSpec, at *field.Path) {
 	}
 	r.taskRunStatus(spec, at)
 	if spec.Retries < 0 {
-		r.invalid(at.Child("retries"), spec.Retries, "it is negative: give how often a failed run is tried again, 0 for never")
+		r.invalid(at.Child("retries"), spec.Retries, "must not be negative: use 0 for no retries")
 	}
 	r.timeout(spec.Timeout, at.Child("timeout"))
 	r.podTemplate(spec.PodTemplate, at.Child("podTemplate"))
@@ -67,9 +70,9 @@ func (r *report) taskRunSpec(spec *crds.TaskRunSpec, at *field.Path) {
 func (r *report) taskOfRun(spec *crds.TaskRunSpec, at *field.Path) {
 	switch {
 	case spec.TaskRef == nil && spec.TaskSpec == nil:
-		r.required(at.Child("taskRef"), "say what to run: name a Task here, or write one in taskSpec")
+		r.required(at.Child("taskRef"), "specify taskRef or taskSpec")
 	case spec.TaskRef != nil && spec.TaskSpec != nil:
-		r.forbidden(at.Child("taskSpec"), "a run has one task, and this one has taskRef, too: leave one of them")
+		r.forbidden(at.Child("taskSpec"), "taskRef and taskSpec are mutually exclusive: remove one of them")
 	}
 	if ref := spec.TaskRef; ref != nil {
 		r.ref(ref.Name, ref.ResolverRef, at.Child("taskRef"))
@@ -81,10 +84,10 @@ func (r *report) taskOfRun(spec *crds.TaskRunSpec, at *field.Path) {
 // label.
 func (r *report) taskKind(ref *crds.TaskRef, at *field.Path) {
 	if ref.Kind != "" && !strings.EqualFold(ref.Kind, crds.KindTask) && ref.Resolver == "" {
-		r.fails(at.Child("kind"), ref.Kind, "a TaskRun executes a Task, and nothing else: write %s, or leave it out", crds.KindTask)
+		r.warn(at.Child("kind"), "kind %q is ignored and the Task of this name is used: set it to %s, or remove it", cut(ref.Kind), crds.KindTask)
 	}
 	if len(ref.Name) > maxName {
-		r.fails(at.Child("name"), ref.Name, "it becomes the value of a label, which has %d characters at most: choose a shorter name for the Task", maxName)
+		r.fails(at.Child("name"), ref.Name, "the name is used as a label value, which allows %d characters: shorten the Task's name", maxName)
 	}
 }
 
@@ -98,14 +101,14 @@ func (r *report) taskRunStatus(spec *crds.TaskRunSpec, at *field.Path) {
 // statusMessage: one about nothing does no harm to a run.
 func (r *report) statusMessage(spec *crds.TaskRunSpec, at *field.Path) {
 	if spec.Status == "" && spec.StatusMessage != "" {
-		r.forbidden(at.Child("statusMessage"), "it is a word about status, which is empty: set that, or leave it out")
+		r.forbidden(at.Child("statusMessage"), "statusMessage requires status: set status, or remove statusMessage")
 	}
 }
 
 // timeout looks at how long something may take; 0 is for ever.
 func (r *report) timeout(limit *metav1.Duration, at *field.Path) {
 	if limit != nil && limit.Duration < 0 {
-		r.invalid(at, limit.Duration.String(), "it is negative: give a time such as 90s or 1h30m, or 0 for no limit")
+		r.invalid(at, limit.Duration.String(), "must not be negative: use a duration such as 90s or 1h30m, or 0 for no timeout")
 	}
 }
 
@@ -123,9 +126,9 @@ func (r *report) overrides(n int, name func(int) string, of string, at *field.Pa
 	for i := range n {
 		switch lower := strings.ToLower(name(i)); {
 		case lower == "":
-			r.required(at.Index(i).Child("name"), "name the %s that it is for", of)
+			r.required(at.Index(i).Child("name"), "specify the name of the %s", of)
 		case seen[lower]:
-			r.invalid(at.Index(i).Child("name"), name(i), "there is one for the %s before, and names that differ in capitals only are one: leave one of them", of)
+			r.invalid(at.Index(i).Child("name"), name(i), "duplicate entry for this %s (names are case-insensitive): remove one of them", of)
 		default:
 			seen[lower] = true
 		}
@@ -137,10 +140,10 @@ func (r *report) resourcesTwice(specs []crds.TaskRunStepSpec, at *field.Path) {
 	for i, spec := range specs {
 		c := spec.ComputeResources
 		if len(c.Limits) > 0 || len(c.Requests) > 0 || len(c.Claims) > 0 {
-			r.forbidden(at.Index(i).Child("computeResources"), "the run has computeResources for all steps together: leave out these, or those")
+			r.forbidden(at.Index(i).Child("computeResources"), "step-level and task-level computeResources are mutually exclusive: remove one of them")
 			continue
 		}
-		r.warn(at.Index(i), "the run has computeResources for all steps together, and this says nothing: leave it out")
+		r.warn(at.Index(i), "this entry has no effect with task-level computeResources: remove it")
 	}
 }
 
@@ -152,7 +155,7 @@ func (r *report) podTemplate(template *crds.PodTemplate, at *field.Path) {
 	}
 	for i, env := range template.Env {
 		if slices.Contains(r.ForbiddenEnv, env.Name) && !r.byDefault(env) {
-			r.forbidden(at.Child("env").Index(i).Child("name"), "%s may not be set by a pod template here (default-forbidden-env in the ConfigMap config-defaults): leave it out", env.Name)
+			r.forbidden(at.Child("env").Index(i).Child("name"), "%s is listed in default-forbidden-env in the config-defaults ConfigMap: remove it from the pod template", env.Name)
 		}
 	}
 }

@@ -13,7 +13,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/defaulting"
-	"millrace/internal/intime"
+	"millrace/internal/testing/intime"
 )
 
 // FuzzTaskRun: whatever decodes is judged, in time; defaults are filled in once, refuse

@@ -25,15 +25,15 @@ func (r *report) frozen(changed []string, of life) {
 	for _, name := range changed {
 		switch at := at.Child(name); {
 		case name == "managedBy":
-			r.forbidden(at, "who executes a run is said when it is created, and cannot be changed: create another")
+			r.forbidden(at, "managedBy cannot be changed: create a new run")
 		case of.ended:
-			r.forbidden(at, "the run has ended, and cannot be changed: create another")
+			r.forbidden(at, "the run has completed and cannot be changed: create a new run")
 		case of.started && !slices.Contains(of.free, name):
-			r.forbidden(at, "the run has started, and only %s can be changed: create another", strings.Join(of.free, " and "))
+			r.forbidden(at, "the run has started and only %s can be changed: create a new run", strings.Join(of.free, " and "))
 		}
 	}
 	if of.started && !of.ended && of.waits {
-		r.forbidden(at.Child("status"), "the run has started, and cannot wait any more: cancel it with %s", of.cancel)
+		r.forbidden(at.Child("status"), "a run that has started cannot become pending: to stop it, use %s", of.cancel)
 	}
 }
 

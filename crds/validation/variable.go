@@ -2,6 +2,7 @@ package validation
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -15,11 +16,14 @@ import (
 // A scope is what references in the texts of one task can be to.
 type scope struct {
 	params     map[string]param
-	beyond     *scope // of the pipeline that the task is written in; nil if there is none
+	beyond     *scope          // of the pipeline that the task is written in; nil if there is none
+	supplied   map[string]bool // references that the run replaces although they are not declared
+	passed     map[string]bool // params that a pipeline task passes without declaring them
 	results    map[string]bool
 	workspaces map[string]bool
 	steps      steps
 	open       bool // it is part of a pipeline, which hands down parameters and workspaces of its own
+	action     bool // it is a StepAction, whose task declares the workspaces and results
 	loose      bool // it is a Pipeline's, whose arrays Tekton does not look for in its tasks
 }
 
@@ -55,7 +59,7 @@ func declaredWorkspaces(spec *crds.TaskSpec) map[string]bool {
 func paramsOf(specs crds.ParamSpecs) map[string]param {
 	params := make(map[string]param, len(specs))
 	for _, spec := range specs {
-		params[spec.Name] = param{kind: defaulting.ParamType(spec), keys: spec.Properties}
+		params[spec.Name] = param{kind: defaulting.ParamType(spec), keys: maps.Clone(spec.Properties)}
 	}
 	return params
 }
@@ -65,7 +69,9 @@ func paramsOf(specs crds.ParamSpecs) map[string]param {
 func (s *scope) give(params crds.Params, workspaces []crds.WorkspaceBinding) {
 	for i, p := range params {
 		declared := s.params[p.Name]
-		declared.value = &params[i].Value
+		if !slices.ContainsFunc(p.Value.ArrayVal, refers) { // otherwise its length is not known yet
+			declared.value = &params[i].Value
+		}
 		declared.kind = defaulting.ValueType(p.Value)
 		if declared.keys == nil {
 			declared.keys = keysOf(p.Value)
@@ -105,6 +111,7 @@ type place struct {
 	values   bool            // a whole text can be a whole array or object: the value of a parameter
 	early    bool            // here Tekton looks for results of steps and artifacts, and for nothing else
 	later    bool            // the results of the steps before it are known
+	inlined  bool            // a param of a StepAction, which Tekton validates after inlining it
 	script   bool            // the text is a program
 	step     int             // which step it is in; -1 outside of steps
 	results  map[string]bool // those of the step itself, in its script
@@ -113,16 +120,16 @@ type place struct {
 // A fault is why a reference is no good there.
 type fault struct {
 	refused bool // else its author is told
-	fails   bool // no run can do it, also where its author is only told
+	fails   bool // the run fails even where admission accepts it; any other reference stays as text
 	early   bool // refused in places that are early, too
 	why     string
 }
 
 func wrong(why string, args ...any) *fault {
-	return &fault{refused: true, fails: true, why: fmt.Sprintf(why, args...)}
+	return &fault{refused: true, why: fmt.Sprintf(why, args...)}
 }
 func doubtful(why string, args ...any) *fault {
-	return &fault{fails: true, why: fmt.Sprintf(why, args...)}
+	return &fault{why: fmt.Sprintf(why, args...)}
 }
 
 // text looks at each reference of a text. One that is refused is enough.
@@ -133,13 +140,17 @@ func (r *report) text(at *field.Path, text string, s *scope, in place) {
 	refused := false
 	reference.Each(text, func(name string) {
 		f := s.judge(name, text, in)
+		if r.Artifacts && reference.IsArtifact(name) {
+			f = artifactPlacement(name, in)
+		}
 		switch {
-		case f == nil || refused:
+		case f == nil || refused || s.supplied[name]:
 		case f.refused && in.strict, f.early && in.early:
 			refused = true
 			r.invalid(at, field.OmitValueType{}, "$(%s): %s", cut(name), f.why)
-		case f.fails:
-			r.warn(at, "the run will fail: $(%s): %s", cut(name), f.why)
+		case s.isPassed(name):
+		case f.fails || f.refused && in.inlined:
+			r.fails(at, field.OmitValueType{}, "$(%s): %s", cut(name), f.why)
 		default:
 			r.warn(at, "$(%s): %s", cut(name), f.why)
 		}
@@ -147,6 +158,11 @@ func (r *report) text(at *field.Path, text string, s *scope, in place) {
 	if in.script {
 		r.injection(at, text)
 	}
+}
+
+func (s *scope) isPassed(name string) bool {
+	v, ok := reference.Of("params", name)
+	return ok && s.passed[v.Name]
 }
 
 // refers tells whether there may be a reference in a text: in most there is none.
@@ -162,7 +178,7 @@ func (r *report) injection(at *field.Path, script string) {
 		}
 	})
 	if first != "" {
-		r.warn(at, "$(%s) becomes a part of the script, and whoever gives the value can run commands: pass it by env, as X, and write \"$X\"", cut(first))
+		r.warn(at, "$(%s) in a script allows command injection: pass it in env as X, and use \"$X\"", cut(first))
 	}
 }
 
@@ -181,10 +197,10 @@ func (s *scope) judge(name, text string, in place) *fault {
 	case strings.HasPrefix(name, "step.results.") && in.results != nil:
 		return judgeOwnResult(name, in)
 	case reference.IsArtifact(name):
-		return &fault{refused: true, early: true, fails: true, why: "artifacts are not served: leave a result instead"}
+		return &fault{refused: true, early: true, fails: in.step >= 0, why: artifactsDisabled}
 	case reference.IsStepResult(name):
 		return s.judgeStepResult(name, in)
-	case strings.HasPrefix(name, "workspaces.") && !s.open:
+	case strings.HasPrefix(name, "workspaces.") && !s.open && !s.action:
 		return s.judgeWorkspace(name)
 	default:
 		return nil
@@ -196,13 +212,13 @@ func (s *scope) judgeOldParam(name, text string, in place) *fault {
 	if f := s.judgeParam(name, text, in); f != nil {
 		return &fault{fails: f.fails, why: f.why}
 	}
-	return &fault{why: fmt.Sprintf("this way to write it is from before v1beta1: write $(%s)", cut(name))}
+	return &fault{why: fmt.Sprintf("deprecated syntax: use $(%s)", cut(name))}
 }
 
 func (s *scope) judgeParam(name, text string, in place) *fault {
 	v, ok := reference.Of("params", name)
 	if deep(v) && strings.HasPrefix(name, "params.") {
-		return wrong("it has more than two dots; if the name of a parameter has them, write $(params[\"<name>\"])")
+		return wrong("too many dots: if the param's name contains dots, use $(params[\"<name>\"])")
 	}
 	known, declared := s.param(v.Name)
 	switch {
@@ -215,7 +231,7 @@ func (s *scope) judgeParam(name, text string, in place) *fault {
 	case known.kind == crds.ParamTypeArray:
 		f := judgeArray(v, known, text, in)
 		if _, own := s.params[v.Name]; f != nil && !own && s.beyond.loose {
-			f.refused = false
+			f.refused, f.fails = false, in.strict
 		}
 		return f
 	case known.kind == crds.ParamTypeObject:
@@ -223,7 +239,7 @@ func (s *scope) judgeParam(name, text string, in place) *fault {
 	case v.Rest == "" || v.Whole() && in.values || s.declares(v.Name+v.Rest):
 		return nil
 	default:
-		return doubtful("parameter %q is a string, and has no parts: leave out what follows its name", cut(v.Name))
+		return doubtful("param %q is a string: remove the index or key", cut(v.Name))
 	}
 }
 
@@ -234,7 +250,7 @@ func noReference(name string, isVariable bool) bool {
 }
 
 func unquoted() *fault {
-	return doubtful("it is no reference to a parameter: write $(params.<name>), or $(params[\"<name>\"])")
+	return doubtful("invalid param reference: use $(params.<name>) or $(params[\"<name>\"])")
 }
 
 // param is the one of that name: the task's own, or the pipeline's.
@@ -253,9 +269,9 @@ func (s *scope) declares(name string) bool {
 
 func (s *scope) unknownParam(name string) *fault {
 	if dotted := strings.TrimPrefix(name, "params."); s.declares(dotted) {
-		return wrong("a dot comes before the key of an object; since the name itself has one, write $(params[%q])", cut(dotted))
+		return wrong("a param name that contains a dot needs brackets: use $(params[%q])", cut(dotted))
 	}
-	return wrong("there is no such parameter: declare it in params, or correct the name")
+	return wrong("non-existent variable: declare it in params, or correct the name")
 }
 
 // deep tells names with more dots than an object and its key have.
@@ -266,7 +282,7 @@ func deep(v reference.Variable) bool {
 func judgeArray(v reference.Variable, of param, text string, in place) *fault {
 	if index, indexed := v.Index(); indexed {
 		if of.value != nil && (index < 0 || index >= len(of.value.ArrayVal)) {
-			return doubtful("the run gives %q %d elements, and the first is [0]: give more, or take another", cut(v.Name), len(of.value.ArrayVal))
+			return &fault{fails: true, why: fmt.Sprintf("index out of range, param %q has %d elements: pass more, or use a lower index (the first is 0)", cut(v.Name), len(of.value.ArrayVal))}
 		}
 		return nil
 	}
@@ -275,13 +291,13 @@ func judgeArray(v reference.Variable, of param, text string, in place) *fault {
 		return nil
 	}
 	if in.elements {
-		return wrong("parameter %q is an array, which can only be a whole element: make $(params.%s[*]) an element of its own", cut(v.Name), cut(v.Name))
+		return wrong("array param %q is not properly isolated: use $(params.%s[*]) as a whole element", cut(v.Name), cut(v.Name))
 	}
-	return wrong("parameter %q is an array, which can only be a whole element of command or args: put it there, or take one of its elements, $(params.%s[0])", cut(v.Name), cut(v.Name))
+	return wrong("array param %q is not properly isolated: use it as a whole element of command or args, or index it as in $(params.%s[0])", cut(v.Name), cut(v.Name))
 }
 
 func (s *scope) judgeObject(v reference.Variable, of param, in place) *fault {
-	f := &fault{refused: !s.open, fails: true}
+	f := &fault{refused: !s.open}
 	key, keyed := v.Key()
 	_, known := of.keys[key]
 	switch {
@@ -290,14 +306,14 @@ func (s *scope) judgeObject(v reference.Variable, of param, in place) *fault {
 	case keyed:
 		f.why = fmt.Sprintf("object %q has no key %q: declare it in its properties, or correct the name", cut(v.Name), cut(key))
 	default:
-		f.why = fmt.Sprintf("parameter %q is an object, and cannot be put in as a whole: write $(params.%s.<key>)", cut(v.Name), cut(v.Name))
+		f.why = fmt.Sprintf("object param %q cannot be used as a whole here: select a key with $(params.%s.<key>)", cut(v.Name), cut(v.Name))
 	}
 	return f
 }
 
 // judgeContext: in a StepAction Tekton does not look.
 func judgeContext(name string, in place) *fault {
-	const are = "there are context.taskRun.name, .namespace and .uid, context.task.name and .retry-count"
+	const are = "use context.taskRun.name, .namespace or .uid, or context.task.name or .retry-count"
 	for scope, names := range map[string][]string{
 		"context.taskRun": {"name", "namespace", "uid"},
 		"context.task":    {"name", "retry-count"},
@@ -306,9 +322,9 @@ func judgeContext(name string, in place) *fault {
 		switch {
 		case !is:
 		case !slices.Contains(names, v.Name) || deep(v):
-			return &fault{refused: in.step >= 0, fails: true, why: "there is no such variable; " + are}
+			return &fault{refused: in.step >= 0, why: "non-existent variable: " + are}
 		case v.Rest != "":
-			return doubtful("it is a text, and has no parts: leave out what follows the name; %s", are)
+			return doubtful("context variables have no index or key: %s", are)
 		default:
 			return nil
 		}
@@ -320,12 +336,12 @@ func judgeContext(name string, in place) *fault {
 func (s *scope) judgeResult(name string, in place) *fault {
 	v, ok := reference.Of("results", name)
 	switch {
-	case ok && s.results[v.Name] && v.Rest == ".path":
+	case ok && (s.results[v.Name] || s.action) && v.Rest == ".path":
 		return nil
 	case ok && s.results[v.Name] && !deep(v):
-		return doubtful("a result is written to a file: write $(results.%s.path)", cut(v.Name))
+		return doubtful("a result has only a path: use $(results.%s.path)", cut(v.Name))
 	default:
-		return &fault{refused: in.script, fails: true, why: "the task has no such result: declare it in results, or correct the name; a name with dots is written $(results[\"<name>\"].path)"}
+		return &fault{refused: in.script, why: "undeclared result: add it to results, or correct the name; for a name with dots use $(results[\"<name>\"].path)"}
 	}
 }
 
@@ -335,18 +351,18 @@ func judgeOwnResult(name string, in place) *fault {
 	case ok && in.results[v.Name] && !deep(v):
 		return nil
 	case len(in.results) == 0 && in.step >= 0: // Tekton does not look
-		return &fault{why: "the step declares no results, and this stays as it is written: declare it in the results of the step"}
+		return &fault{why: "undeclared step result, so the reference is not replaced: add it to the step's results"}
 	}
-	return wrong("the step has no such result: declare it in the results of the step, or correct the name")
+	return wrong("undeclared step result: add it to the step's results, or correct the name")
 }
 
 func (s *scope) judgeStepResult(name string, in place) *fault {
 	step, rest, _ := strings.Cut(strings.TrimPrefix(name, "steps."), ".results.")
 	switch {
 	case !in.later:
-		return &fault{refused: in.step >= 0, early: true, fails: true, why: "what a step has found out is known only in env, command, args and when of the steps after it: pass it by env"}
+		return &fault{refused: in.step >= 0, early: true, fails: in.step >= 0, why: "step results are available only in env, command, args and when of later steps: pass it in env"}
 	case in.step >= 0 && !s.steps.leave(step, rest, in.step):
-		return doubtful("no step before this one declares such a result: declare it in the results of that step, or correct the name")
+		return doubtful("no earlier step declares this result: add it to that step's results, or correct the name")
 	default:
 		return nil
 	}
@@ -357,5 +373,5 @@ func (s *scope) judgeWorkspace(name string) *fault {
 	if s.workspaces[workspace] || s.beyond != nil && s.beyond.workspaces[workspace] {
 		return nil
 	}
-	return &fault{why: "the task declares no such workspace, and this stays as it is written: declare it in workspaces, or correct the name"}
+	return &fault{why: "undeclared workspace, so the reference is not replaced: add it to workspaces, or correct the name"}
 }

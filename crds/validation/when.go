@@ -21,7 +21,7 @@ func (r *report) when(conditions crds.WhenExpressions, at *field.Path) {
 	for i, w := range conditions {
 		if w.CEL != "" {
 			if expressions++; expressions == maxExpressions+1 {
-				r.fails(at.Index(i).Child("cel"), field.OmitValueType{}, "there are more than %d conditions in CEL: put some together with &&", maxExpressions)
+				r.fails(at.Index(i).Child("cel"), field.OmitValueType{}, "more than %d CEL expressions: combine some with &&", maxExpressions)
 			}
 			r.cel(w, at.Index(i))
 			continue
@@ -30,7 +30,7 @@ func (r *report) when(conditions crds.WhenExpressions, at *field.Path) {
 			unsupported(r, at.Index(i).Child("operator"), w.Operator, []crds.WhenOperator{crds.WhenIn, crds.WhenNotIn})
 		}
 		if len(w.Values) == 0 {
-			r.required(at.Index(i).Child("values"), "give the values to compare the input with")
+			r.required(at.Index(i).Child("values"), "specify the values to compare the input with")
 		}
 	}
 }
@@ -38,17 +38,17 @@ func (r *report) when(conditions crds.WhenExpressions, at *field.Path) {
 func (r *report) cel(w crds.WhenExpression, at *field.Path) {
 	switch {
 	case !r.CEL:
-		r.forbidden(at.Child("cel"), "it needs the feature flag enable-cel-in-whenexpression: set that to \"true\" in the ConfigMap feature-flags, or write input, operator and values")
+		r.forbidden(at.Child("cel"), "CEL is disabled: set enable-cel-in-whenexpression to \"true\" in the feature-flags ConfigMap, or use input, operator and values")
 	case w.Input != "" || w.Operator != "" || len(w.Values) > 0:
-		r.forbidden(at.Child("cel"), "it cannot be together with input, operator and values: leave it out, or those")
+		r.forbidden(at.Child("cel"), "cel cannot be combined with input, operator or values: use only one form")
 	case r.resolved:
 		return
 	case r.compiled+len(w.CEL) > maxCompiled:
-		r.warn(at.Child("cel"), "it is not checked: there are more than %d KiB of CEL before it", maxCompiled>>10)
+		r.warn(at.Child("cel"), "not validated until the run starts: the object has more than %d KiB of CEL", maxCompiled>>10)
 	default:
 		r.compiled += len(w.CEL)
 		if err := expression.Check(w.CEL); err != nil {
-			r.invalid(at.Child("cel"), field.OmitValueType{}, "it is no expression in CEL, %v: correct it; variables are within quotes, '$(params.x)' == 'y'", err)
+			r.invalid(at.Child("cel"), field.OmitValueType{}, "invalid CEL expression, %v: correct it, and quote variables as in '$(params.x)' == 'y'", err)
 		}
 	}
 }

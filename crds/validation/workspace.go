@@ -13,7 +13,7 @@ import (
 // workspaceBindings looks at the volumes that a run gives.
 func (r *report) workspaceBindings(bindings []crds.WorkspaceBinding, at *field.Path) {
 	twice(bindings, func(b crds.WorkspaceBinding) string { return strings.ToLower(b.Name) }, func(i int, name string) {
-		r.invalid(at.Index(i).Child("name"), bindings[i].Name, "workspace %q is bound before, and names that differ in capitals only are one: leave one of them", name)
+		r.invalid(at.Index(i).Child("name"), bindings[i].Name, "duplicate binding for workspace %q (names are case-insensitive): remove one of them", name)
 	})
 	for i, b := range bindings {
 		r.workspaceBinding(b, at.Index(i))
@@ -22,14 +22,14 @@ func (r *report) workspaceBindings(bindings []crds.WorkspaceBinding, at *field.P
 
 func (r *report) workspaceBinding(b crds.WorkspaceBinding, at *field.Path) {
 	if b.Name == "" {
-		r.warn(at.Child("name"), "it is empty, and no task declares such a workspace: write the name that the task declares")
+		r.warn(at.Child("name"), "the name is empty: use the name that the task declares")
 	}
 	sources := b.Sources()
 	switch {
 	case len(sources) == 0:
-		r.required(at, "give the workspace a volume: emptyDir, persistentVolumeClaim, volumeClaimTemplate, configMap, secret, projected or csi")
+		r.required(at, "specify a volume source: emptyDir, persistentVolumeClaim, volumeClaimTemplate, configMap, secret, projected or csi")
 	case len(sources) > 1:
-		r.forbidden(at.Child(sources[1]), "a workspace has one volume, and this one has %s: leave one of them", strings.Join(sources, " and "))
+		r.forbidden(at.Child(sources[1]), "%s are mutually exclusive: keep only one", strings.Join(sources, " and "))
 	default:
 		r.workspaceSource(b, at)
 	}
@@ -39,15 +39,15 @@ func (r *report) workspaceBinding(b crds.WorkspaceBinding, at *field.Path) {
 func (r *report) workspaceSource(b crds.WorkspaceBinding, at *field.Path) {
 	switch {
 	case b.PersistentVolumeClaim != nil && b.PersistentVolumeClaim.ClaimName == "":
-		r.required(at.Child("persistentVolumeClaim", "claimName"), "name a claim of the namespace")
+		r.required(at.Child("persistentVolumeClaim", "claimName"), "specify the name of the PVC")
 	case b.ConfigMap != nil && b.ConfigMap.Name == "":
-		r.required(at.Child("configMap", "name"), "name a ConfigMap of the namespace")
+		r.required(at.Child("configMap", "name"), "specify the name of the ConfigMap")
 	case b.Secret != nil && b.Secret.SecretName == "":
-		r.required(at.Child("secret", "secretName"), "name a Secret of the namespace")
+		r.required(at.Child("secret", "secretName"), "specify the name of the Secret")
 	case b.Projected != nil && len(b.Projected.Sources) == 0:
-		r.required(at.Child("projected", "sources"), "give at least one source")
+		r.required(at.Child("projected", "sources"), "specify at least one source")
 	case b.CSI != nil && b.CSI.Driver == "":
-		r.required(at.Child("csi", "driver"), "name the driver")
+		r.required(at.Child("csi", "driver"), "specify the CSI driver")
 	}
 }
 
@@ -61,16 +61,16 @@ func (r *report) workspaceDeclarations(spec *crds.TaskSpec, at *field.Path) {
 	names := map[string]bool{}
 	for i, w := range spec.Workspaces {
 		if names[w.Name] {
-			r.invalid(at.Index(i).Child("name"), w.Name, "the workspace is declared before: leave one declaration")
+			r.invalid(at.Index(i).Child("name"), w.Name, "duplicate workspace: remove one of the declarations")
 		}
 		names[w.Name] = true
 		mountPath := path.Clean(w.Path())
 		if taken[mountPath] {
-			r.invalid(at.Index(i).Child("mountPath"), mountPath, "something else is mounted there: choose another mountPath")
+			r.invalid(at.Index(i).Child("mountPath"), mountPath, "another volume is mounted at this path: choose another mountPath")
 		}
 		taken[mountPath] = true
 		if isOurs(mountPath) {
-			r.fails(at.Index(i).Child("mountPath"), mountPath, "%s is for the controller's own files: choose another mountPath", mountPath)
+			r.fails(at.Index(i).Child("mountPath"), mountPath, "%s is reserved: choose another mountPath", mountPath)
 		}
 	}
 }
@@ -91,10 +91,10 @@ func mountsOf(spec *crds.TaskSpec) []corev1.VolumeMount {
 func (r *report) workspaceUsages(usages []crds.WorkspaceUsage, declared map[string]bool, at *field.Path) {
 	for i, usage := range usages {
 		if !declared[usage.Name] {
-			r.invalid(at.Index(i).Child("name"), usage.Name, "the task declares no such workspace: declare it in its workspaces")
+			r.invalid(at.Index(i).Child("name"), usage.Name, "undeclared workspace: add it to the task's workspaces")
 		}
 		if usage.MountPath != "" && isOurs(usage.MountPath) {
-			r.fails(at.Index(i).Child("mountPath"), usage.MountPath, "%s is for the controller's own files: choose another mountPath", usage.MountPath)
+			r.fails(at.Index(i).Child("mountPath"), usage.MountPath, "%s is reserved: choose another mountPath", usage.MountPath)
 		}
 	}
 }

@@ -1,0 +1,31 @@
+package crds
+
+// AnnotationAutoCleanupPVC set to "true" on a PipelineRun deletes the PVCs of its
+// volumeClaimTemplates when it completes.
+const AnnotationAutoCleanupPVC = "tekton.dev/auto-cleanup-pvc"
+
+// These annotations put a run into a concurrency group. A run inherits them from its
+// Task or Pipeline.
+const (
+	AnnotationConcurrencyPrefix = "millrace.dev/concurrency"
+	AnnotationConcurrencyGroup  = AnnotationConcurrencyPrefix + "-group"
+	AnnotationConcurrencyLimit  = AnnotationConcurrencyPrefix + "-limit"
+	AnnotationConcurrencyPolicy = AnnotationConcurrencyPrefix + "-policy"
+)
+
+// The values of AnnotationConcurrencyPolicy.
+const (
+	ConcurrencyQueue  = "queue"
+	ConcurrencyCancel = "cancel-in-progress"
+)
+
+// ReasonQueued is the reason of a TaskRun or PipelineRun that waits in a concurrency group.
+const ReasonQueued = "Queued"
+
+// AnnotationRerunOf on a new PipelineRun names a completed PipelineRun in the same
+// namespace whose succeeded tasks it reuses.
+const AnnotationRerunOf = "millrace.dev/rerun-of"
+
+// PipelineRunReasonRerunUnavailable means that the run named by AnnotationRerunOf, or one of its
+// PVCs, cannot be reused.
+const PipelineRunReasonRerunUnavailable PipelineRunReason = "RerunUnavailable"
