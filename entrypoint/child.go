@@ -13,20 +13,22 @@ import (
 // container has to wait for whatever ends, and two waiters would take each
 // other's children.
 func (s step) execute(path string, signals <-chan os.Signal) (ending, error) {
-	out, err := openStreams(s.stdoutPath, s.stderrPath)
+	if s.exec {
+		return ending{}, explain(path, syscall.Exec(path, s.command, os.Environ()))
+	}
+	out, err := s.openStreams()
 	if err != nil {
 		return ending{}, err
 	}
-	pid, err := syscall.ForkExec(path, s.command, &syscall.ProcAttr{
-		Env:   os.Environ(),
-		Files: out.child(),
-		Sys:   &syscall.SysProcAttr{Setpgid: true},
-	})
+	pid, err := s.spawn(path, out.child())
 	out.started()
 	if err != nil {
-		return ending{}, explain(path, err) // the copies end with this process
+		return ending{}, err // the copies end with this process
 	}
 	end := s.attend(pid, signals)
+	if end.own() && !end.signalled {
+		end.signalled = out.awaitClosed(s.outputGrace, signals)
+	}
 	if err := out.finish(); err != nil {
 		return ending{}, err
 	}
@@ -44,10 +46,11 @@ func (s step) attend(pid int, signals <-chan os.Signal) ending {
 		defer timer.Stop()
 		timeout = timer.C
 	}
-	timedOut := false
+	timedOut, signalled := false, false
 	for {
 		select {
 		case sig := <-signals:
+			signalled = true
 			forward(pid, number(sig))
 		case <-timeout:
 			timedOut = true
@@ -58,7 +61,7 @@ func (s step) attend(pid int, signals <-chan os.Signal) ending {
 			if timedOut {
 				return ending{ran: true, code: exitFailed, reason: reasonTimeoutExceeded}
 			}
-			return ending{ran: true, code: exitCode(status)}
+			return ending{ran: true, code: exitCode(status), signalled: signalled}
 		}
 	}
 }
@@ -81,7 +84,7 @@ func reap(pid int) syscall.WaitStatus {
 
 func exitCode(status syscall.WaitStatus) int {
 	if status.Signaled() {
-		return exitSignalled + int(status.Signal())
+		return exitKilled
 	}
 	return status.ExitStatus()
 }

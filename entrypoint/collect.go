@@ -17,12 +17,14 @@ import (
 // messages: when the steps have ended it prints their results, a line of JSON each,
 // for the controller to read from the log.
 type collector struct {
+	layout
 	waitFiles  []string // of each step; each comes as it is or with .err
 	resultsDir string
 	stepsDir   string
 	results    []string    // of the task
 	ofSteps    []forResult // of steps
 	maxSize    int64       // bytes of one result
+	artifacts  bool
 }
 
 type forResult struct{ container, name string }
@@ -35,12 +37,15 @@ type collected struct {
 	Name  string `json:"name"`
 	Value string `json:"value,omitempty"`
 	Size  int64  `json:"size,omitempty"`
+	Error string `json:"error,omitempty"` // why the result cannot be read
 }
 
 func parseCollector(args []string) (collector, error) {
 	var c collector
 	f := flag.NewFlagSet("results", flag.ContinueOnError)
 	f.SetOutput(io.Discard)
+	c.addFlags(f)
+	f.BoolVar(&c.artifacts, "artifacts", false, "also print artifacts")
 	f.Func("wait_file", "comma-separated `files` to wait for, or for the same with .err", names(&c.waitFiles))
 	f.StringVar(&c.resultsDir, "results_dir", "/tekton/results", "`directory` of the task's results")
 	f.StringVar(&c.stepsDir, "steps_dir", "/tekton/steps", "`directory` of the steps")
@@ -106,10 +111,12 @@ func (c collector) print(to io.Writer) error {
 		}
 	}
 	for _, result := range c.ofSteps {
-		dir := filepath.Join(c.stepsDir, result.container)
-		if err := c.tell(out, filepath.Join(dir, "results"), result.container, result.name); err != nil {
+		if err := c.tell(out, c.resultsOf(result.container, c.stepsDir), result.container, result.name); err != nil {
 			return err
 		}
+	}
+	if c.artifacts {
+		return c.printArtifacts(out)
 	}
 	return nil
 }
@@ -162,11 +169,11 @@ func (c collector) read(dir, step, name string) (collected, bool) {
 		line.Size = size
 		return line, true
 	case err != nil:
-		complainf("result %s is left out: %v", name, err)
-		return line, false
+		line.Error = err.Error()
+		return line, true
 	}
 	if !utf8.Valid(content) {
-		complainf("result %s is not UTF-8: what is not becomes U+FFFD", name)
+		complainf("result %s is not UTF-8: invalid bytes are replaced with U+FFFD", name)
 	}
 	line.Value = string(content)
 	return line, true

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -32,7 +33,7 @@ func TestLargeMessagesAreCompressed(t *testing.T) {
 
 	p.sh("printf small > "+p.path("results", "r"), "-results", "r", "-compress").wants(0).tells("1/r", "small")
 	p.sh("head -c 8000 /dev/urandom | base64 -w0 > "+p.path("results", "r"), "-results", "r", "-compress").
-		wants(exitFailed).tells().says("Termination message is above max allowed size 4096, caused by large task result.")
+		wants(exitFailed).tells("3/TooLarge", `"r" has 10668 bytes (a step can report 4096 bytes, JSON included)`).says("Termination message is above max allowed size 4096, caused by large task result.")
 }
 
 // collector runs `entrypoint results` in the pod.
@@ -73,12 +74,9 @@ func TestResultsAreCollected(t *testing.T) {
 		}
 		got = append(got, line)
 	}
-	want := []collected{{Name: "large", Value: strings.Repeat("x€", 10000)}, {Name: "huge", Size: 1 << 30}, {Step: "step-0", Name: "own", Value: "mine"}}
-	if len(got) != len(want) || got[0] != want[0] || got[1] != want[1] || got[2] != want[2] {
+	want := []collected{{Name: "large", Value: strings.Repeat("x€", 10000)}, {Name: "link", Error: "it is a link, not a regular file"}, {Name: "huge", Size: 1 << 30}, {Step: "step-0", Name: "own", Value: "mine"}}
+	if !slices.Equal(got, want) {
 		t.Errorf("got %.200v, want %.200v", got, want)
-	}
-	if told := c.Stderr.(*bytes.Buffer).String(); !strings.Contains(told, "result link is left out: it is a link") {
-		t.Errorf("told %q", told)
 	}
 }
 

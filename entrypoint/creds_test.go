@@ -39,17 +39,51 @@ func TestCredentialsAreLaidOut(t *testing.T) {
 	equal(t, "mode of a key", p.steps[0].stdout.String(), "600\n")
 	for _, home := range []string{"home", "creds"} {
 		for file, want := range map[string]string{
-			".gitconfig":       "[credential]\n\thelper = store\n[credential \"https://github.com\"]\n\tusername = \"me\"\n",
+			".gitconfig":       "[credential]\n\thelper = store\n[credential \"https://github.com\"]\n\tusername = me\n",
 			".git-credentials": "https://me:p%40ss%2Fword@github.com\n",
 			".ssh/id_key":      "PRIVATE\n",
 			".ssh/config": "Host github.com\n    HostName github.com\n    Port 22\n    IdentityFile " + p.path("creds", ".ssh", "id_key") + "\n" +
-				"Host git.example\n    HostName git.example\n    Port 2222\n    IdentityFile " + p.path("creds", ".ssh", "id_other-key") + "\n    StrictHostKeyChecking accept-new\n",
-			".ssh/known_hosts":    "github.com ssh-rsa AAAA\n",
-			".docker/config.json": `{"auths":{"a.example":{"auth":"QQ=="},"b.example":{"auth":"bWU6cEBzcy93b3Jk","email":"not@val.id","password":"p@ss/word","username":"me"},"c.example":{"auth":"Qw=="}}}`,
+				"Host git.example\n    HostName git.example\n    Port 2222\n    IdentityFile " + p.path("creds", ".ssh", "id_other-key") + "\n",
+			".ssh/known_hosts":    "github.com ssh-rsa AAAA",
+			".docker/config.json": `{"auths":{"a.example":{"auth":"QQ=="},"b.example":{"username":"me","password":"p@ss/word","auth":"bWU6cEBzcy93b3Jk","email":"not@val.id"},"c.example":{"auth":"Qw=="}}}`,
 		} {
 			equal(t, home+"/"+file, p.read(home, file), want)
 		}
 	}
+}
+
+func TestPerRepositoryCredentials(t *testing.T) {
+	p := newPod(t)
+	p.secret("repo", map[string]string{"username": `corp\me`, "password": "one"})
+	p.secret("host", map[string]string{"username": "a#b", "password": "two"})
+	p.secret("key", map[string]string{"ssh-privatekey": "PRIVATE"})
+	p.withCredentials("true", "-basic-git", "repo=https://git.test/org/one", "-basic-git", "host=https://git.test",
+		"-basic-git", "host=https://git.test/org/one", "-basic-git", "host=::", "-ssh-git", "key=https://git.test",
+		"-ssh-git", "key=git.test:2222/org/two").wants(0).says("an earlier secret").says("not a URL").says("not an SSH host")
+	equal(t, "logins", p.read("home", ".git-credentials"), "https://a%23b:two@git.test\nhttps://corp%5Cme:one@git.test/org/one\n")
+	equal(t, "git config", p.read("home", ".gitconfig"), `[credential]
+	helper = store
+[credential "https://git.test/org/one"]
+	username = corp\\me
+	useHttpPath = true
+[credential "https://git.test"]
+	username = "a#b"
+[url "git@git.test--org--two:org/two.git"]
+	insteadOf = git@git.test:org/two.git
+[url "ssh://git.test--org--two/org/two.git"]
+	insteadOf = ssh://git.test:2222/org/two.git
+`)
+	equal(t, "ssh config", p.read("home", ".ssh", "config"),
+		"Host git.test--org--two\n    HostName git.test\n    Port 2222\n    IdentityFile "+p.path("creds", ".ssh", "id_key")+"\n")
+}
+
+func TestMountedCredentialsAreCopiedToHome(t *testing.T) {
+	p := newPod(t)
+	p.must(os.MkdirAll(p.path("creds", ".ssh", "..data"), 0o755))
+	p.must(os.WriteFile(p.path("creds", ".ssh", "..data", "key"), []byte("PRIVATE"), 0o644))
+	p.must(os.Symlink("..data/key", p.path("creds", ".ssh", "key")))
+	c := p.withCredentials("cd ~/.ssh; ls -A; cat key").wants(0)
+	equal(t, "files in HOME", c.stdout.String(), "key\nPRIVATE")
 }
 
 // Nothing is laid out that was not given.
@@ -90,7 +124,7 @@ func TestSecretsAreNotTold(t *testing.T) {
 		if !strings.HasPrefix(flag, "-docker-") {
 			value = "s=https://example.com"
 		}
-		c := p.withCredentials("true", flag, value).wants(exitFailed).tells().says("secret s")
+		c := p.withCredentials("true", flag, value).wants(0).says("skipping secret s")
 		message, err := os.ReadFile(c.message)
 		p.must(err)
 		if strings.Contains(c.stderr.String()+string(message), canary) {

@@ -18,18 +18,18 @@
 //
 // # What it promises
 //
-//  1. Order. A command starts after every file of -wait_file is there, and at
-//     once then: it waits by inotify, also for directories that are not there
+//  1. Order. A command starts after every file of -wait_file is there and all
+//     containers of -steps have started: it waits by inotify, also for directories that are not there
 //     yet. Where the kernel gives out no inotify instance (128 per user is a
 //     usual limit, and a full node has more steps) it looks every 50 ms.
 //
 //  2. Failure stops the line. Where `<wait_file>.err` appears instead, the
 //     command never starts: Reason Skipped, exit status 1, `.err` handed on.
+//     With -debug_dir a failed step pauses instead, and later steps still run.
 //
-//  3. The exit status is the command's own, 128+n where signal n ended it, 127
-//     where there is no such command or interpreter, 126 where it cannot be
-//     executed, 2 where the flags are wrong. A command that does not start is
-//     a broken step, for -on_error continue too.
+//  3. The exit status is the command's own, 255 if a signal ended it, 1 if it
+//     cannot start, 2 if the flags are wrong. A command that does not start
+//     fails the step, with -on_error continue too.
 //
 //  4. With -on_error continue a failed command lets the next step run: the real
 //     exit code is recorded, the program's own status is 0.
@@ -43,13 +43,15 @@
 //
 //  6. Signals that kubelet and people send reach the command's whole process
 //     group. While waiting, one that would end a process ends the wait, as
-//     Skipped.
+//     Skipped. A signal during the command is reported as Signalled, so that the
+//     controller can tell an evicted step from a successful one.
 //
 //  7. As process 1 of its container it reaps the orphans it is handed, and never
 //     mistakes the end of one for the end of the command.
 //
-//  8. Results are the declared names only, from regular files only; no link is
-//     followed, so that one step cannot make another one publish its secrets.
+//  8. Results are the declared names only, from regular files or links into a
+//     -workspace; anything else fails the step. A step does not repeat a value
+//     that an earlier step reported.
 //     Their bytes are kept as they are, the last newline too (a byte that is not
 //     UTF-8 cannot be in JSON and becomes U+FFFD).
 //
@@ -61,7 +63,7 @@
 //     declared results. What is ours to say (when it started, why it ended) it
 //     cannot say for us.
 //
-//  11. The directory of -working_dir is made when it is the step's turn, and
+//  11. The directory of -working_dir is created before any step runs, and
 //     belongs to the step's user.
 //
 //  12. The post file comes last: who sees it finds the message and the exit code
@@ -73,14 +75,14 @@
 //     step has its turn.
 //
 //  14. Results of earlier steps are put in by -arg and -env, in one go: what they
-//     hold is never looked at for references. One that was not written, or is not
-//     of the kind that is asked for, breaks the step before its command starts.
+//     hold is never looked at for references. A reference to an unwritten result
+//     stays text. A result of the wrong type fails the step before it starts.
 //
-//  15. With -stay, for the script of a sidecar, a command that has ended well is not
+//  15. With -stay, for the script of a native sidecar, a command that has ended well is not
 //     the end of the container: that comes with a signal, and is a good one. Started
 //     again after a bad end, it runs the script anew.
 //
-//  16. Credentials are laid out when it is the step's turn, for its user alone, below
+//  16. Credentials are written before any step runs, for its user alone, below
 //     /tekton/creds and, where that can be written, HOME. What is in a secret is
 //     told to nobody: not the log, not the termination message.
 //

@@ -26,7 +26,7 @@ func TestAFailureSkipsTheRest(t *testing.T) {
 		equal(t, c.name, c.exit(), exitFailed)
 		equal(t, c.name+" posted", c.posted(), "out.err")
 		equal(t, c.name+" exit code", c.exitCode(), "<none>")
-		c.tells("3/Reason", "Skipped").says("an earlier step failed")
+		c.tells("3/Reason", "Skipped").says("Skipping step because a previous step failed\n")
 	}
 	equal(t, "log", p.read("workspace", "log"), "<none>")
 }
@@ -52,7 +52,7 @@ func TestOnErrorContinueOfASuccessSaysNothing(t *testing.T) {
 // A command that does not even start is a broken step, not a failed check.
 func TestOnErrorContinueNeedsACommandThatRan(t *testing.T) {
 	p := newPod(t)
-	c := p.step([]string{"-on_error", "continue"}, "no-such-command").wants(exitNotFound).tells()
+	c := p.step([]string{"-on_error", "continue"}, "no-such-command").wants(exitFailed).tells()
 	equal(t, "posted", c.posted(), "out.err")
 }
 
@@ -108,7 +108,7 @@ func TestWrongFlags(t *testing.T) {
 		"must be continue or stopAndFail": {"-on_error", "panic"},
 		"must not be negative":            {"-timeout", "-1s"},
 		"-timeout":                        {"-timeout", "soon"},
-		"come together":                   {"-script", "#!/bin/sh"},
+		"must be set together":            {"-script", "#!/bin/sh"},
 		"must be a file name":             {"-results", "../../etc/passwd"},
 	} {
 		t.Run(name, func(t *testing.T) {

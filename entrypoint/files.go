@@ -10,8 +10,7 @@ import (
 	"syscall"
 )
 
-// The volumes that these files are in are shared by all steps of a pod, and
-// each may have been left there by a step that means harm to the next one. So
+// Any of these files may have been written by another, untrusted step. So
 // nothing here follows a link, and nothing blocks on a named pipe. What was looked
 // at is what is opened: a directory is held by an os.Root while something in it is
 // looked at, so that nobody can put a link in its place in between.

@@ -13,6 +13,9 @@ import (
 // step is what the flags say: one step, its place in the line and where to
 // record what became of it.
 type step struct {
+	layout
+	linksDir string // writable mount of this container's /tekton/steps
+
 	waitFiles   []string // all of them must be there; none: start at once
 	waitContent bool     // and must not be empty
 	postFile    string   // written at the end; with ".err" when the line stops here
@@ -20,8 +23,11 @@ type step struct {
 	terminationPath string
 	metadataDir     string // exitCode and results/ of this step
 	resultsDir      string
-	results         []string // names of files in resultsDir
-	stepResults     []string // names of files in metadataDir/results
+	results         []string          // names of files in resultsDir
+	stepResults     []string          // names of files in metadataDir/results
+	workspaces      []string          // directories that a result may link into
+	inherited       map[string]string // see inheritedResults
+	linked          map[string]string // see linkedResults
 
 	continueOnError  bool
 	timeout          time.Duration // 0: none
@@ -31,15 +37,23 @@ type step struct {
 	maxMessage       int           // bytes of the termination message that kubelet will keep
 	stdoutPath       string        // a second place for what the command prints
 	stderrPath       string
+	outputGrace      time.Duration // see awaitClosed
+	laterDirs        []string      // working directories of later steps
 
 	arguments   map[int]template // of command, by place
 	environment []variable
 	when        []condition // all must hold, else the step is skipped
 
-	credentials credentials
-	stay        bool // a sidecar: having ended well it waits to be stopped
+	artifacts   bool
+	hermetic    bool
+	debugDir    string // empty: no breakpoints
+	debugBefore bool
 
-	script     string // written to scriptFile just before it runs
+	credentials credentials
+	stay        bool // a native sidecar: after success it waits to be stopped
+	exec        bool // any other sidecar: the command replaces this process
+
+	script     template // written to scriptFile just before it runs
 	scriptFile string
 	command    []string // never empty
 }
@@ -51,6 +65,12 @@ func parseStep(args []string) (step, error) {
 	var entrypoint, onError string
 	f := flag.NewFlagSet("entrypoint", flag.ContinueOnError)
 	f.SetOutput(io.Discard)
+	s.addFlags(f)
+	f.StringVar(&s.linksDir, "links_dir", "", "`directory` to fill with links to the status of all steps")
+	f.Func("workspace", "`directory` that a result may link into; may be repeated", appendTo(&s.workspaces))
+	f.Func("make_dir", "working `directory` of a later step; may be repeated", appendTo(&s.laterDirs))
+	f.DurationVar(&s.outputGrace, "output_grace", 30*time.Second, "how long to copy the output of background processes after the command exits")
+	f.BoolVar(&s.exec, "exec", false, "replace this process with the command")
 	f.Func("wait_file", "comma-separated `files` to wait for", names(&s.waitFiles))
 	f.BoolVar(&s.waitContent, "wait_file_content", false, "wait until they have content")
 	f.StringVar(&s.postFile, "post_file", "", "`file` to write at the end, with .err added when the step failed")
@@ -68,10 +88,18 @@ func parseStep(args []string) (step, error) {
 	f.StringVar(&s.stdoutPath, "stdout_path", "", "`file` that gets a copy of standard output")
 	f.StringVar(&s.stderrPath, "stderr_path", "", "`file` that gets a copy of standard error")
 	// One argument holds at most 128 KiB (MAX_ARG_STRLEN), a script may be longer.
-	f.Func("script", "a `piece` of the script; may be repeated", func(piece string) error {
-		s.script += piece
+	f.Func("script", "a `piece` of the script; may be repeated", func(text string) error {
+		s.script = append(s.script, piece{Text: text})
 		return nil
 	})
+	f.Func("script_artifact", "an artifact `reference` that continues the script", func(ref string) error {
+		s.script = append(s.script, piece{Artifact: ref})
+		return nil
+	})
+	f.BoolVar(&s.artifacts, "artifacts", false, "report the artifacts of the step and the task")
+	f.BoolVar(&s.hermetic, "hermetic", false, "run the command without a network")
+	f.StringVar(&s.debugDir, "debug_dir", "", "pause after a failure, with debug scripts in this `directory`")
+	f.BoolVar(&s.debugBefore, "debug_before_step", false, "also pause before the command")
 	f.BoolVar(&s.stay, "stay", false, "this is a sidecar: when the command has ended well wait to be stopped, and end well then")
 	c := &s.credentials
 	f.StringVar(&c.dir, "creds_dir", "/tekton/creds", "`directory` to lay out credentials in, beside HOME")
@@ -86,6 +114,7 @@ func parseStep(args []string) (step, error) {
 	f.Func("env", "the `name` of a variable that -text and -ref after it make up", t.variable)
 	f.Func("text", "a piece of `text`", t.text)
 	f.Func("ref", "the result of an earlier step: `step/result`, with [*], [0] or [key] for a part of it", t.ref)
+	f.Func("artifact", "like -ref, for an artifact: `steps.STEP.outputs.NAME`", func(ref string) error { return t.add(piece{Artifact: ref}) })
 	var when string
 	f.Func("when", "a `piece` of the conditions to run under, in JSON; may be repeated", func(piece string) error {
 		when += piece
@@ -106,7 +135,7 @@ func parseStep(args []string) (step, error) {
 			return s, err
 		}
 	}
-	s.continueOnError = onError == "continue"
+	s.continueOnError = onError == "continue" && s.debugDir == "" // at a breakpoint, the user decides
 	s.command = append([]string{entrypoint}, f.Args()...)
 	return s, s.check(onError)
 }
@@ -114,15 +143,17 @@ func parseStep(args []string) (step, error) {
 func (s step) check(onError string) error {
 	switch {
 	case s.command[0] == "":
-		return errors.New("-entrypoint is missing: which command shall run?")
+		return errors.New("-entrypoint is missing: specify the command to run")
 	case onError != "continue" && onError != "stopAndFail":
 		return fmt.Errorf("-on_error %q: must be continue or stopAndFail", onError)
+	case s.debugBefore && s.debugDir == "":
+		return errors.New("-debug_before_step needs -debug_dir")
 	case s.timeout < 0:
 		return fmt.Errorf("-timeout %v: must not be negative", s.timeout)
 	case s.maxMessage <= 0:
 		return fmt.Errorf("-max_message %d: must be positive", s.maxMessage)
-	case (s.script == "") != (s.scriptFile == ""):
-		return errors.New("-script and -script_file come together")
+	case (len(s.script) == 0) != (s.scriptFile == ""):
+		return errors.New("-script and -script_file must be set together")
 	case (len(s.stepResults) > 0 || len(s.arguments) > 0 || len(s.environment) > 0 || len(s.when) > 0) && s.metadataDir == "":
 		return errors.New("-step_results, -arg, -env and -when need -step_metadata_dir")
 	}
@@ -143,6 +174,13 @@ func names(to *[]string) func(string) error {
 				*to = append(*to, name)
 			}
 		}
+		return nil
+	}
+}
+
+func appendTo(list *[]string) func(string) error {
+	return func(value string) error {
+		*list = append(*list, value)
 		return nil
 	}
 }

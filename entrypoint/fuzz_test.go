@@ -68,7 +68,7 @@ func FuzzConditions(f *testing.F) {
 			}
 			want = want && slices.Contains(values, input) == (c.Operator == "in")
 		}
-		if holds, err := (step{when: conditions}).holds(); err != nil || holds != want {
+		if holds, err := (&substitution{step: &step{when: conditions}}).allHold(); err != nil || holds != want {
 			t.Errorf("%s: %t, %v; want %t", raw, holds, err, want)
 		}
 	})
@@ -86,13 +86,13 @@ func FuzzPart(f *testing.F) {
 	}
 	s := step{metadataDir: filepath.Join(dir, "step-b")}
 	f.Fuzz(func(t *testing.T, raw, key string) {
-		if strings.ContainsAny(key, "[]*") || key == "" || len(raw) > maxForeign {
+		if strings.ContainsAny(key, "[]*") || key == "" || raw == "" || len(raw) > maxForeign {
 			return
 		}
 		if err := os.WriteFile(filepath.Join(dir, "step-a", "results", "r"), []byte(raw), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		got, err := s.part("step-a/r[" + key + "]")
+		got, err := (&substitution{step: &s}).value("step-a/r[" + key + "]")
 		var array []string
 		var object map[string]string
 		isArray, isObject := json.Unmarshal([]byte(raw), &array) == nil, json.Unmarshal([]byte(raw), &object) == nil
@@ -118,6 +118,8 @@ func FuzzGitCredentials(f *testing.F) {
 	f.Add("https://x\"]\n[core]\n\tsshCommand = evil", "me", "pw")
 	f.Add("ssh://host", "a\nb", "c")
 	f.Add("https://user@host/path?q#f", "ü", "\\\"")
+	f.Add("host:8443", "me", "pw")
+	f.Add("a b", "me", "pw")
 	f.Add("//host", "", "")
 	f.Fuzz(func(t *testing.T, at, user, password string) {
 		if strings.ContainsRune(at, 0) {
@@ -130,11 +132,11 @@ func FuzzGitCredentials(f *testing.F) {
 		if secretsForURL(&c.basicGit)("s="+at) != nil {
 			return
 		}
-		files, err := c.git()
-		if err != nil {
+		files := credentialFiles{}
+		if c.git(files); len(files) == 0 {
 			return
 		}
-		config, logins := files[0].content, files[1].content
+		config, logins := files[".gitconfig"], files[".git-credentials"]
 		if lines := strings.Split(strings.TrimSuffix(logins, "\n"), "\n"); len(lines) != 1 {
 			t.Fatalf("%d lines of logins: %q", len(lines), logins)
 		}
@@ -143,10 +145,10 @@ func FuzzGitCredentials(f *testing.F) {
 			t.Fatalf("git cannot read %q: %v", logins, err)
 		}
 		pass, _ := read.User.Password()
-		if want := strings.TrimRight(user, "\r\n"); read.User.Username() != want || pass != strings.TrimRight(password, "\r\n") {
+		if want := strings.TrimRight(user, "\r\n"); read.User.Username() != want || pass != password && pass != strings.TrimRight(password, "\r\n") {
 			t.Errorf("%q, %q became %q", user, password, logins)
 		}
-		if n := strings.Count(config, "\n"); n != 4 {
+		if n := strings.Count(strings.TrimSuffix(config, "\tuseHttpPath = true\n"), "\n"); n != 4 {
 			t.Errorf("%d lines of configuration: %q", n, config)
 		}
 	})
@@ -154,7 +156,7 @@ func FuzzGitCredentials(f *testing.F) {
 
 // The configuration of ssh has one Host for each secret, whatever its annotation says.
 func FuzzSSHConfig(f *testing.F) {
-	for _, seed := range []string{"github.com", "host:2222", "a\n    ProxyCommand evil", "a b", "*", "host\tProxyCommand", "[::1]:22", ":", "!x", "h#x", "\"x\""} {
+	for _, seed := range []string{"github.com", "host:2222", "host/org/repo", "host/a\nb c", "a\n    ProxyCommand evil", "a b", "*", "host\tProxyCommand", "[::1]:22", ":", "!x", "h#x", "\"x\""} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, host string) {
@@ -164,19 +166,17 @@ func FuzzSSHConfig(f *testing.F) {
 		if strings.ContainsRune(host, 0) || secretsForURL(&c.sshGit)("s="+host) != nil {
 			return
 		}
-		files, err := c.ssh()
-		if err != nil {
-			return
-		}
-		for _, file := range files {
-			if !filepath.IsLocal(file.path) {
-				t.Errorf("written to %s", file.path)
+		files := credentialFiles{}
+		c.ssh(files)
+		for path, content := range files {
+			if !filepath.IsLocal(path) {
+				t.Errorf("written to %s", path)
 			}
-			if file.path != filepath.Join(".ssh", "config") {
+			if path != filepath.Join(".ssh", "config") {
 				continue
 			}
 			var words []string
-			for line := range strings.Lines(file.content) {
+			for line := range strings.Lines(content) {
 				fields := strings.Fields(line)
 				if len(fields) != 2 {
 					t.Fatalf("%q has the line %q", host, line)

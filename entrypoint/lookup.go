@@ -12,27 +12,7 @@ import (
 	"syscall"
 )
 
-// startError says why a command did not start, in words for whoever wrote the
-// step, and the exit status that shells give for it.
-type startError struct {
-	status int
-	text   string
-}
-
-func (e *startError) Error() string { return e.text }
-
-func cannot(status int, format string, args ...any) error {
-	return &startError{status: status, text: fmt.Sprintf(format, args...)}
-}
-
-// statusOf is the exit status for an error that kept the command from starting
-// or its output from being kept.
-func statusOf(err error) int {
-	if e, is := errors.AsType[*startError](err); is {
-		return e.status
-	}
-	return exitFailed
-}
+var errNotFound = errors.New("not found in the image")
 
 // lookPath finds the file of a command as execvp does: a name without a slash
 // is looked up in path, which is the container's, not that of this image.
@@ -52,14 +32,14 @@ func lookPath(name, path string) (string, error) {
 		switch err := executable(file); {
 		case err == nil:
 			return file, nil
-		case statusOf(err) == exitNotExecutable && refused == nil:
+		case !errors.Is(err, errNotFound) && refused == nil:
 			refused = err
 		}
 	}
 	if refused != nil {
 		return "", refused
 	}
-	return "", cannot(exitNotFound, "command %q not found: the image has it in no directory of PATH=%s", name, path)
+	return "", fmt.Errorf("command %q not found: the image has it in no directory of PATH=%s", name, path)
 }
 
 // executable says what is wrong with file as a command, without running it.
@@ -67,15 +47,15 @@ func executable(file string) error {
 	info, err := os.Stat(file)
 	switch {
 	case errors.Is(err, syscall.EACCES):
-		return cannot(exitNotExecutable, "command %q: a directory on the way is closed to user %d", file, os.Getuid())
+		return fmt.Errorf("command %q: a parent directory is not accessible to user %d", file, os.Getuid())
 	case err != nil: // not there, a loop of links, a file where a directory should be
-		return cannot(exitNotFound, "command %q not found in the image", file)
+		return fmt.Errorf("command %q %w", file, errNotFound)
 	case info.IsDir():
-		return cannot(exitNotExecutable, "command %q is a directory", file)
+		return fmt.Errorf("command %q is a directory", file)
 	}
 	const executeOK = 1 // X_OK
 	if syscall.Access(file, executeOK) != nil {
-		return cannot(exitNotExecutable, "command %q is not executable for user %d: its mode is %v", file, os.Getuid(), info.Mode())
+		return fmt.Errorf("command %q is not executable for user %d: its mode is %v", file, os.Getuid(), info.Mode())
 	}
 	return nil
 }
@@ -86,15 +66,15 @@ func explain(file string, err error) error {
 	interpreter, isScript := shebang(file)
 	switch {
 	case errors.Is(err, syscall.ENOENT) && isScript && executable(interpreter) != nil:
-		return cannot(exitNotFound, "the script's first line asks for the interpreter %q, which the image does not have%s", interpreter, carriageReturn(interpreter))
+		return fmt.Errorf("the script's first line asks for the interpreter %q, which the image does not have%s", interpreter, carriageReturn(interpreter))
 	case errors.Is(err, syscall.ENOENT):
-		return cannot(exitNotFound, "command %q is there, but the image does not have the loader that it, or its interpreter, was linked for (a glibc program in a musl image?)", file)
+		return fmt.Errorf("command %q is there, but the image does not have the loader that it, or its interpreter, was linked for (a glibc program in a musl image?)", file)
 	case errors.Is(err, syscall.ENOEXEC):
-		return cannot(exitNotExecutable, "command %q is neither a program for %s nor a script that starts with #!", file, runtime.GOARCH)
+		return fmt.Errorf("command %q is neither a program for %s nor a script with a #! line", file, runtime.GOARCH)
 	case errors.Is(err, syscall.EACCES) && isScript:
-		return cannot(exitNotExecutable, "the script's first line asks for the interpreter %q, which cannot be executed", interpreter)
+		return fmt.Errorf("the script's first line asks for the interpreter %q, which cannot be executed", interpreter)
 	default:
-		return cannot(exitNotExecutable, "starting %q: %v", file, err)
+		return fmt.Errorf("starting %q: %w", file, err)
 	}
 }
 

@@ -5,24 +5,26 @@ import (
 	"os"
 )
 
-// Exit statuses of the program itself. Those above 2 are what shells use, so
-// that people recognise them.
+// Exit statuses of the program itself. As in Tekton, a command that cannot start
+// gives exitFailed.
 const (
-	exitFailed        = 1
-	exitUsage         = 2
-	exitNotExecutable = 126
-	exitNotFound      = 127
-	exitSignalled     = 128 // plus the number of the signal
+	exitFailed    = 1
+	exitUsage     = 2
+	exitSignalled = 128 // plus the number of the signal that ended a wait
+	exitKilled    = -1  // a signal ended the command; as a process status, 255
 )
 
 func main() {
-	args := os.Args[1:]
+	args := hideScript()
 	if len(args) > 0 {
 		switch args[0] {
 		case "init":
 			os.Exit(runInstall(args[1:]))
 		case "results":
 			os.Exit(runCollector(args[1:]))
+		case "pause": // as an affinity assistant
+			<-listen()
+			return
 		}
 	}
 	os.Exit(runStep(args))
@@ -35,19 +37,22 @@ func runStep(args []string) int {
 		complainf("%v", err)
 		// As far as the flags were read, the later steps learn of it: else they
 		// would wait until the run times out.
+		_ = s.announceStart() // the step fails anyway
 		return s.record(neverRan(exitUsage, ""))
 	}
 	return s.run(signals)
 }
 
 func runInstall(args []string) int {
-	if len(args) != 2 {
-		complainf("usage: entrypoint init SOURCE DESTINATION")
+	if len(args) == 0 || len(args)%2 != 0 {
+		complainf("usage: entrypoint init SOURCE DESTINATION [SOURCE DESTINATION]...")
 		return exitUsage
 	}
-	if err := install(args[0], args[1]); err != nil {
-		complainf("copying the entrypoint: %v", err)
-		return exitFailed
+	for ; len(args) > 0; args = args[2:] {
+		if err := install(args[0], args[1]); err != nil {
+			complainf("copying the entrypoint: %v", err)
+			return exitFailed
+		}
 	}
 	return 0
 }

@@ -5,12 +5,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
-	"unicode/utf8"
 )
 
 // maxMessage is how much of a container's termination message kubelet keeps, at
@@ -21,15 +18,23 @@ const maxMessage = 4096
 // read: what does not fit a message sixteen times over has no use as one.
 const maxForeign = 16 * maxMessage
 
+// maxUncompressed is the largest message that the controller decompresses.
+const maxUncompressed = 1 << 20
+
 // entryType tells whose an entry of the termination message is. The numbers are
 // Tekton's.
 type entryType int
 
 const (
-	taskResult entryType = 1
-	internal   entryType = 3
-	stepResult entryType = 4
+	taskResult    entryType = 1
+	internal      entryType = 3
+	stepResult    entryType = 4
+	stepArtifacts entryType = 5
+	taskArtifacts entryType = 6
 )
+
+// shared reports whether all steps can write the entry's file.
+func (t entryType) shared() bool { return t == taskResult || t == taskArtifacts }
 
 // entry is one element of the array that the termination message is.
 type entry struct {
@@ -47,7 +52,7 @@ type messageTooLargeError struct {
 
 func (e *messageTooLargeError) Error() string {
 	return fmt.Sprintf("Termination message is above max allowed size %d, caused by large task result.\n"+
-		"entrypoint: bytes in each result: %s", e.limit, strings.Join(e.sizes, ", "))
+		"entrypoint: result %s", e.limit, strings.Join(e.sizes, ", "))
 }
 
 // writeMessage leaves at the termination path what the controller shall know.
@@ -59,15 +64,29 @@ func (s step) writeMessage(end ending) error {
 	}
 	all, err := s.withResults(about)
 	if err != nil {
-		return errors.Join(err, s.leave(about))
+		return errors.Join(err, s.leave(s.withFailure(about, err)))
 	}
-	return s.leave(all)
+	return errors.Join(s.leave(all), s.saveReported(all))
+}
+
+// withFailure adds why the results are missing, shortened to fit the message.
+func (s step) withFailure(about []entry, err error) []entry {
+	key, text := "ResultError", err.Error()
+	if large, is := errors.AsType[*messageTooLargeError](err); is {
+		key, text = "TooLarge", fmt.Sprintf("%s (a step can report %d bytes, JSON included)", strings.Join(large.sizes, ", "), large.limit)
+	}
+	for ; text != ""; text = text[:len(text)*9/10] {
+		if all := append(slices.Clip(about), entry{key, text, internal}); len(encode(all)) <= s.maxMessage {
+			return all
+		}
+	}
+	return about
 }
 
 // withResults puts what the command produced before what is said about it.
 func (s step) withResults(about []entry) ([]entry, error) {
 	if s.resultsElsewhere {
-		return about, nil
+		return about, s.copyLinkedResults()
 	}
 	results, err := s.readResults()
 	if err != nil {
@@ -84,7 +103,7 @@ func (s step) withResults(about []entry) ([]entry, error) {
 // unless only less readable words fit.
 func (s step) message(entries []entry) []byte {
 	plain := encode(entries)
-	if s.compress && len(plain) > s.maxMessage {
+	if s.compress && len(plain) > s.maxMessage && len(plain) <= maxUncompressed {
 		return compressed(plain)
 	}
 	return plain
@@ -100,41 +119,6 @@ func (s step) leave(entries []entry) error {
 	return nil
 }
 
-// readResults reads the declared results that the command has written. What is
-// no plain file is left out, with a word about it: it may be meant to make this
-// step publish what only this step can read.
-func (s step) readResults() ([]entry, error) {
-	var entries []entry
-	var large []string
-	limit := int64(s.maxMessage)
-	if s.compress {
-		limit = maxForeign
-	}
-	read := func(dir string, elements int, names []string, t entryType) {
-		for _, name := range names {
-			content, _, err := readBelow(filepath.Join(dir, name), elements, limit)
-			switch {
-			case errors.Is(err, os.ErrNotExist): // not every step writes every result
-			case errors.Is(err, errTooLarge):
-				large = append(large, name+" more than "+strconv.FormatInt(limit, 10))
-			case err != nil:
-				complainf("result %s is left out: %v", name, err)
-			default:
-				if !utf8.Valid(content) {
-					complainf("result %s is not UTF-8: what is not becomes U+FFFD", name)
-				}
-				entries = append(entries, entry{Key: name, Value: string(content), Type: t})
-			}
-		}
-	}
-	read(s.resultsDir, 1, s.results, taskResult)
-	read(filepath.Join(s.metadataDir, "results"), 2, s.stepResults, stepResult)
-	if large != nil {
-		return nil, &messageTooLargeError{limit: s.maxMessage, sizes: large}
-	}
-	return entries, nil
-}
-
 // heard is what the command itself left at the termination path, as far as it
 // may: declared results in the message's own form. Anything else would be lost
 // in silence, so it is told.
@@ -145,7 +129,7 @@ func (s step) heard() []entry {
 	}
 	entries, all := s.declared(content)
 	if err != nil || !all {
-		complainf("the command wrote to the termination message %s: only declared results in Tekton's form are kept of it", s.terminationPath)
+		complainf("the command wrote to the termination message %s: only declared results in Tekton's format are kept", s.terminationPath)
 	}
 	return entries
 }
@@ -188,6 +172,9 @@ func (end ending) entries(continueOnError bool) []entry {
 	if end.reason != "" {
 		about = append(about, entry{Key: "Reason", Value: end.reason, Type: internal})
 	}
+	if end.signalled {
+		about = append(about, entry{Key: "Signalled", Value: "true", Type: internal})
+	}
 	if end.own() && end.code != 0 && continueOnError {
 		about = append(about, entry{Key: "ExitCode", Value: strconv.Itoa(end.code), Type: internal})
 	}
@@ -218,7 +205,7 @@ func (s step) tooLarge(entries []entry) error {
 	var sizes []string
 	for _, e := range entries {
 		if e.Type != internal {
-			sizes = append(sizes, e.Key+" "+strconv.Itoa(len(e.Value)))
+			sizes = append(sizes, describeSize(e.Key, int64(len(e.Value))))
 		}
 	}
 	return &messageTooLargeError{limit: s.maxMessage, sizes: sizes}

@@ -26,8 +26,8 @@ func TestResultsThatDoNotFitALowerLimit(t *testing.T) {
 	p := newPod(t)
 	flags := []string{"-results", "r", "-max_message", "1024"}
 	p.sh("printf %900s > "+p.path("results", "r"), flags...).wants(0)
-	c := p.sh("printf %1000s > "+p.path("results", "r"), flags...).wants(exitFailed).tells()
-	c.says("Termination message is above max allowed size 1024, caused by large task result.").says("r 1000")
+	c := p.sh("printf %1000s > "+p.path("results", "r"), flags...).wants(exitFailed).tells("3/TooLarge", `"r" has 1000 bytes (a step can report 1024 bytes, JSON included)`)
+	c.says("Termination message is above max allowed size 1024, caused by large task result.").says(`"r" has 1000 bytes`)
 }
 
 // Only what is declared is a result.
@@ -51,7 +51,6 @@ func TestBytesThatAreNotUTF8(t *testing.T) {
 func TestHostileResults(t *testing.T) {
 	for name, plant := range map[string]struct{ line, says string }{
 		"a link to a secret":      {"ln -s ../secret r", "it is a link"},
-		"a link to nothing":       {"ln -s nowhere r", "it is a link"},
 		"a named pipe":            {"mkfifo r", "it is a named pipe"},
 		"a directory":             {"mkdir r", "it is a directory"},
 		"a link to endless zeros": {"ln -s /dev/zero r", "it is a link"},
@@ -62,7 +61,8 @@ func TestHostileResults(t *testing.T) {
 			p.sh("cd " + p.path("results") + " && " + plant.line)
 			p.sh("printf ok > "+p.path("results", "good"), "-results", "r,good")
 			p.steps[0].wants(0)
-			p.steps[1].wants(0).tells("1/good", "ok").says("result r is left out: " + plant.says)
+			c := p.steps[1].wants(exitFailed).says(`result "r" cannot be read: ` + plant.says)
+			c.tells("3/ResultError", strings.TrimSpace(strings.TrimPrefix(c.stderr.String(), "entrypoint: ")))
 		})
 	}
 }
@@ -72,7 +72,7 @@ func TestADeviceAsResult(t *testing.T) {
 	if err := syscall.Mknod(p.path("results", "r"), syscall.S_IFCHR|0o666, 1<<8|5); err != nil {
 		t.Skipf("making /dev/zero needs more rights: %v", err)
 	}
-	p.sh("true", "-results", "r").wants(0).tells().says("it is a device")
+	p.sh("true", "-results", "r").wants(exitFailed).says("it is a device")
 }
 
 // A step of another user has left a result that this one must not read. It has
@@ -82,10 +82,11 @@ func TestAResultOfAnotherUser(t *testing.T) {
 		t.Skip("only root can run steps as somebody else")
 	}
 	p := newPod(t)
-	p.must(os.WriteFile(p.path("results", "r"), []byte("root's"), 0o600))
-	c := p.sh("true", "-results", "r")
+	c := p.isolated([]string{"-results", "r"}, "umask 077; printf x > ../../results/r", "true")[1]
 	c.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: 1000, Gid: 1000}}
-	c.wants(0).tells().says("result r is left out: ", "permission denied")
+	p.allSucceed()
+	p.steps[0].tells("1/r", "x")
+	c.tells()
 }
 
 const tektonsWords = "Termination message is above max allowed size 4096, caused by large task result."
@@ -94,7 +95,7 @@ const tektonsWords = "Termination message is above max allowed size 4096, caused
 func TestAHugeResult(t *testing.T) {
 	p := newPod(t)
 	c := p.sh("truncate -s 1G "+p.path("results", "r"), "-results", "r")
-	c.wants(exitFailed).says(tektonsWords, "r more than 4096").tells()
+	c.wants(exitFailed).says(tektonsWords).tells("3/TooLarge", `"r" has 1073741824 bytes (a step can report 4096 bytes, JSON included)`)
 	equal(t, "posted", c.posted(), "out.err")
 	if rss := c.ProcessState.SysUsage().(*syscall.Rusage).Maxrss; rss > 64<<10 && !raceEnabled {
 		t.Errorf("took %d KiB of memory", rss)
@@ -108,7 +109,7 @@ func TestResultsThatDoNotFitTogether(t *testing.T) {
 		return "head -c " + n + " /dev/zero | tr '\\0' x > " + p.path("results", name) + ";"
 	}
 	c := p.sh(fill("a", "3000")+fill("b", "2000"), "-results", "a,b", "-on_error", "continue")
-	c.wants(exitFailed).says(tektonsWords, "a 3000, b 2000").tells()
+	c.wants(exitFailed).says(tektonsWords).tells("3/TooLarge", `"a" has 3000 bytes, "b" has 2000 bytes (a step can report 4096 bytes, JSON included)`)
 	equal(t, "posted", c.posted(), "out.err")
 }
 

@@ -45,7 +45,7 @@ func TestAScriptOfAnotherUser(t *testing.T) {
 func TestAScriptWhoseInterpreterIsNotInTheImage(t *testing.T) {
 	p := newPod(t)
 	file := p.path("scripts", "script-0")
-	p.step([]string{"-script_file", file, "-script", "#!/usr/bin/perl7\n"}, file).wants(exitNotFound).says(`interpreter "/usr/bin/perl7"`)
+	p.step([]string{"-script_file", file, "-script", "#!/usr/bin/perl7\n"}, file).wants(exitFailed).says(`interpreter "/usr/bin/perl7"`)
 }
 
 // An earlier step has put a link, a file or a pipe where the script will be.

@@ -54,8 +54,8 @@ func TestACommandThatASignalEnds(t *testing.T) {
 	c := p.sh("echo > ready; sleep 60").start()
 	p.appears("workspace", "ready")
 	p.must(c.Process.Signal(syscall.SIGTERM))
-	equal(t, "exit status", c.exit(), exitSignalled+int(syscall.SIGTERM))
-	c.tells()
+	equal(t, "exit status", c.exit(), 255)
+	c.tells("3/Signalled", "true")
 }
 
 // As process 1 it is handed every orphan of the container. None stays a zombie,
@@ -88,7 +88,7 @@ func TestProcessOneReapsOrphans(t *testing.T) {
 // with the step's output in its hands.
 func TestABackgroundProcessDoesNotHoldTheStep(t *testing.T) {
 	p := newPod(t)
-	c := p.sh("setsid sleep 300 & echo $! > sleeper; echo done", "-stdout_path", p.path("results", "out"))
+	c := p.sh("setsid sleep 300 & echo $! > sleeper; echo done", "-output_grace", "10ms", "-stdout_path", p.path("results", "out"))
 	c.Stdout, c.Stderr = nil, nil // else this test would wait for the sleeper
 	c.wants(0)                    // long before the sleeper's end
 	equal(t, "copy of the output", p.read("results", "out"), "done\n")
@@ -101,7 +101,7 @@ func TestABackgroundProcessDoesNotHoldTheStep(t *testing.T) {
 // whenever it has been read.
 func TestABackgroundProcessThatPrintsDoesNotHoldTheStep(t *testing.T) {
 	p := newPod(t)
-	c := p.sh("yes & sleep 0.3; echo done", "-stdout_path", p.path("results", "out"))
+	c := p.sh("yes & sleep 0.3; echo done", "-output_grace", "10ms", "-stdout_path", p.path("results", "out"))
 	c.Stdout, c.Stderr = slow{}, nil
 	c.wants(0) // though yes never ends, until nobody reads what it prints
 }

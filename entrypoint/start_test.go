@@ -16,8 +16,8 @@ func TestExitStatusIsTheCommands(t *testing.T) {
 
 func TestExitStatusOfASignal(t *testing.T) {
 	p := newPod(t)
-	c := p.sh("kill -9 $$").wants(exitSignalled + 9)
-	equal(t, "recorded exit code", c.exitCode(), "137")
+	c := p.sh("kill -9 $$").wants(255)
+	equal(t, "recorded exit code", c.exitCode(), "-1")
 	equal(t, "posted", c.posted(), "out.err")
 }
 
@@ -64,15 +64,15 @@ func TestACommandThatDoesNotStart(t *testing.T) {
 		says    []string
 	}
 	for name, s := range map[string]story{
-		"not in PATH":        {"gradle", "", 0, exitNotFound, []string{`command "gradle" not found`, "PATH=/usr/bin:/bin"}},
-		"no such file":       {"./gradlew", "", 0, exitNotFound, []string{`command "./gradlew" not found in the image`}},
-		"not executable":     {"./run.sh", "#!/bin/sh\n", 0o644, exitNotExecutable, []string{`"./run.sh" is not executable`, "-rw-r--r--"}},
-		"a directory":        {"../workspace", "", 0, exitNotExecutable, []string{"is a directory"}},
-		"neither of both":    {"./data", "hello", 0o755, exitNotExecutable, []string{`"./data" is neither a program for`, "#!"}},
-		"no interpreter":     {"./x", "#!/opt/python3 -u\nprint()", 0o755, exitNotFound, []string{`interpreter "/opt/python3", which the image does not have`}},
-		"Windows line ends":  {"./x", "#!/bin/sh\r\necho\r\n", 0o755, exitNotFound, []string{`interpreter "/bin/sh\r"`, "Windows line ends"}},
-		"interpreter no exe": {"./x", "#!/etc/passwd\n", 0o755, exitNotExecutable, []string{`interpreter "/etc/passwd", which cannot be executed`}},
-		"another machine":    {"./x", "\x7fELF\x02\x01\x01", 0o755, exitNotExecutable, []string{"neither a program for"}},
+		"not in PATH":        {"gradle", "", 0, exitFailed, []string{`command "gradle" not found`, "PATH=/usr/bin:/bin"}},
+		"no such file":       {"./gradlew", "", 0, exitFailed, []string{`command "./gradlew" not found in the image`}},
+		"not executable":     {"./run.sh", "#!/bin/sh\n", 0o644, exitFailed, []string{`"./run.sh" is not executable`, "-rw-r--r--"}},
+		"a directory":        {"../workspace", "", 0, exitFailed, []string{"is a directory"}},
+		"neither of both":    {"./data", "hello", 0o755, exitFailed, []string{`"./data" is neither a program for`, "#!"}},
+		"no interpreter":     {"./x", "#!/opt/python3 -u\nprint()", 0o755, exitFailed, []string{`interpreter "/opt/python3", which the image does not have`}},
+		"Windows line ends":  {"./x", "#!/bin/sh\r\necho\r\n", 0o755, exitFailed, []string{`interpreter "/bin/sh\r"`, "Windows line ends"}},
+		"interpreter no exe": {"./x", "#!/etc/passwd\n", 0o755, exitFailed, []string{`interpreter "/etc/passwd", which cannot be executed`}},
+		"another machine":    {"./x", "\x7fELF\x02\x01\x01", 0o755, exitFailed, []string{"neither a program for"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := newPod(t)
@@ -93,11 +93,11 @@ func TestACommandThatDoesNotStart(t *testing.T) {
 func TestAProgramWithoutItsLoader(t *testing.T) {
 	p := newPod(t)
 	p.must(os.WriteFile(p.path("workspace", "tool"), withoutLoader(t), 0o755))
-	p.step(nil, "./tool").wants(exitNotFound).says(`"./tool" is there`, "loader")
+	p.step(nil, "./tool").wants(exitFailed).says(`"./tool" is there`, "loader")
 	p.must(os.WriteFile(p.path("workspace", "script"), []byte("#!"+p.path("workspace", "tool")+"\n"), 0o755))
 	p.must(os.RemoveAll(p.path("run"))) // another pod, as it were
 	p.steps = nil
-	p.step(nil, "./script").wants(exitNotFound).says(`"./script" is there`, "interpreter")
+	p.step(nil, "./script").wants(exitFailed).says(`"./script" is there`, "interpreter")
 }
 
 // withoutLoader is /bin/sh, asking for a loader that is nowhere.
@@ -131,5 +131,5 @@ func TestAClosedDirectory(t *testing.T) {
 	p.must(os.WriteFile(p.path("closed", "tool"), []byte("#!/bin/sh\n"), 0o755))
 	c := p.step(nil, p.path("closed", "tool"))
 	c.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: 1000, Gid: 1000}}
-	c.wants(exitNotExecutable).says("closed to user 1000")
+	c.wants(exitFailed).says("not accessible to user 1000")
 }

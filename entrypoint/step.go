@@ -23,6 +23,8 @@ type ending struct {
 	code    int       // the command's exit code, or this program's for want of one
 	reason  string    // set when it was not the command that chose to end
 	passed  bool      // the step was not to run, and the next one is
+
+	signalled bool // the container received a signal while the command ran
 }
 
 // own says whether code is the command's own. Only then can the steps go on
@@ -36,24 +38,15 @@ func neverRan(code int, reason string) ending {
 
 // run is the life of a step: wait, start, record. It returns the exit status.
 func (s step) run(signals <-chan os.Signal) int {
-	if err := s.wait(signals); err != nil {
+	if err := errors.Join(s.credentials.layOut(), s.announceStart(), s.wait(signals)); err != nil {
 		complainf("not starting %s: %v", s.command[0], err)
 		return s.record(notStarted(err))
 	}
-	started := time.Now()
-	if holds, err := s.holds(); err == nil && !holds {
-		return s.record(ending{started: started, reason: reasonSkipped, passed: true})
-	} else if err != nil {
-		complainf("not starting %s: %v", s.command[0], err)
-		return s.record(neverRan(exitFailed, ""))
+	for _, dir := range s.laterDirs {
+		_ = os.MkdirAll(dir, 0o755) // in case the later step's user lacks permission; that step reports errors
 	}
-	end, err := s.start(signals)
-	if err != nil {
-		complainf("%v", err)
-		end = neverRan(statusOf(err), "")
-	}
-	end.started = started
-	status := s.record(end)
+	s.inherited, s.linked = s.inheritedResults(), s.linkedResults()
+	status := s.record(s.startOrPause(signals))
 	if s.stay && status == 0 {
 		awaitEnd(signals)
 	}
@@ -71,10 +64,14 @@ func awaitEnd(signals <-chan os.Signal) {
 }
 
 func (s step) start(signals <-chan os.Signal) (ending, error) {
-	if err := s.prepare(); err != nil {
+	switch runs, err := s.fill(); {
+	case err != nil:
 		return ending{}, err
+	case !runs:
+		complainf("step skipped: a when expression is false")
+		return ending{reason: reasonSkipped, passed: true}, nil
 	}
-	if err := s.fill(); err != nil {
+	if err := s.prepare(); err != nil {
 		return ending{}, err
 	}
 	path, err := lookPath(s.command[0], os.Getenv("PATH"))
@@ -96,8 +93,10 @@ func (s step) prepare() error {
 			return err
 		}
 	}
-	if err := s.credentials.layOut(); err != nil {
-		return err
+	if s.artifacts {
+		if err := makeDir(filepath.Join(s.metadataDir, filepath.Dir(artifactsFile))); err != nil {
+			return err
+		}
 	}
 	if err := enter(s.workingDir); err != nil {
 		return err
@@ -105,18 +104,17 @@ func (s step) prepare() error {
 	if s.scriptFile == "" {
 		return nil
 	}
-	if s.stay { // kubelet starts sidecars again, and the file may be there
+	if s.stay || s.exec { // kubelet starts sidecars again, and the file may be there
 		if err := os.Remove(s.scriptFile); err != nil && !errors.Is(err, os.ErrNotExist) {
 			return err
 		}
 	}
-	return writeNew(s.scriptFile, s.script, 0o755)
+	return writeNew(s.scriptFile, s.scriptText(), 0o755)
 }
 
 // enter makes a directory and goes there. Unlike a container runtime, which makes
-// directories when the pod starts, and as root, this does so when it is the step's
-// turn, and as the user of the step, who is to write there. Links are followed, as
-// by any cd: where they lead, this user might have gone anyway.
+// directories as root, this does so as the user of the step, who is to write there.
+// Links are followed, as by any cd: where they lead, this user might have gone anyway.
 func enter(dir string) error {
 	if dir == "" {
 		return nil
@@ -135,10 +133,10 @@ func enter(dir string) error {
 func (s step) record(end ending) int {
 	goesOn := end.passed || end.own() && (end.code == 0 || s.continueOnError)
 	err := s.writeMessage(end)
-	if err == nil && end.own() && s.metadataDir != "" {
+	if err == nil && (end.own() || end.passed) && s.metadataDir != "" {
 		err = writeOver(filepath.Join(s.metadataDir, "exitCode"), strconv.Itoa(end.code))
 	}
-	if postErr := s.post(goesOn && err == nil); postErr != nil {
+	if postErr := s.post(goesOn && err == nil || s.debugContinues(end)); postErr != nil {
 		err = errors.Join(err, fmt.Errorf("telling the next step: %w", postErr))
 		// Where nothing can be written at all, the next step would wait for ever: the
 		// controller learns of it by the message, and ends the pod.

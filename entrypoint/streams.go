@@ -15,20 +15,39 @@ type streams struct {
 	stdout, stderr *tee // nil: straight to ours
 }
 
-func openStreams(stdoutPath, stderrPath string) (streams, error) {
-	var s streams
-	var err error
-	if stdoutPath != "" {
-		if s.stdout, err = openTee(os.Stdout, stdoutPath); err != nil {
-			return s, fmt.Errorf("standard output to %s: %w", stdoutPath, err)
+func (s step) openStreams() (out streams, err error) {
+	if s.stdoutPath != "" {
+		if out.stdout, err = s.openTee(os.Stdout, s.stdoutPath); err != nil {
+			return out, fmt.Errorf("standard output to %s: %w", s.stdoutPath, err)
 		}
 	}
-	if stderrPath != "" {
-		if s.stderr, err = openTee(os.Stderr, stderrPath); err != nil {
-			return s, fmt.Errorf("standard error to %s: %w", stderrPath, err)
+	if s.stderrPath != "" {
+		if out.stderr, err = s.openTee(os.Stderr, s.stderrPath); err != nil {
+			return out, fmt.Errorf("standard error to %s: %w", s.stderrPath, err)
 		}
 	}
-	return s, nil
+	return out, nil
+}
+
+// awaitClosed waits until the command's background processes close the copied
+// streams. A daemon never does, so the wait ends after grace, or on a signal.
+func (s streams) awaitClosed(grace time.Duration, signals <-chan os.Signal) (signalled bool) {
+	deadline := time.After(grace)
+	for _, t := range []*tee{s.stdout, s.stderr} {
+		if t == nil {
+			continue
+		}
+		select {
+		case err := <-t.copied:
+			t.copied <- err // for finish
+		case <-signals:
+			return true
+		case <-deadline:
+			complainf("a background process still holds the output open after %v, so %s may be incomplete; wait for the process or redirect its output", grace, t.name)
+			return false
+		}
+	}
+	return false
 }
 
 // child lists the descriptors that the command gets as 0, 1 and 2.
@@ -63,7 +82,11 @@ type tee struct {
 	copied  chan error
 }
 
-func openTee(own *os.File, path string) (*tee, error) {
+func (s step) openTee(own *os.File, path string) (*tee, error) {
+	path, err := s.resolve(path)
+	if err != nil {
+		return nil, err
+	}
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return nil, err
 	}

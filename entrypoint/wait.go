@@ -10,16 +10,21 @@ import (
 )
 
 // errEarlierStep says that an earlier step failed, or was skipped itself.
-var errEarlierStep = errors.New("an earlier step failed, so this one is skipped")
+var errEarlierStep = errors.New("Skipping step because a previous step failed") //nolint:staticcheck // Tekton's text, which Pipelines-as-Code matches
 
 // stoppedError says that a signal came while the step was waiting.
 type stoppedError struct{ signal syscall.Signal }
 
 func (e stoppedError) Error() string { return "stopped while waiting: " + e.signal.String() }
 
-// wait returns when all of the step's wait files are there.
+// wait returns when all of the step's wait files are there and all step
+// containers have started.
 func (s step) wait(signals <-chan os.Signal) error {
-	return await(s.waitFiles, s.ready, signals)
+	if err := await(s.waitFiles, s.ready, signals); err != nil {
+		return err
+	}
+	all := step{waitFiles: s.startedFiles()}
+	return await(all.waitFiles, all.ready, signals)
 }
 
 // await returns when ready says so, which it is asked whenever something happens

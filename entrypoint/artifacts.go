@@ -1,0 +1,93 @@
+package main
+
+import (
+	"encoding/json"
+	"errors"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// artifactsFile describes artifacts. A step's is in its status directory, and the
+// task's is next to the results directory.
+const artifactsFile = "artifacts/provenance.json"
+
+type artifact struct {
+	Name   string `json:"name"`
+	Values []struct {
+		Digest map[string]string `json:"digest,omitempty"`
+		URI    string            `json:"uri,omitempty"`
+	} `json:"values"`
+}
+
+// artifactFiles returns the descriptions that the step reports like results.
+func (s step) artifactFiles() []resultFile {
+	if !s.artifacts {
+		return nil
+	}
+	own, shared := filepath.Join(s.metadataDir, artifactsFile), filepath.Join(filepath.Dir(s.resultsDir), artifactsFile)
+	return []resultFile{{own, own, 2, stepArtifacts}, {shared, shared, 1, taskArtifacts}}
+}
+
+// scriptText returns the script with the artifacts of earlier steps filled in.
+func (s step) scriptText() string {
+	var text strings.Builder
+	for _, p := range s.script {
+		text.WriteString(p.Text + s.artifactText(p.Artifact))
+	}
+	return text.String()
+}
+
+// artifactText returns the JSON values for steps.STEP.outputs.NAME or steps.STEP.inputs.NAME.
+// As in Tekton, a missing artifact is logged and its reference stays as text.
+func (s step) artifactText(ref string) string {
+	if ref == "" {
+		return ""
+	}
+	values, err := s.artifactValues(ref)
+	if err != nil {
+		complainf("$(%s) is not replaced: %v", ref, err)
+		return "$(" + ref + ")"
+	}
+	return string(values)
+}
+
+func (s step) artifactValues(ref string) ([]byte, error) {
+	stepName, rest, _ := strings.Cut(strings.TrimPrefix(ref, "steps."), ".")
+	direction, name, _ := strings.Cut(rest, ".")
+	i := slices.Index(s.steps, "step-"+stepName)
+	if i < 0 {
+		return nil, errors.New("the task has no such step")
+	}
+	raw, _, err := s.readResultFile(filepath.Join(s.path(i, statusDir), artifactsFile), 2)
+	if err != nil {
+		return nil, err
+	}
+	var file struct {
+		Inputs  []artifact `json:"inputs"`
+		Outputs []artifact `json:"outputs"`
+	}
+	if err := json.Unmarshal(raw, &file); err != nil {
+		return nil, err
+	}
+	list := file.Outputs
+	if direction == "inputs" {
+		list = file.Inputs
+	}
+	for _, a := range list {
+		if a.Name == name {
+			return json.Marshal(a.Values)
+		}
+	}
+	return nil, errors.New("the step wrote no artifact with this name")
+}
+
+// printArtifacts prints the descriptions as results named artifactsFile.
+func (c collector) printArtifacts(out *json.Encoder) error {
+	for i, container := range c.steps {
+		if err := c.tell(out, c.path(i, statusDir), container, artifactsFile); err != nil {
+			return err
+		}
+	}
+	return c.tell(out, filepath.Dir(c.resultsDir), "", artifactsFile)
+}

@@ -1,0 +1,27 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"testing"
+)
+
+func TestArtifacts(t *testing.T) {
+	const description = `{"outputs":[{"name":"o","values":[{"uri":"$(steps.0.outputs.o)","digest":{"a":"1"}}]}]}`
+	const values = `[{"digest":{"a":"1"},"uri":"$(steps.0.outputs.o)"}]`
+	p := newPod(t)
+	p.must(os.Mkdir(p.path("artifacts"), 0o777))
+	own, shared, script := p.path("run", "0", "status", artifactsFile), p.path(artifactsFile), p.path("scripts", "s")
+	steps := p.isolated([]string{"-artifacts"}, fmt.Sprintf("printf %%s '%s' >%s; printf {} >%s", description, own, shared), script)
+	steps[1].Args = slices.Insert(steps[1].Args, 1, "-env", "A", "-artifact", "steps.0.outputs.o", "-artifact", "steps.0.inputs.o",
+		"-script", "#!/bin/sh\necho \"$A\" '", "-script_artifact", "steps.0.outputs.o", "-script", "'", "-script_file", script)
+	p.allSucceed()
+	steps[0].tells("5/"+own, description, "6/"+shared, "{}")
+	steps[1].tells().says("$(steps.0.inputs.o) is not replaced")
+	equal(t, "output", steps[1].stdout.String(), values+"$(steps.0.inputs.o) "+values+"\n")
+
+	collector := p.collector("-artifacts", "-steps", "step-0,step-1", "-run_dir", p.path("run"))
+	p.must(collector.Run())
+	equal(t, "log", fmt.Sprint(collector.Stdout), fmt.Sprintf(`{"step":"step-0","name":%q,"value":%q}`+"\n"+`{"name":%[1]q,"value":"{}"}`+"\n", artifactsFile, description))
+}

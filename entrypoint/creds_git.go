@@ -1,0 +1,167 @@
+package main
+
+import (
+	"fmt"
+	"net/url"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+)
+
+// git adds the files for basic authentication. Git uses the first stored login that
+// matches, so logins for a whole host come before those for one repository, which
+// are selected by useHttpPath.
+func (c credentials) git(files credentialFiles) {
+	var config, hosts, repositories strings.Builder
+	seen := map[string]bool{}
+	for _, g := range c.basicGit {
+		user, password, err := c.login(g.secret)
+		at, ok := loginURL(g.url, user, password)
+		switch {
+		case err != nil:
+		case !ok:
+			err = fmt.Errorf("annotation %q is not a URL; use a form such as https://github.com", g.url)
+		case seen[g.url]:
+			err = fmt.Errorf("an earlier secret has a login for %q; remove one of them", g.url)
+		}
+		if err != nil {
+			skipSecret(g.secret, err)
+			continue
+		}
+		seen[g.url] = true
+		fmt.Fprintf(&config, "[credential %s]\n\tusername = %s\n", gitQuote(g.url), gitValue(user))
+		if at.Path == "" || at.Path == "/" {
+			fmt.Fprintln(&hosts, at)
+			continue
+		}
+		config.WriteString("\tuseHttpPath = true\n")
+		fmt.Fprintln(&repositories, at)
+	}
+	if len(seen) > 0 {
+		files[".gitconfig"] += "[credential]\n\thelper = store\n" + config.String()
+		files[".git-credentials"] = hosts.String() + repositories.String()
+	}
+}
+
+// loginURL adds a login to a URL. It reports false if the login cannot be read back.
+func loginURL(raw, user, password string) (*url.URL, bool) {
+	at, err := url.Parse(raw)
+	if err != nil || strings.ContainsFunc(raw, unicode.IsControl) {
+		return nil, false
+	}
+	at.User = url.UserPassword(user, password)
+	stored, err := url.Parse(at.String())
+	return at, err == nil && stored.User.String() == at.User.String()
+}
+
+func gitQuote(s string) string {
+	return `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(s) + `"`
+}
+
+// gitValue escapes a value for a git config file, with quotes only where needed.
+func gitValue(s string) string {
+	if strings.ContainsAny(s, `"#;`) || s != strings.TrimSpace(s) {
+		return gitQuote(s)
+	}
+	return strings.ReplaceAll(s, `\`, `\\`)
+}
+
+// An sshTarget is a host, or one repository on it, with the secrets that hold its keys.
+type sshTarget struct {
+	host, port, repository string
+	secrets                []string
+}
+
+// ssh adds the private keys, known_hosts and an ssh config. A key for one repository
+// gets a host alias, and git is configured to rewrite that repository's URLs to it.
+func (c credentials) ssh(files credentialFiles) {
+	var known []string
+	for _, t := range c.sshTargets(files) {
+		alias := t.host
+		if t.repository != "" {
+			alias += "--" + strings.ReplaceAll(t.repository, "/", "--")
+			files[".gitconfig"] += t.rewrites(alias)
+		}
+		files[".ssh/config"] += fmt.Sprintf("Host %s\n    HostName %s\n    Port %s\n", alias, t.host, t.port)
+		for _, secret := range t.secrets {
+			files[".ssh/config"] += "    IdentityFile " + filepath.Join(c.dir, keyFile(secret)) + "\n"
+			if hosts, err := c.read(secret, "known_hosts"); err == nil && hosts != "" {
+				known = append(known, hosts)
+			}
+		}
+	}
+	if len(known) > 0 {
+		files[".ssh/known_hosts"] = strings.Join(known, "\n")
+	}
+}
+
+func keyFile(secret string) string { return ".ssh/id_" + secret }
+
+// sshTargets adds the private keys to files and returns what they are for, hosts first.
+func (c credentials) sshTargets(files credentialFiles) []*sshTarget {
+	var hosts, repositories []*sshTarget
+	byURL := map[string]*sshTarget{}
+	for _, s := range c.sshGit {
+		key, err := c.read(s.secret, "ssh-privatekey")
+		if err != nil {
+			skipSecret(s.secret, err)
+			continue
+		}
+		files[keyFile(s.secret)] = key
+		address, repository, _ := strings.Cut(s.url, "/")
+		host, port, ok := hostPort(address)
+		t := &sshTarget{host: host, port: port, repository: repository}
+		switch {
+		case !ok || strings.ContainsFunc(repository, breaksConfig):
+			skipSecret(s.secret, fmt.Errorf("annotation %q is not an SSH host; use host[:port][/repository], such as github.com", s.url))
+			continue
+		case byURL[s.url] != nil:
+			t = byURL[s.url]
+		case repository == "":
+			hosts = append(hosts, t)
+		default:
+			repositories = append(repositories, t)
+		}
+		byURL[s.url] = t
+		t.secrets = append(t.secrets, s.secret)
+	}
+	return slices.Concat(hosts, repositories)
+}
+
+// rewrites returns the git config that sends both URL forms of a repository to alias.
+func (t sshTarget) rewrites(alias string) string {
+	address, path := t.host, t.repository+".git"
+	if t.port != "22" {
+		address += ":" + t.port
+	}
+	rule := func(from, to string) string {
+		return "[url " + gitQuote(to+path) + "]\n\tinsteadOf = " + gitValue(from+path) + "\n"
+	}
+	return rule("git@"+t.host+":", "git@"+alias+":") + rule("ssh://"+address+"/", "ssh://"+alias+"/")
+}
+
+// hostPort parses host, host:port, [address]:port or address.
+func hostPort(text string) (host, port string, ok bool) {
+	host, port = text, "22"
+	inside, after, bracketed := strings.Cut(strings.TrimPrefix(text, "["), "]")
+	switch {
+	case strings.HasPrefix(text, "[") && bracketed:
+		host = inside
+		if rest, has := strings.CutPrefix(after, ":"); has {
+			port = rest
+		} else if after != "" {
+			return "", "", false
+		}
+	case strings.Count(text, ":") == 1:
+		host, port, _ = strings.Cut(text, ":")
+	}
+	_, err := strconv.ParseUint(port, 10, 16)
+	return host, port, err == nil && host != "" && !strings.ContainsFunc(host, breaksConfig)
+}
+
+// breaksConfig reports whether r would end a word or start a comment in an ssh config.
+func breaksConfig(r rune) bool {
+	return unicode.IsSpace(r) || unicode.IsControl(r) || strings.ContainsRune("\"'\\#[]", r)
+}

@@ -1,0 +1,58 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"syscall"
+)
+
+// spawn starts the command in its own process group. A hermetic command gets an empty
+// network namespace, inside a user namespace so that this needs no capability.
+func (s step) spawn(path string, files []uintptr) (int, error) {
+	sys := &syscall.SysProcAttr{Setpgid: true}
+	attr := &syscall.ProcAttr{Env: os.Environ(), Files: files, Sys: sys}
+	// As in Tekton, a single step can opt in through its environment.
+	if !s.hermetic && (s.stay || os.Getenv("TEKTON_HERMETIC") != "1") {
+		pid, err := syscall.ForkExec(path, s.command, attr)
+		if err != nil {
+			return 0, explain(path, err)
+		}
+		return pid, nil
+	}
+	sys.Cloneflags = syscall.CLONE_NEWUSER | syscall.CLONE_NEWNET | syscall.CLONE_NEWNS
+	sys.UidMappings, sys.GidMappings = allIDs("/proc/self/uid_map", os.Geteuid()), allIDs("/proc/self/gid_map", os.Getegid())
+	sys.GidMappingsEnableSetgroups = true
+	pid, err := syscall.ForkExec(path, s.command, attr)
+	if errors.Is(err, syscall.EPERM) { // without CAP_SETUID, a process may map only its own IDs
+		sys.UidMappings, sys.GidMappings = oneID(os.Geteuid()), oneID(os.Getegid())
+		sys.GidMappingsEnableSetgroups = false
+		pid, err = syscall.ForkExec(path, s.command, attr)
+	}
+	if err != nil {
+		return 0, fmt.Errorf("%w (in hermetic mode, the node and the seccomp profile must allow user namespaces)", explain(path, err))
+	}
+	return pid, nil
+}
+
+func oneID(id int) []syscall.SysProcIDMap {
+	return []syscall.SysProcIDMap{{ContainerID: id, HostID: id, Size: 1}}
+}
+
+// allIDs maps every ID of the container's user namespace to itself.
+func allIDs(mapFile string, own int) []syscall.SysProcIDMap {
+	raw, err := os.ReadFile(mapFile)
+	if err != nil {
+		return oneID(own)
+	}
+	var ranges []syscall.SysProcIDMap
+	for line := range strings.Lines(string(raw)) {
+		var first, outside, size int
+		if _, err := fmt.Sscan(line, &first, &outside, &size); err != nil {
+			return oneID(own)
+		}
+		ranges = append(ranges, syscall.SysProcIDMap{ContainerID: first, HostID: first, Size: size})
+	}
+	return ranges
+}

@@ -1,0 +1,25 @@
+package main
+
+import (
+	"os"
+	"strings"
+	"testing"
+)
+
+// Where user namespaces are unavailable, the command must not run at all.
+func TestHermeticCommandNeverSharesTheNetwork(t *testing.T) {
+	own, err := os.Readlink("/proc/self/ns/net")
+	if err != nil {
+		t.Fatal(err)
+	}
+	const line = "readlink /proc/self/ns/net"
+	byFlag, byEnv := newPod(t).sh(line, "-hermetic"), newPod(t).sh(line)
+	byEnv.Env = append(os.Environ(), "TEKTON_HERMETIC=1")
+	for _, step := range []*container{byFlag, byEnv} {
+		if step.run() != 0 {
+			equal(t, "output", step.says("must allow user namespaces").stdout.String(), "")
+		} else if got := strings.TrimSpace(step.stdout.String()); got == own || got == "" {
+			t.Errorf("network namespace %q, the test's is %q", got, own)
+		}
+	}
+}

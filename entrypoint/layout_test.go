@@ -1,0 +1,126 @@
+package main
+
+import (
+	"os"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+)
+
+// isolated adds one step per script, with the per-step directories of a real pod.
+func (p *pod) isolated(flags []string, scripts ...string) []*container {
+	names := make([]string, len(scripts))
+	for i := range names {
+		names[i] = "step-" + strconv.Itoa(i)
+	}
+	for i, script := range scripts {
+		links := p.path("steps", strconv.Itoa(i))
+		p.must(os.Mkdir(links, 0o777))
+		p.must(os.Chmod(links, 0o777))
+		p.sh(script, append([]string{
+			"-steps", strings.Join(names, ","), "-run_dir", p.path("run"), "-links_dir", links,
+			"-step_metadata_dir", p.path("run", strconv.Itoa(i), "status"), "-workspace", p.path("workspace"),
+			"-working_dir", p.path("workspace", names[i]),
+		}, flags...)...)
+	}
+	return p.steps
+}
+
+func (p *pod) allSucceed() {
+	p.t.Helper()
+	for _, c := range p.steps {
+		c.start()
+	}
+	for _, c := range p.steps {
+		if code := c.exit(); code != 0 {
+			p.t.Errorf("%s exited with %d: %s", c.name, code, c.stderr)
+		}
+	}
+}
+
+func TestFirstStepWaitsForAllContainers(t *testing.T) {
+	p := newPod(t)
+	steps := p.isolated(nil, "echo ran > ../step-1/f", "cat f ../../steps/1/0/exitCode ../../steps/1/step-0/exitCode")
+	steps[0].start().waits()
+	equal(t, "post file before the second container starts", p.read("run", "0", "out"), "<none>")
+	equal(t, "output", steps[1].wants(0).stdout.String(), "ran\n00")
+	equal(t, "exit status", steps[0].exit(), 0)
+}
+
+func TestResultsDoNotAddUp(t *testing.T) {
+	p := newPod(t)
+	const write = "printf %01500d 0 > ../../results/"
+	steps := p.isolated([]string{"-results", "a,b,c"}, write+"a", write+"b", write+"c", "printf new > ../../results/a")
+	p.allSucceed()
+	for i, name := range []string{"a", "b", "c"} {
+		steps[i].tells("1/"+name, strings.Repeat("0", 1500))
+	}
+	steps[3].tells("1/a", "new")
+}
+
+func TestResultMayLinkIntoAWorkspace(t *testing.T) {
+	const link = "printf 1 > ../f; ln -s ../workspace/f ../../results/r"
+	p := newPod(t)
+	steps := p.isolated([]string{"-results", "r"}, link, "true", "printf 2 > ../f")
+	p.allSucceed()
+	steps[0].tells("1/r", "1")
+	steps[1].tells()
+	steps[2].tells("1/r", "2")
+
+	p = newPod(t)
+	p.isolated([]string{"-results", "r", "-results_elsewhere"}, link, "rm ../f")
+	p.allSucceed()
+	equal(t, "copy for the collector", p.read("results", "r"), "1")
+}
+
+func TestInheritedLinkPublishesNothing(t *testing.T) {
+	p := newPod(t)
+	p.must(os.WriteFile(p.path("workspace", "private"), []byte("secret"), 0o644))
+	p.must(os.Symlink(p.path("workspace", "private"), p.path("results", "r")))
+	p.isolated([]string{"-results", "r"}, "true")[0].wants(exitFailed).
+		tells("3/ResultError", `result "r" is another container's link to a file that this step did not write; copy the file instead`)
+}
+
+func TestScriptIsNotInTheCommandLine(t *testing.T) {
+	p := newPod(t)
+	file := p.path("scripts", "s")
+	out := p.step([]string{"-script", "#!/bin/sh\ncat /proc/$PPID/cmdline # needle", "-script_file", file}, file).wants(0).stdout.String()
+	if strings.Contains(out, "needle") || !strings.Contains(out, "-script_file") {
+		t.Errorf("command line: %q", out)
+	}
+}
+
+func TestLateOutputIsCopied(t *testing.T) {
+	p := newPod(t)
+	p.sh("(while kill -0 $$ 2>/dev/null; do sleep 0.1; done; sleep 0.1; echo late) &", "-stdout_path", "out").wants(0)
+	equal(t, "file", p.read("workspace", "out"), "late\n")
+}
+
+func TestTrappedSignalIsReported(t *testing.T) {
+	p := newPod(t)
+	c := p.sh("trap 'exit 0' TERM; : > up; while :; do sleep 0.1; done").start()
+	p.appears("workspace", "up")
+	p.must(c.Process.Signal(syscall.SIGTERM))
+	equal(t, "exit status", c.exit(), 0)
+	c.tells("3/Signalled", "true")
+}
+
+func TestStepResultsAreParsedAsInTekton(t *testing.T) {
+	for _, tc := range []struct{ content, ref, want string }{
+		{`"a\u0041"`, "r", "aA"},
+		{"1.50\n", "r", "1.50\n"},
+		{"null", "r", ""},
+		{"[]", "r[*]", ""},
+		{`{"k":"v"}`, "r[other]", ""},
+		{"", "unwritten", "$(steps.0.results.unwritten)"},
+		{"", "unwritten[k]", "$(steps.0.results.unwritten.k)"},
+		{"", "unwritten[*]", "$(steps.0.results.unwritten[*])"},
+	} {
+		p := newPod(t)
+		p.sh("true").wants(0)
+		p.must(os.WriteFile(p.path("steps", "step-0", "results", "r"), []byte(tc.content), 0o644))
+		c := p.step([]string{"-arg", "2", "-ref", "step-0/" + tc.ref}, "printf", "<%s>", "-", "end").wants(0)
+		equal(t, tc.ref, c.stdout.String(), "<"+tc.want+"><end>")
+	}
+}

@@ -1,0 +1,217 @@
+package main
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// fill substitutes results of earlier steps into the environment, the when
+// expressions and the command, in that order, and reports whether the step runs.
+func (s *step) fill() (runs bool, err error) {
+	sub := substitution{step: s}
+	for _, v := range s.environment {
+		value, err := sub.text(v.value)
+		if err == nil {
+			err = os.Setenv(v.name, value)
+		}
+		if err != nil {
+			// A when expression may guard against exactly this value.
+			if runs, whenErr := sub.allHold(); whenErr == nil && !runs {
+				return false, nil
+			}
+			return false, err
+		}
+	}
+	if runs, err := sub.allHold(); err != nil || !runs {
+		return false, err
+	}
+	command := make([]template, len(s.command))
+	for i, argument := range s.command {
+		if command[i] = s.arguments[i]; command[i] == nil {
+			command[i] = template{{Text: argument}}
+		}
+	}
+	s.command, err = sub.list(command)
+	return true, err
+}
+
+// substitution replaces references to step results. As in Tekton, it stops at
+// the first field that refers to an unwritten result, for example of a skipped
+// step: that field and all later ones keep their references as text.
+type substitution struct {
+	step    *step
+	stopped bool
+}
+
+// checkWritten stops the substitution if a field refers to an unwritten result.
+func (sub *substitution) checkWritten(field ...template) {
+	for _, p := range slices.Concat(field...) {
+		if p.Ref == "" || sub.stopped {
+			continue
+		}
+		if _, err := sub.read(p.Ref); errors.Is(err, fs.ErrNotExist) {
+			complainf("%s was not written, so it and the remaining references to step results are not replaced", spelling(p.Ref))
+			sub.stopped = true
+		}
+	}
+}
+
+// spelling returns a reference in the form that a Task uses.
+func spelling(ref string) string {
+	container, result, _ := strings.Cut(ref, "/")
+	if name, key := splitKey(result); strings.Trim(key, "*0123456789") != "" {
+		result = name + "." + key
+	}
+	return "$(steps." + strings.TrimPrefix(container, "step-") + ".results." + result + ")"
+}
+
+func splitKey(ref string) (whole, key string) {
+	whole, key, _ = strings.Cut(ref, "[")
+	return whole, strings.TrimSuffix(key, "]")
+}
+
+func (sub *substitution) allHold() (bool, error) {
+	for _, c := range sub.step.when {
+		if holds, err := sub.holds(c); err != nil || !holds {
+			return false, err
+		}
+	}
+	return true, nil
+}
+
+func (sub *substitution) holds(c condition) (bool, error) {
+	if len(c.CEL) > 0 {
+		parts, err := sub.parts(c.CEL)
+		if err != nil {
+			return false, err
+		}
+		return evaluateCEL(parts)
+	}
+	values, err := sub.list(c.Values)
+	if err != nil {
+		return false, err
+	}
+	input, err := sub.text(c.Input)
+	return slices.Contains(values, input) == (c.Operator == "in"), err
+}
+
+// list fills a list, in which a reference to a whole array expands in place.
+func (sub *substitution) list(field []template) ([]string, error) {
+	sub.checkWritten(field...)
+	var out []string
+	for _, t := range field {
+		elements, err := sub.elements(t)
+		if err != nil {
+			return nil, err
+		}
+		if len(elements) == 0 {
+			elements = []string{""} // as in Tekton
+		}
+		out = append(out, elements...)
+	}
+	return out, nil
+}
+
+func (sub *substitution) elements(t template) ([]string, error) {
+	if sub.stopped || len(t) != 1 || !strings.HasSuffix(t[0].Ref, "[*]") {
+		text, err := sub.text(t)
+		return []string{text}, err
+	}
+	raw, err := sub.read(t[0].Ref)
+	if err != nil {
+		return nil, err
+	}
+	return arrayOf(t[0].Ref, raw)
+}
+
+func (sub *substitution) text(t template) (string, error) {
+	parts, err := sub.parts(t)
+	return strings.Join(parts, ""), err
+}
+
+// parts returns the template's text at even indexes and result values at odd ones.
+func (sub *substitution) parts(t template) ([]string, error) {
+	sub.checkWritten(t)
+	parts := []string{""}
+	for _, p := range t {
+		parts[len(parts)-1] += p.Text + sub.step.artifactText(p.Artifact)
+		if p.Ref == "" {
+			continue
+		}
+		value, err := sub.value(p.Ref)
+		if err != nil {
+			return nil, err
+		}
+		parts = append(parts, value, "")
+	}
+	return parts, nil
+}
+
+// value returns a result, or the element or key of it that ref names.
+func (sub *substitution) value(ref string) (string, error) {
+	if sub.stopped {
+		return spelling(ref), nil
+	}
+	raw, err := sub.read(ref)
+	if err != nil {
+		return "", err
+	}
+	_, key := splitKey(ref)
+	switch key {
+	case "":
+		return unquote(raw), nil
+	case "*":
+		return "", fmt.Errorf("result %s: an array can only be a whole element of command or args", ref)
+	}
+	if i, err := strconv.Atoi(key); err == nil && !bytes.HasPrefix(bytes.TrimSpace(raw), []byte("{")) {
+		array, err := arrayOf(ref, raw)
+		if err != nil {
+			return "", err
+		}
+		if i < 0 || i >= len(array) {
+			return "", fmt.Errorf("result %s: the array has %d elements", ref, len(array))
+		}
+		return array[i], nil
+	}
+	var object map[string]string
+	if len(raw) > 0 && json.Unmarshal(raw, &object) != nil {
+		return "", fmt.Errorf("result %s is not a JSON object of strings", ref)
+	}
+	return object[key], nil
+}
+
+// unquote decodes a JSON string, and returns anything else unchanged.
+func unquote(raw []byte) string {
+	var text string
+	if json.Unmarshal(raw, &text) != nil {
+		return string(raw)
+	}
+	return text
+}
+
+func arrayOf(ref string, raw []byte) ([]string, error) {
+	var array []string
+	if len(raw) > 0 && json.Unmarshal(raw, &array) != nil {
+		return nil, fmt.Errorf("result %s is not a JSON array of strings", ref)
+	}
+	return array, nil
+}
+
+func (sub *substitution) read(ref string) ([]byte, error) {
+	s := sub.step
+	whole, _ := splitKey(ref)
+	container, name, _ := strings.Cut(whole, "/")
+	raw, _, err := s.readResultFile(filepath.Join(s.resultsOf(container, filepath.Dir(s.metadataDir)), name), 2)
+	if err != nil {
+		return nil, fmt.Errorf("result %s: %w", whole, err)
+	}
+	return raw, nil
+}
