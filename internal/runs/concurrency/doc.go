@@ -1,0 +1,15 @@
+// Package concurrency limits how many runs of a group execute at once.
+//
+// A valid run joins its group by writing a label and a ticket to its own metadata. It
+// holds a slot from its start until it completes or is deleted. The queue is an index of
+// the run caches, so it survives a restart, and nothing is written when it advances.
+//
+// Caches lag, which could admit too many runs in two ways:
+//
+//   - This process has admitted a run whose start is not cached yet. [Groups] counts the
+//     run from its admission.
+//   - An earlier leader started the run. Before the first admission to a group, Groups
+//     lists the group from the API server and waits for the caches to catch up.
+//
+// A group belongs to one namespace, and therefore to one shard.
+package concurrency

@@ -1,0 +1,201 @@
+package concurrency
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/rest"
+
+	"millrace/indexer"
+	"millrace/reconcile"
+	"millrace/reconcile/call"
+	"millrace/wire"
+)
+
+const (
+	// joinGrace is how long a run waits for older runs to be reconciled for the first time.
+	// Workers take keys in any order, and a run of another controller never is.
+	joinGrace = 3 * time.Second
+	// maxSynced bounds the memory for groups that are empty again. Forgetting one costs two lists.
+	maxSynced = 4096
+)
+
+var errCacheBehind = errors.New("the cache is behind the API server")
+
+// Groups admits the runs of all groups. Its zero value is ready for [Groups.Watch].
+type Groups struct {
+	sources []*source
+
+	mu      sync.Mutex // taken before the locks of the indexers and queues
+	members map[groupKey]map[types.UID]*member
+	synced  map[groupKey]bool
+}
+
+// A Wait explains why a run cannot start yet.
+type Wait struct {
+	Message string        // for the run's condition; empty if a slot may be free
+	Retry   time.Duration // zero if the run will be enqueued
+}
+
+// Metrics registers the queue length of a resource and returns the observer of wait times.
+type Metrics func(resource string, queued func() int) (waited func(time.Duration))
+
+// Watch adds a kind of run and returns the handler for its cache. The cache needs the
+// facets of the Succeeded condition's status and reason. Call it before any other method.
+func (g *Groups) Watch(cache *indexer.Indexer, api rest.Interface, enqueue func(types.NamespacedName), metrics Metrics) func(indexer.Change) {
+	s := &source{
+		cache: cache, api: api, enqueue: enqueue,
+		status: wire.NewFacet("status.conditions[type=Succeeded].status"), reason: wire.NewFacet("status.conditions[type=Succeeded].reason"),
+	}
+	s.index = indexer.AddIndex(cache, "concurrency", s.indexKeys)
+	s.waited = metrics(cache.Name(), func() int { return s.index.Len(groupKey{}) })
+	g.sources = append(g.sources, s)
+	g.members, g.synced = map[groupKey]map[types.UID]*member{}, map[groupKey]bool{}
+	return func(c indexer.Change) { g.handle(s, c) }
+}
+
+// handle enqueues the head of a queue when a member leaves or its spec changes.
+func (g *Groups) handle(s *source, c indexer.Change) {
+	was, ok := s.groupOf(c.Old)
+	if !ok {
+		return
+	}
+	is, _ := s.groupOf(c.New)
+	if is == was && c.New.Generation() == c.Old.Generation() && c.New.Deleting() == c.Old.Deleting() {
+		return
+	}
+	if c.New != nil {
+		s.enqueue(c.Key) // a queued run that lost its label joins again
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	enqueueHead(g.queueLocked(was))
+}
+
+func enqueueHead(q queue) {
+	if head := q.head(); head != nil {
+		head.source.enqueue(head.key)
+	}
+}
+
+// queueLocked reads a group from the caches. It decodes only the runs that have changed.
+func (g *Groups) queueLocked(group groupKey) queue {
+	before := g.members[group]
+	now, q := make(map[types.UID]*member, len(before)), make(queue, 0, len(before))
+	for _, s := range g.sources {
+		for _, cached := range s.index.Glances(group) {
+			m := before[cached.UID()]
+			if m == nil {
+				m = &member{firstSeen: time.Now()}
+			}
+			if m.version == cached.ResourceVersion() || s.refresh(m, cached) {
+				now[m.UID], q = m, append(q, m)
+			}
+		}
+	}
+	if g.members[group] = now; len(q) == 0 {
+		delete(g.members, group)
+	}
+	return q
+}
+
+// Admit reserves a slot for a run that has [Joined] its group and has not started. It
+// returns nil if the run may start. It also cancels the group's superseded runs.
+func (g *Groups) Admit(ctx context.Context, run metav1.Object) (*Wait, error) {
+	group := groupKey{run.GetNamespace(), run.GetLabels()[Label]}
+	d := g.decide(group, run)
+	if d.needsSync {
+		if err := g.sync(ctx, group); errors.Is(err, errCacheBehind) {
+			return &Wait{Retry: 2 * time.Second}, nil
+		} else if err != nil {
+			return nil, err
+		}
+		d = g.decide(group, run)
+	}
+	for _, m := range d.cancel {
+		if err := call.UnlessGone(m.source.cancel(ctx, m, d.by)); err != nil {
+			return nil, fmt.Errorf("cancel superseded run %s: %w", m.key.Name, err)
+		}
+	}
+	return d.wait, nil
+}
+
+type decision struct {
+	wait      *Wait
+	needsSync bool
+	cancel    []member
+	by        string // the run that supersedes them
+}
+
+func (g *Groups) decide(group groupKey, run metav1.Object) (d decision) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	oldestNew := g.oldestNewRun(group.namespace) // first, so that a run that joins now is seen in one place
+	q := g.queueLocked(group)
+	m := g.members[group][run.GetUID()]
+	switch {
+	case m == nil, m.version != run.GetResourceVersion():
+		return decision{wait: &Wait{Retry: time.Second}}
+	case m.admitted:
+		return d
+	}
+	ahead, limit := q.position(m)
+	by, superseded := q.superseded()
+	age := time.Since(m.firstSeen)
+	d.wait = &Wait{}
+	if ahead >= limit {
+		d.wait.Message = fmt.Sprintf("Waiting for a slot in concurrency group %q (limit %d); its runs have the label %s=%s", m.Group, m.Limit, Label, group.label)
+	}
+	switch {
+	case !g.synced[group] && (ahead < limit || len(superseded) > 0):
+		d.needsSync, d.wait.Retry = true, time.Second
+	case slices.Contains(superseded, m):
+		d.by, d.cancel, d.wait = by.key.Name, []member{*m}, &Wait{Retry: reconcile.Pause(age)}
+	case m == by && len(superseded) > 0:
+		d.by, d.wait.Retry = by.key.Name, reconcile.Pause(age) // until the cache shows them cancelled
+		for _, older := range superseded {
+			d.cancel = append(d.cancel, *older)
+		}
+	case ahead >= limit:
+	case age < joinGrace && oldestNew != "" && compareVersions(oldestNew, m.Version) < 0:
+		d.wait.Retry = max(50*time.Millisecond, age)
+	default:
+		m.admitted, d.wait = true, nil
+		m.source.waited(max(0, time.Since(m.Joined)))
+		enqueueHead(q)
+	}
+	return d
+}
+
+// oldestNewRun returns the lowest resourceVersion among the runs that have no status yet.
+func (g *Groups) oldestNewRun(namespace string) (version string) {
+	for _, s := range g.sources {
+		for _, run := range s.index.Glances(groupKey{namespace: namespace}) {
+			if v := run.ResourceVersion(); version == "" || compareVersions(v, version) < 0 {
+				version = v
+			}
+		}
+	}
+	return version
+}
+
+func (g *Groups) sync(ctx context.Context, group groupKey) error {
+	for _, s := range g.sources {
+		if err := s.catchUp(ctx, group); err != nil {
+			return fmt.Errorf("list the %s of the concurrency group: %w", s.cache.Name(), err)
+		}
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if len(g.synced) >= maxSynced {
+		clear(g.synced)
+	}
+	g.synced[group] = true
+	return nil
+}

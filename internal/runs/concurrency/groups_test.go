@@ -1,0 +1,198 @@
+package concurrency
+
+import (
+	"bytes"
+	"encoding/json"
+	"io"
+	"net/http"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/kubernetes/scheme"
+	"k8s.io/client-go/rest/fake"
+
+	"millrace/crds"
+	"millrace/fifo"
+	"millrace/indexer"
+	"millrace/reconcile/call"
+	"millrace/reconcile/variables"
+	"millrace/wire"
+)
+
+// A rig is one group of TaskRuns, with a real cache and a fake API server.
+type rig struct {
+	Groups
+	t                   *testing.T
+	cache               *indexer.Indexer
+	handler             func(indexer.Change)
+	version             int
+	runs                map[string]*crds.TaskRun
+	listed              []*crds.TaskRun
+	enqueued, cancelled []string
+	queued              func() int
+	waits               []time.Duration
+}
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
+}
+
+func withRig(t *testing.T, test func(*rig)) {
+	t.Helper()
+	synctest.Test(t, func(t *testing.T) {
+		r := &rig{t: t, cache: indexer.New(crds.ResourceTaskRuns), runs: map[string]*crds.TaskRun{}}
+		api := &fake.RESTClient{NegotiatedSerializer: scheme.Codecs, Client: fake.CreateHTTPClient(func(request *http.Request) (*http.Response, error) {
+			if request.Method == http.MethodPatch {
+				r.cancelled = append(r.cancelled, path.Base(request.URL.Path))
+			}
+			return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(bytes.NewReader(must(json.Marshal(map[string]any{"items": r.listed}))))}, nil
+		})}
+		r.handler = r.Watch(r.cache, api, func(key types.NamespacedName) { r.enqueued = append(r.enqueued, key.Name) },
+			func(_ string, queued func() int) func(time.Duration) {
+				r.queued = queued
+				return func(d time.Duration) { r.waits = append(r.waits, d) }
+			})
+		test(r)
+	})
+}
+
+func (r *rig) store(run *crds.TaskRun) {
+	r.version++
+	run.ResourceVersion, r.runs[run.Name] = strconv.Itoa(r.version), run
+	o := must(wire.NewScanner(r.sources[0].status, r.sources[0].reason).Scan(wire.JSON, must(json.Marshal(run)))).Own()
+	for _, change := range r.cache.Apply(fifo.Entry{Key: o.Key(), Deltas: []fifo.Delta{{Type: fifo.Updated, Object: o, UID: o.UID()}}}) {
+		r.handler(change)
+	}
+}
+
+// create creates a run for each letter, all in the same second.
+func (r *rig) create(names, limit, policy string) {
+	for name := range strings.SplitSeq(names, "") {
+		run := &crds.TaskRun{}
+		run.Namespace, run.Name, run.UID = "ns", name, types.UID(name)
+		run.CreationTimestamp.Time = time.Now()
+		run.Annotations = map[string]string{crds.AnnotationConcurrencyGroup: "g", crds.AnnotationConcurrencyLimit: limit, crds.AnnotationConcurrencyPolicy: policy}
+		r.store(run)
+	}
+}
+
+// admit joins and admits runs in that order, and checks which may start.
+func (r *rig) admit(names, want string) {
+	r.t.Helper()
+	var got []string
+	for name := range strings.SplitSeq(names, "") {
+		run := r.runs[name]
+		if labels, annotations, _ := Join(crds.KindTaskRun, run, variables.New, time.Now()); labels != nil {
+			run.Labels, run.Annotations = labels, call.Merged(run.Annotations, annotations)
+			r.store(run)
+		}
+		if wait := must(r.Admit(r.t.Context(), run)); wait == nil {
+			got = append(got, name)
+		} else if wait.Message != "" {
+			r.set(name, corev1.ConditionUnknown, crds.ReasonQueued)
+		}
+	}
+	if strings.Join(got, "") != want {
+		r.t.Fatalf("of %q, admitted %v, want %q", names, got, want)
+	}
+}
+
+func (r *rig) set(name string, status corev1.ConditionStatus, reason string) {
+	r.runs[name].Status.Conditions = crds.Conditions{{Type: crds.ConditionSucceeded, Status: status, Reason: reason}}
+	r.store(r.runs[name])
+}
+
+func TestOldestFirstInAnyOrderOfReconciles(t *testing.T) {
+	withRig(t, func(r *rig) {
+		r.create("dcba", "2", crds.ConcurrencyQueue)
+		r.admit("abcd", "d")
+		r.admit("abc", "c")
+		time.Sleep(time.Minute)
+		r.enqueued = nil
+		r.set("d", corev1.ConditionTrue, "Succeeded")
+		if !slices.Equal(r.enqueued, []string{"d", "b"}) || r.queued() != 2 {
+			r.t.Errorf("enqueued %v, queue length %d", r.enqueued, r.queued())
+		}
+		r.admit("ab", "b")
+		if !slices.Equal(r.waits, []time.Duration{0, 0, time.Minute}) {
+			r.t.Errorf("wait times: %v", r.waits)
+		}
+	})
+}
+
+func TestRunThatNeverJoinsDelaysOthersBriefly(t *testing.T) {
+	withRig(t, func(r *rig) {
+		r.create("ab", "1", crds.ConcurrencyQueue)
+		r.admit("b", "")
+		time.Sleep(joinGrace)
+		r.admit("b", "b")
+		r.admit("a", "") // although the start of b is not cached
+	})
+}
+
+func TestLowestLimitApplies(t *testing.T) {
+	withRig(t, func(r *rig) {
+		r.create("a", "1", crds.ConcurrencyQueue)
+		r.create("bc", "5", crds.ConcurrencyQueue)
+		r.admit("abc", "a")
+		r.runs["a"].Spec.Status = "TaskRunPending" // releases a slot that it has not used
+		r.store(r.runs["a"])
+		r.admit("bc", "bc")
+	})
+}
+
+func TestCancelInProgressKeepsTheNewest(t *testing.T) {
+	withRig(t, func(r *rig) {
+		r.create("zabc", "2", crds.ConcurrencyCancel)
+		r.runs["z"].CreationTimestamp.Time = time.Now().Add(-time.Minute)
+		r.set("z", corev1.ConditionUnknown, "ResolvingTaskRef")
+		r.admit("abcz", "ab")
+		if !slices.Equal(r.cancelled, []string{"a", "z"}) {
+			r.t.Errorf("cancelled %v", r.cancelled)
+		}
+	})
+}
+
+func TestNothingIsAdmittedFromAStaleCache(t *testing.T) {
+	withRig(t, func(r *rig) {
+		r.create("a", "1", crds.ConcurrencyQueue)
+		r.listed = []*crds.TaskRun{{}}
+		r.listed[0].Name, r.listed[0].ResourceVersion = "uncached", "99"
+		r.admit("a", "")
+		r.listed = nil
+		r.admit("a", "a")
+	})
+}
+
+func FuzzJoin(f *testing.F) {
+	vars := variables.New()
+	vars.SetParams(map[string]crds.ParamValue{"p": crds.NewString("$(x)"), "empty": crds.NewString(""), "list": crds.NewArray("a")})
+	known := map[string]string{"a/b c": "a/b c", "a-$(params.p)\n": "a-$(x)", "$(params.empty)": "", "$(params.none)": "", "$(params.list[*])": "", "$(params.p": ""}
+	for group := range known {
+		f.Add(group)
+	}
+	f.Fuzz(func(t *testing.T, group string) {
+		run := &crds.TaskRun{}
+		run.Annotations = map[string]string{crds.AnnotationConcurrencyGroup: strings.ToValidUTF8(group, "")} // as in any JSON
+		vars.Budget = variables.NewBudget()
+		var err error
+		run.Labels, run.Annotations, err = Join(crds.KindTaskRun, run, func() variables.Set { return vars }, time.Unix(0, 0))
+		got, joined := ticketOf(run)
+		if want, ok := known[group]; ok && got.Group != want || joined != (err == nil) {
+			t.Errorf("%q: group %q, error %v", group, got.Group, err)
+		}
+		if run.UID = "copy"; Joined(run) {
+			t.Error("a copy of the run has its ticket")
+		}
+	})
+}

@@ -1,0 +1,130 @@
+package concurrency
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"strings"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/rest"
+
+	"millrace/crds"
+	"millrace/indexer"
+	"millrace/reconcile/call"
+	"millrace/wire"
+)
+
+// A groupKey identifies a group. Without a label it stands for the new runs of a
+// namespace, which may yet join a group. The zero value stands for all queued runs.
+type groupKey struct{ namespace, label string }
+
+// A source is the cache and the API resource of one kind of run.
+type source struct {
+	cache          *indexer.Indexer // named after the resource
+	index          *indexer.Index[groupKey]
+	status, reason wire.Facet
+	api            rest.Interface
+	enqueue        func(types.NamespacedName)
+	waited         func(time.Duration)
+}
+
+// groupOf returns the group of an unfinished run.
+func (s *source) groupOf(run *wire.Object) (key groupKey, ok bool) {
+	if run == nil {
+		return key, false
+	}
+	label, _ := run.Label(Label)
+	if status, _ := run.Facet(s.status); label == "" || status == "True" || status == "False" {
+		return key, false
+	}
+	return groupKey{strings.Clone(run.Key().Namespace), strings.Clone(label)}, true
+}
+
+func (s *source) indexKeys(run *wire.Object, add func(groupKey)) {
+	key, grouped := s.groupOf(run)
+	if grouped {
+		add(key)
+	}
+	parent, _ := run.Controller()
+	switch reason, _ := run.Facet(s.reason); {
+	case grouped && reason == crds.ReasonQueued:
+		add(groupKey{})
+	case !grouped && reason == "" && parent.Kind != crds.KindPipelineRun:
+		add(groupKey{namespace: strings.Clone(run.Key().Namespace)})
+	}
+}
+
+// runFields are the fields that both kinds of run have and a member needs.
+type runFields struct {
+	metav1.ObjectMeta `json:"metadata"`
+
+	Spec struct {
+		Status string `json:"status"`
+	} `json:"spec"`
+	Status struct { // not startTime, which a TaskRun clears between attempts
+		TaskSpec     *struct{} `json:"taskSpec"`
+		PipelineSpec *struct{} `json:"pipelineSpec"`
+	} `json:"status"`
+}
+
+// refresh updates m from the cache. It reports whether the run has a valid ticket.
+func (s *source) refresh(m *member, cached indexer.Glance) bool {
+	run, ok, err := indexer.Read[runFields](s.cache).Get(cached.Key())
+	if !ok || err != nil || run.UID != cached.UID() {
+		return m.holdsSlot()
+	}
+	t, ok := ticketOf(&run)
+	if !ok {
+		return m.holdsSlot()
+	}
+	m.ticket, m.source, m.version, m.created = t, s, run.ResourceVersion, run.CreationTimestamp.Time
+	m.key = types.NamespacedName{Namespace: run.Namespace, Name: run.Name}
+	m.started = run.Status.TaskSpec != nil || run.Status.PipelineSpec != nil
+	m.withdrawn = run.Spec.Status != "" || run.DeletionTimestamp != nil
+	m.cancelled = strings.Contains(run.Spec.Status, "Cancelled") || run.DeletionTimestamp != nil
+	m.admitted = m.admitted && !m.withdrawn // a start that is still in flight will conflict
+	return true
+}
+
+// catchUp waits until the cache has every run of the group that the API server has.
+func (s *source) catchUp(ctx context.Context, group groupKey) error {
+	raw, err := call.Body(s.api.Get().MaxRetries(0).Namespace(group.namespace).Resource(s.cache.Name()).Param("labelSelector", Label+"="+group.label).
+		SetHeader("Accept", "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json").Do(ctx))
+	if err != nil {
+		return err
+	}
+	var list metav1.PartialObjectMetadataList
+	if err := json.Unmarshal(raw, &list); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	for _, run := range list.Items {
+		err := s.cache.WaitFor(ctx, run.ResourceVersion)
+		// WaitFor does not wait for a quarantined object.
+		_, version, ok := s.cache.Known(types.NamespacedName{Namespace: group.namespace, Name: run.Name})
+		if err != nil || !ok || compareVersions(version, run.ResourceVersion) < 0 {
+			return errCacheBehind
+		}
+	}
+	return nil
+}
+
+// cancel cancels m, unless it has changed since it was cached.
+func (s *source) cancel(ctx context.Context, m member, by string) error {
+	message := fmt.Sprintf("Superseded by %q in concurrency group %q.", by, m.Group)
+	metadata := map[string]any{"uid": m.UID, "resourceVersion": m.version}
+	spec := map[string]any{"status": crds.TaskRunSpecStatusCancelled, "statusMessage": message}
+	if s.cache.Name() == crds.ResourcePipelineRuns {
+		metadata["annotations"] = map[string]string{"millrace.dev/status-message": message}
+		spec = map[string]any{"status": crds.PipelineRunSpecStatusCancelledRunFinally}
+	}
+	patch, err := json.Marshal(map[string]any{"metadata": metadata, "spec": spec})
+	if err == nil {
+		_, err = call.Write(ctx, s.api.Patch(types.MergePatchType).Namespace(m.key.Namespace).Resource(s.cache.Name()).Name(m.key.Name), patch)
+	}
+	return err
+}

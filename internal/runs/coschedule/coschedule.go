@@ -1,0 +1,91 @@
+// Package coschedule keeps the pods of a PipelineRun on one node.
+//
+// Pods that share a PVC form a group with a required affinity to its own label. The
+// scheduler places the first pod freely and counts it before it is bound, so pods
+// created at once still land together.
+//
+// A group holds its node only while one of its pods runs. The modes that keep a node for
+// a whole run therefore use Tekton's affinity assistant, a one-pod StatefulSet.
+package coschedule
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+)
+
+// The values of the coschedule feature flag.
+const (
+	Workspaces   = "workspaces"
+	PipelineRuns = "pipelineruns"
+	Isolate      = "isolate-pipelinerun"
+	Disabled     = "disabled"
+)
+
+// A child run and its pod name either their group or their assistant.
+const (
+	LabelGroup          = "millrace.dev/coschedule"
+	AnnotationAssistant = "pipeline.tekton.dev/affinity-assistant"
+)
+
+// Group returns the value of LabelGroup for the pods of a run that mount claim.
+func Group(run types.UID, claim string) string { return hash(string(run) + "/" + claim) }
+
+// Apply adds the affinity that the pod's metadata asks for.
+func Apply(pod *corev1.Pod) {
+	peers := peersOf(pod)
+	if peers == nil {
+		return
+	}
+	affinity := cmp.Or(pod.Spec.Affinity.DeepCopy(), &corev1.Affinity{})
+	affinity.PodAffinity = cmp.Or(affinity.PodAffinity, &corev1.PodAffinity{})
+	required := &affinity.PodAffinity.RequiredDuringSchedulingIgnoredDuringExecution
+	if group := peers[LabelGroup]; group != "" {
+		if len(*required) > 0 {
+			// One existing pod must match all terms, so a further term would block the first pod.
+			delete(pod.Labels, LabelGroup)
+			return
+		}
+		avoid(affinity, false, metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{
+			{Key: LabelGroup, Operator: metav1.LabelSelectorOpExists},
+			{Key: LabelGroup, Operator: metav1.LabelSelectorOpNotIn, Values: []string{group}},
+		}})
+	}
+	*required = append(*required, sameNode(metav1.LabelSelector{MatchLabels: peers}))
+	pod.Spec.Affinity = affinity
+}
+
+// peersOf returns the labels of the pods that pod must join, or nil.
+func peersOf(pod *corev1.Pod) map[string]string {
+	if name := pod.Annotations[AnnotationAssistant]; name != "" {
+		return assistantLabels(name)
+	}
+	if group := pod.Labels[LabelGroup]; group != "" {
+		return map[string]string{LabelGroup: group}
+	}
+	return nil
+}
+
+func avoid(affinity *corev1.Affinity, required bool, pods metav1.LabelSelector) {
+	anti := cmp.Or(affinity.PodAntiAffinity, &corev1.PodAntiAffinity{})
+	if required {
+		anti.RequiredDuringSchedulingIgnoredDuringExecution = append(anti.RequiredDuringSchedulingIgnoredDuringExecution, sameNode(pods))
+	} else {
+		anti.PreferredDuringSchedulingIgnoredDuringExecution = append(anti.PreferredDuringSchedulingIgnoredDuringExecution,
+			corev1.WeightedPodAffinityTerm{Weight: 100, PodAffinityTerm: sameNode(pods)})
+	}
+	affinity.PodAntiAffinity = anti
+}
+
+func sameNode(pods metav1.LabelSelector) corev1.PodAffinityTerm {
+	return corev1.PodAffinityTerm{LabelSelector: &pods, TopologyKey: corev1.LabelHostname}
+}
+
+func hash(s string) string {
+	sum := sha256.Sum256([]byte(s))
+	return hex.EncodeToString(sum[:5])
+}

@@ -1,0 +1,52 @@
+package coschedule
+
+import (
+	"fmt"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/crds"
+)
+
+func TestApply(t *testing.T) {
+	own := &corev1.Affinity{PodAffinity: &corev1.PodAffinity{
+		RequiredDuringSchedulingIgnoredDuringExecution: []corev1.PodAffinityTerm{sameNode(metav1.LabelSelector{MatchLabels: map[string]string{"app": "db"}})},
+	}}
+	for _, tc := range []struct {
+		group, assistant string
+		affinity         *corev1.Affinity
+		want             string
+	}{
+		{"", "", nil, "[]"},
+		{"g", "", nil, "[millrace.dev/coschedule=g]"},
+		{"", "a", own, "[app=db app.kubernetes.io/component=affinity-assistant,app.kubernetes.io/instance=a]"},
+		{"g", "", own, "[app=db]"},
+	} {
+		pod := &corev1.Pod{Spec: corev1.PodSpec{Affinity: tc.affinity}}
+		pod.Labels, pod.Annotations = map[string]string{LabelGroup: tc.group}, map[string]string{AnnotationAssistant: tc.assistant}
+		Apply(pod)
+		var got []string
+		if pod.Spec.Affinity != nil {
+			for _, term := range pod.Spec.Affinity.PodAffinity.RequiredDuringSchedulingIgnoredDuringExecution {
+				got = append(got, metav1.FormatLabelSelector(term.LabelSelector))
+			}
+		}
+		if fmt.Sprint(got) != tc.want {
+			t.Errorf("got %v, want %s", got, tc.want)
+		}
+	}
+}
+
+func TestAssistantPrefersTheRunsPodTemplate(t *testing.T) {
+	c := Config{Mode: Isolate, Template: &Template{NodeSelector: map[string]string{"pool": "default"}, PriorityClassName: new("low")}}
+	run := &crds.PipelineRun{}
+	run.Spec.TaskRunTemplate = crds.PipelineTaskRunTemplate{ServiceAccountName: "ci", PodTemplate: &crds.PodTemplate{NodeSelector: map[string]string{"pool": "gpu"}}}
+	pod := c.Assistant(run, metav1.OwnerReference{}, []string{"disk"}).Spec.Template.Spec
+	got := fmt.Sprintln(pod.NodeSelector, pod.PriorityClassName, pod.ServiceAccountName, pod.Volumes[0].PersistentVolumeClaim.ClaimName,
+		len(pod.Affinity.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution))
+	if want := "map[pool:gpu] low ci disk 1\n"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
