@@ -2,9 +2,9 @@ package reconcile
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
@@ -24,20 +24,10 @@ func SetCondition(conditions *[]metav1.Condition, c metav1.Condition) (changed b
 		c.LastTransitionTime = metav1.NewTime(time.Now())
 	}
 	c.LastTransitionTime = metav1.NewTime(c.LastTransitionTime.Truncate(time.Second))
-	i := slices.IndexFunc(*conditions, func(have metav1.Condition) bool { return have.Type == c.Type })
-	if i < 0 {
-		*conditions = append(*conditions, c)
-		return true, nil
+	if have := meta.FindStatusCondition(*conditions, c.Type); have != nil && have.LastTransitionTime.IsZero() {
+		have.LastTransitionTime, changed = c.LastTransitionTime, true // the API server requires it
 	}
-	have := &(*conditions)[i]
-	if have.Status == c.Status && !have.LastTransitionTime.IsZero() {
-		c.LastTransitionTime = have.LastTransitionTime
-	}
-	if *have == c {
-		return false, nil
-	}
-	*have = c
-	return true, nil
+	return meta.SetStatusCondition(conditions, c) || changed, nil
 }
 
 func checkCondition(c metav1.Condition) error {

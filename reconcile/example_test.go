@@ -91,8 +91,8 @@ func Example_shuttingDown() {
 	// reconcile ci/slow
 	// signal
 	// soft stop: it goes on
-	// hard stop: the pool has been told to stop, and its drain timeout is over
-	// stopped: pool foo: reconciles in hand were interrupted 2s after the stop
+	// hard stop: the drain timeout expired during shutdown
+	// stopped: pool foo: reconciles in flight were interrupted 2s after the stop
 	// left for the next process: 1
 }
 

@@ -169,7 +169,7 @@ func TestACacheThatStandsStill(t *testing.T) {
 		if got := runs.list(); len(waits.list()) != 3 || len(got) != 2 || got[1] != 37*time.Second {
 			t.Errorf("waits %v, runs after %v; want three waits and a run after 37s", waits.list(), got)
 		}
-		line := "Not reconciled, since a cache is behind the key's own writes; will be tried again"
+		line := "Reconcile postponed until the cache shows the key's own writes"
 		r.wantLog(line, line, line)
 		if err := r.end(); err != nil {
 			t.Error(err)

@@ -222,6 +222,6 @@ func (p *Pool) damp(log klog.Logger, done Reconciled, alone bool) bool {
 	p.queue.Forget(done.Key)
 	p.queue.HoldBack(done.Key, delay, p.cause(eventHeldBack))
 	p.loops.heldBack()
-	log.Info("Runs again and again though nothing changes; held back", "delay", delay, "causes", lines(done.Causes), "result", done.Result)
+	log.Info("Hot loop detected; throttling the key", "delay", delay, "causes", lines(done.Causes), "result", done.Result)
 	return true
 }

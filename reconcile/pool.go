@@ -21,7 +21,7 @@ import (
 var ErrTimeout = errors.New("reconcile timed out")
 
 // errDraining is the cause of the ctx of a reconcile that a shutdown interrupts.
-var errDraining = errors.New("the pool has been told to stop, and its drain timeout is over")
+var errDraining = errors.New("the drain timeout expired during shutdown")
 
 // PoolConfig of a Pool. Its zero value works.
 type PoolConfig struct {
@@ -144,7 +144,7 @@ func (p *Pool) Run(ctx context.Context) error {
 	}
 	interrupt(errDraining)
 	<-ended
-	return fmt.Errorf("pool %s: reconciles in hand were interrupted %v after the stop", p.name, p.cfg.DrainTimeout)
+	return fmt.Errorf("pool %s: reconciles in flight were interrupted %v after the stop", p.name, p.cfg.DrainTimeout)
 }
 
 // start runs the workers: they take keys until taking ends, and reconcile with
@@ -214,7 +214,7 @@ func (p *Pool) pass(taking context.Context, log klog.Logger, key types.Namespace
 		return false
 	}
 	p.queue.AddRateLimitedWithin(key, 0, p.cfg.TroubleCeiling, p.cause("stale"))
-	log.Info("Not reconciled, since a cache is behind the key's own writes; will be tried again", "err", err)
+	log.Info("Reconcile postponed until the cache shows the key's own writes", "err", err)
 	if f := p.cfg.Trace.OnStaleWait; f != nil {
 		f(key, time.Since(begun), err)
 	}
@@ -345,13 +345,13 @@ func (p *Pool) report(log klog.Logger, done Reconciled) {
 	case done.Err == nil:
 		log.V(2).Info("Reconciled", append(details, "outcome", done.Outcome, "result", done.Result)...)
 	case errors.As(done.Err, &panicked):
-		log.Error(done.Err, "Reconcile panicked, will be tried again", append(details, "stack", string(panicked.Stack))...)
+		log.Error(done.Err, "Reconcile panicked; retrying", append(details, "stack", string(panicked.Stack))...)
 	case done.Outcome == FailedForGood:
-		log.Error(done.Err, "Reconcile failed, will not be tried again", details...)
+		log.Error(done.Err, "Reconcile failed; not retrying", details...)
 	case apierrors.IsConflict(done.Err):
-		log.V(2).Info("Reconcile met a conflict, will be tried again", append(details, "err", done.Err)...)
+		log.V(2).Info("Reconcile met a conflict; retrying", append(details, "err", done.Err)...)
 	default:
-		log.Error(done.Err, "Reconcile failed, will be tried again", append(details, "failures", p.queue.NumRequeues(done.Key))...)
+		log.Error(done.Err, "Reconcile failed; retrying", append(details, "failures", p.queue.NumRequeues(done.Key))...)
 	}
 }
 

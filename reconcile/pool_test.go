@@ -303,7 +303,7 @@ func TestAPanicIsAnErrorOfThatKey(t *testing.T) {
 		if want := []string{"a error", "b success", "a error", "a success"}; !slices.Equal(outcomes, want) {
 			t.Errorf("outcomes = %v, want %v", outcomes, want)
 		}
-		line := "Reconcile panicked, will be tried again: panic: poison"
+		line := "Reconcile panicked; retrying: panic: poison"
 		r.wantLog(line, line)
 		for _, e := range r.logs.GetBuffer().Data() {
 			if n := strings.Count(fmt.Sprint(e.ParameterKVList...), "[running"); n != 1 {
@@ -360,7 +360,7 @@ func TestAReconcileThatHangsIsTimedOutAndTriedAgain(t *testing.T) {
 		if len(errs) != 2 || !errors.Is(errs[0], reconcile.ErrTimeout) || !errors.Is(errs[0], context.DeadlineExceeded) || errs[1] != nil {
 			t.Errorf("errors = %v, want a timeout and then none", errs)
 		}
-		r.wantLog("Reconcile failed, will be tried again: reconcile timed out: get pod: context deadline exceeded")
+		r.wantLog("Reconcile failed; retrying: reconcile timed out: get pod: context deadline exceeded")
 		if err := r.end(); err != nil {
 			t.Error(err)
 		}
@@ -552,7 +552,7 @@ func TestAStopHasAnEnd(t *testing.T) {
 		if took := time.Since(begun); took != 6*time.Second {
 			t.Errorf("stopped after %v, want 5s and the second that the reconcile needed", took)
 		}
-		if stopped == nil || stopped.Error() != "pool test: reconciles in hand were interrupted 5s after the stop" {
+		if stopped == nil || stopped.Error() != "pool test: reconciles in flight were interrupted 5s after the stop" {
 			t.Errorf("Run = %v", stopped)
 		}
 		if cause == nil || !errors.Is(err, cause) || !errors.Is(err, context.Canceled) {
@@ -614,7 +614,7 @@ func TestAFailureIsLoggedWithKeyAndCauses(t *testing.T) {
 		r.q.Add(keyA, workqueue.Cause{Source: "pods", Event: "update", Name: "a-pod", OldRV: "7", NewRV: "9"})
 		synctest.Wait()
 		line := r.logs.GetBuffer().String()
-		for _, want := range []string{`ERROR Reconcile failed, will be tried again`, `err="no"`, `controller="test"`, `key="ci/a"`, `causes=["pods update a-pod 7→9"]`, "failures=1"} {
+		for _, want := range []string{`ERROR Reconcile failed; retrying`, `err="no"`, `controller="test"`, `key="ci/a"`, `causes=["pods update a-pod 7→9"]`, "failures=1"} {
 			if !strings.Contains(line, want) {
 				t.Errorf("%s is not in\n%s", want, line)
 			}

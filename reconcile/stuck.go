@@ -20,5 +20,5 @@ func (p *Pool) Stuck() error {
 	if p.cfg.Timeout <= 0 || longest <= allowed {
 		return nil
 	}
-	return fmt.Errorf("a worker of %s has been busy with one key for %v, though %v is what it may take at the most", p.name, longest.Round(time.Second), allowed)
+	return fmt.Errorf("a worker of %s has been busy with one key for %v (limit %v)", p.name, longest.Round(time.Second), allowed)
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 
-	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -16,26 +15,12 @@ import (
 	"millrace/reconcile/call"
 )
 
-// act does what was planned, in that order, and stops at the first thing that
-// fails. again asks for another plan, since the observation has changed.
-func (r *Reconciler) act(ctx context.Context, key types.NamespacedName, o *observation, p Plan) (again bool, result reconcile.Result, err error) {
-	for _, action := range p.Actions {
-		again, err := r.do(ctx, key, o, action)
-		if err != nil {
-			result, err = call.Stopped(r.parts.Gate, &r.absent, key, o.Run.UID, verb(action), err)
-			return false, result, err
-		}
-		if again {
-			return true, result, nil
-		}
-	}
+// answer fetches what a plan lacks. again requests a new plan.
+func (r *Reconciler) answer(ctx context.Context, key types.NamespacedName, o *observation, p Plan) (again bool, result reconcile.Result, err error) {
 	if p.Confirm {
 		return r.confirm(ctx, key, o)
 	}
-	if p.asks() {
-		return true, result, r.find(ctx, key, o, p)
-	}
-	return false, reconcile.Result{RequeueAfter: p.Requeue}, nil
+	return true, result, r.find(ctx, key, o, p)
 }
 
 func verb(action Action) string {
@@ -55,7 +40,9 @@ func (r *Reconciler) do(ctx context.Context, key types.NamespacedName, o *observ
 	caches := r.parts.Caches
 	switch a := action.(type) {
 	case PatchMetadata:
-		return call.Judged(&o.Unstorable, r.patchMetadata(ctx, key, o, a))
+		err := r.runs.PatchMetadata(ctx, key, o.Run, a.Labels, a.Annotations)
+		o.Confirmed = o.Confirmed || err == nil
+		return call.Judged(&o.Unstorable, err)
 	case PatchStatus:
 		return call.Judged(&o.Unstorable, r.patchStatus(ctx, key, o, a))
 	case CreateClaim:
@@ -77,6 +64,12 @@ func (r *Reconciler) do(ctx context.Context, key types.NamespacedName, o *observ
 		return r.made(ctx, key, o, ofPipelineRun(a.Run), caches.PipelineRuns, version, err)
 	case CancelChild:
 		return false, r.cancel(ctx, key, a)
+	case createAssistant:
+		return r.createAssistant(ctx, o, a.Set)
+	case shareClaim:
+		return r.shareClaim(ctx, o, a.Claim)
+	case deleteObject:
+		return false, r.cleanUp(ctx, o.Run, a)
 	default:
 		panic(fmt.Sprintf("action %T", action))
 	}
@@ -102,6 +95,7 @@ func (r *Reconciler) made(ctx context.Context, key types.NamespacedName, o *obse
 	switch {
 	case err == nil:
 		r.parts.Gate.Wrote(key, in, version)
+		r.unrecorded.add(key, o.Run.UID, c)
 		o.Children = append(o.Children, &c) // another plan of this reconcile does not make it again
 		o.ChildrenSought = false            // nobody asks it to stop, should the run end now, without its UID
 		return false, nil
@@ -145,7 +139,7 @@ func (r *Reconciler) adopt(ctx context.Context, key types.NamespacedName, o *obs
 	}
 	switch controller := metav1.GetControllerOf(there.object); {
 	case controller != nil && controller.UID == o.Run.UID && !there.mayBeOf(c.PipelineTask):
-		o.Refused[c.Name] = fmt.Errorf("that is the name of a run of pipeline task %q, too; call one of the two tasks something else: %w", there.PipelineTask, exists)
+		o.Refused[c.Name] = fmt.Errorf("the name collides with a child of pipeline task %q; rename one of the two tasks: %w", there.PipelineTask, exists)
 	case controller != nil && controller.UID == o.Run.UID:
 		r.found(key, o, there)
 	case there.object.GetDeletionTimestamp() != nil,
@@ -160,23 +154,7 @@ func (r *Reconciler) adopt(ctx context.Context, key types.NamespacedName, o *obs
 // notGone is for a name that will be free, and is not yet.
 func notGone(kind, name string) error {
 	return apierrors.NewConflict(schema.GroupResource{Group: crds.Group, Resource: kind}, name,
-		errors.New("one that does not belong to this run has not gone yet"))
-}
-
-func (r *Reconciler) patchMetadata(ctx context.Context, key types.NamespacedName, o *observation, change PatchMetadata) error {
-	patch, err := call.MetadataPatch(change.Labels, change.Annotations, o.Run.ResourceVersion)
-	if err != nil {
-		return err
-	}
-	version, err := r.parts.Client.PatchPipelineRun(ctx, key, patch)
-	if err != nil {
-		return err
-	}
-	r.parts.Gate.Wrote(key, r.parts.Caches.PipelineRuns, version)
-	o.Run.ResourceVersion, o.Confirmed = version, true
-	o.Run.Labels = call.Merged(o.Run.Labels, change.Labels)
-	o.Run.Annotations = call.Merged(o.Run.Annotations, change.Annotations)
-	return nil
+		errors.New("an object of this name belongs to another run; waiting for its deletion"))
 }
 
 func (r *Reconciler) patchStatus(ctx context.Context, key types.NamespacedName, o *observation, to PatchStatus) error {
@@ -184,11 +162,10 @@ func (r *Reconciler) patchStatus(ctx context.Context, key types.NamespacedName, 
 	if err != nil {
 		return err
 	}
-	r.parts.Gate.Wrote(key, r.parts.Caches.PipelineRuns, version)
 	before := *o.Run
 	o.Run.ResourceVersion, o.Confirmed = version, true
 	o.Run.Status = to.Status
-	r.announce(&before, o.Run)
+	r.runs.StatusWritten(key, &before, o.Run, before.Status.Conditions)
 	return nil
 }
 
@@ -238,19 +215,8 @@ func (r *Reconciler) cancel(ctx context.Context, key types.NamespacedName, a Can
 	}
 }
 
-// announce tells people and metrics of a condition that has changed.
-func (r *Reconciler) announce(before, after *crds.PipelineRun) {
-	old, had := before.Status.Conditions.Get(crds.ConditionSucceeded)
-	now := after.Succeeded()
-	if r.parts.Recorder != nil && (!had || old != now) {
-		eventType, reason, message := call.Event(had, now)
-		r.parts.Recorder.Event(about(after), eventType, reason, message)
-	}
-	key := types.NamespacedName{Namespace: after.Namespace, Name: after.Name}
-	if !before.HasStarted() && after.HasStarted() && r.parts.Trace.Started != nil {
-		r.parts.Trace.Started(key)
-	}
-	if !before.IsDone() && after.IsDone() && r.parts.Trace.Done != nil {
+func (r *Reconciler) completed(key types.NamespacedName, after *crds.PipelineRun) {
+	if now := after.Succeeded(); r.parts.Trace.Done != nil {
 		r.parts.Trace.Done(Done{
 			Key:      key,
 			Pipeline: refName(after),
@@ -258,14 +224,6 @@ func (r *Reconciler) announce(before, after *crds.PipelineRun) {
 			Reason:   now.Reason,
 			Duration: after.Status.CompletionTime.Sub(after.Status.StartTime.Time),
 		})
-	}
-}
-
-// about is what an event names as what it is about.
-func about(run *crds.PipelineRun) *corev1.ObjectReference {
-	return &corev1.ObjectReference{
-		APIVersion: crds.APIVersion, Kind: crds.KindPipelineRun, Namespace: run.Namespace, Name: run.Name,
-		UID: run.UID, ResourceVersion: run.ResourceVersion,
 	}
 }
 

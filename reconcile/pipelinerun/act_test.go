@@ -276,7 +276,7 @@ func TestTheChildOfAnEarlierRunIsWaitedFor(t *testing.T) {
 						t.Fatalf("%+v %v", result, err)
 					}
 				}
-				if run := c.run(); run.IsDone() || !strings.Contains(run.Succeeded().Message, "has not gone yet") {
+				if run := c.run(); run.IsDone() || !strings.Contains(run.Succeeded().Message, "waiting for its deletion") {
 					t.Errorf("the run is at %+v", run.Succeeded())
 				}
 				before := c.taskRun("run-a").UID
@@ -666,7 +666,7 @@ func TestARequestOfAnEarlierRunIsWaitedFor(t *testing.T) {
 		if err != nil || result.RequeueAfter < 10*time.Second {
 			t.Errorf("after a minute: %+v, %v", result, err)
 		}
-		if message := c.run().Succeeded().Message; !strings.Contains(message, "has not gone yet") {
+		if message := c.run().Succeeded().Message; !strings.Contains(message, "waiting for its deletion") {
 			t.Errorf("the run says %q", message)
 		}
 		c.remove(crds.ResourceResolutionRequests, left)

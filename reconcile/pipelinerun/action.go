@@ -2,14 +2,12 @@ package pipelinerun
 
 import (
 	"fmt"
-	"maps"
-	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/reconcile/internal/shell"
 )
 
 // An Action is one of the API calls below. Each is safe to repeat.
@@ -66,17 +64,11 @@ func (CreateCustomRun) action()   {}
 func (CreatePipelineRun) action() {}
 func (CancelChild) action()       {}
 
-func (a PatchMetadata) String() string {
-	return fmt.Sprintf("patch metadata: labels %v, annotations %v", slices.Sorted(maps.Keys(a.Labels)), slices.Sorted(maps.Keys(a.Annotations)))
-}
-
-func (a PatchStatus) String() string {
-	c, _ := a.Status.Conditions.Get(crds.ConditionSucceeded)
-	return strings.TrimSpace(fmt.Sprintf("patch status: Succeeded %s %s: %s", c.Status, c.Reason, c.Message))
-}
+func (a PatchMetadata) String() string { return shell.DescribeMetadata(a.Labels, a.Annotations) }
+func (a PatchStatus) String() string   { return shell.DescribeStatus(a.Status.Conditions) }
 
 func (a CreateRequest) String() string     { return "create ResolutionRequest " + a.Request.Name }
-func (a CreateClaim) String() string       { return "create claim " + a.Claim.Name }
+func (a CreateClaim) String() string       { return "create PVC " + a.Claim.Name }
 func (a CreateTaskRun) String() string     { return "create TaskRun " + a.Run.Name }
 func (a CreateCustomRun) String() string   { return "create CustomRun " + a.Run.Name }
 func (a CreatePipelineRun) String() string { return "create PipelineRun " + a.Run.Name }

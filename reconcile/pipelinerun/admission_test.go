@@ -9,7 +9,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/defaulting"
-	"millrace/internal/verdicts"
+	"millrace/internal/testing/verdicts"
 )
 
 // What admission refuses ends when it comes here all the same, before anything is made;

@@ -1,6 +1,7 @@
 package pipelinerun
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -12,28 +13,36 @@ import (
 	"millrace/crds/reference"
 	"millrace/crds/validation"
 	"millrace/reconcile"
+	"millrace/reconcile/variables"
 )
 
-// check finds what is wrong with a run before anything of it is made: by the rules of
-// admission, which may not have run, and then by what only the run knows. Reasons are
-// Tekton's, as far as it tells.
-func (d *decision) check() *refusal {
-	spec := d.Run.Status.PipelineSpec
+// checkDefinition validates the run and the pipeline as written: first by the rules of
+// admission, which may not have run, then against each other. Reasons are Tekton's.
+func (d *decision) checkDefinition(spec *crds.PipelineSpec) *refusal {
 	for _, check := range []func(*crds.PipelineSpec) *refusal{
-		d.checkRun, d.load, d.checkSpec, d.checkParams, d.checkWorkspaces, d.checkTaskRunSpecs,
+		d.load, d.checkRun, d.checkSpec, d.checkParams, d.checkWorkspaces, d.checkTaskRunSpecs,
 	} {
 		if r := check(spec); r != nil {
 			return r
 		}
 	}
+	return nil
+}
+
+// checkTasks validates the substituted pipeline against the objects it refers to.
+func (d *decision) checkTasks() *refusal {
 	for _, t := range d.tasks {
-		for _, check := range []func(*task) *refusal{d.checkReferences, d.checkOnError, d.checkTask, d.checkMatrix} {
+		for _, check := range []func(*task) *refusal{d.checkReferences, d.checkOnError, d.checkTask, d.checkNested, d.checkMatrix} {
 			if r := check(t); r != nil {
 				return r
 			}
 		}
 	}
-	return d.checkResults(spec)
+	return cmp.Or(d.checkResults(d.spec), d.checkNesting(d.spec))
+}
+
+func (d *decision) badParams(err error) *refusal {
+	return invalid("Failed to apply parameters to Pipeline %s: %v", d.pipelineKey(), err)
 }
 
 func (d *decision) key() string { return d.Run.Namespace + "/" + d.Run.Name }
@@ -53,30 +62,33 @@ func (d *decision) invalidGraph(r *refusal) *refusal {
 func (d *decision) rules() validation.Options {
 	return validation.Options{
 		Strict: true, Alpha: d.config.Alpha, ParamEnum: d.config.ParamEnum, CEL: d.config.CEL, MaxMatrix: d.config.MaxMatrix,
+		Stable: d.config.Stable, Artifacts: d.config.Artifacts, DisableInlineSpec: d.config.DisableInlineSpec,
 		Defaults: defaulting.Defaults{Timeout: d.config.DefaultTimeout},
 	}
 }
 
 func (d *decision) checkRun(*crds.PipelineSpec) *refusal {
-	if errs := validation.RunningPipelineRun(d.Run, d.rules()); len(errs) > 0 {
+	run := *d.Run
+	run.Spec.Params = d.runSpec.Params // result text in them is not a reference
+	if errs := validation.RunningPipelineRun(&run, d.rules()); len(errs) > 0 {
 		return invalid("PipelineRun %s can't be Run: %s", d.key(), words(errs))
 	}
 	if n := len(pipelineName(d.Run)); n > reconcile.MaxName {
-		return invalid("the name of the pipeline has %d characters and can have %d: it becomes a label of the run", n, reconcile.MaxName)
+		return invalid("the Pipeline name has %d characters but must fit in a label; shorten it to %d", n, reconcile.MaxName)
 	}
 	return nil
 }
 
 func (d *decision) checkSpec(spec *crds.PipelineSpec) *refusal {
+	if isRerun(d.Run) {
+		return nil // the source validated it before substitution
+	}
 	if errs, _ := validation.PipelineSpec(spec, field.NewPath("spec"), d.rules()); len(errs) > 0 {
 		return d.badSpec("%s", words(errs))
 	}
 	for _, t := range d.tasks {
 		if t.TaskRef != nil && t.TaskRef.Resolver != "" && !d.config.mayResolve(t.TaskRef.Resolver) {
-			return d.badSpec("pipeline task %q: taskRef.resolver: %s is not allowed here: apply the Task to the cluster, and refer to it by name", t.Name, t.TaskRef.Resolver)
-		}
-		if r := d.checkNested(t.PipelineTask); r != nil {
-			return r
+			return d.badSpec("pipeline task %q: taskRef.resolver: %s", t.Name, resolverDisabled(t.TaskRef.Resolver, crds.KindTask))
 		}
 	}
 	return nil
@@ -111,16 +123,6 @@ func (d *decision) checkWorkspaces(spec *crds.PipelineSpec) *refusal {
 			return refused(crds.PipelineRunReasonInvalidWorkspaceBinding, "PipelineRun %s doesn't bind Pipeline %s's Workspaces correctly: pipeline requires workspace with name %q be provided by pipelinerun", d.key(), d.pipelineKey(), w.Name)
 		}
 	}
-	all := declared(spec)
-	for _, t := range slices.Concat(spec.Tasks, spec.Finally) {
-		for _, w := range t.Workspaces {
-			_, declared := all[workspaceOf(w)]
-			_, bound := d.bindingOf(workspaceOf(w))
-			if !declared && !bound {
-				return d.badSpec("pipeline task %q expects workspace with name %q but none exists in pipeline spec", t.Name, workspaceOf(w))
-			}
-		}
-	}
 	return nil
 }
 
@@ -129,7 +131,7 @@ func (d *decision) checkWorkspaces(spec *crds.PipelineSpec) *refusal {
 func (d *decision) checkReferences(t *task) *refusal {
 	for _, r := range slices.Concat(t.Refs, t.WhenRefs) {
 		if r.Kind == reference.Result && !d.leaves(d.task(r.Task), r.Result) {
-			return refused(crds.PipelineRunReasonInvalidTaskResultReference, "invalid result reference in pipeline task %q: %q is not a result of pipeline task %q", t.Name, r.Result, r.Task)
+			return refused(crds.PipelineRunReasonInvalidTaskResultReference, "invalid result reference in pipeline task %q: %q is not a named result returned by pipeline task %q", t.Name, r.Result, r.Task)
 		}
 	}
 	return nil
@@ -148,7 +150,7 @@ func (d *decision) specOfTask(t *task) *crds.TaskSpec {
 	if t.TaskSpec != nil && !custom(t.PipelineTask) {
 		return &t.TaskSpec.TaskSpec
 	}
-	return d.Tasks[localTask(t.PipelineTask)].Spec
+	return cmp.Or(d.Remote[t.Name].Spec, d.Tasks[localTask(t.PipelineTask)].Spec)
 }
 
 func (d *decision) checkTask(t *task) *refusal {
@@ -164,8 +166,12 @@ func (d *decision) checkTask(t *task) *refusal {
 	if r := d.checkOptional(t, spec); r != nil {
 		return r
 	}
-	if missing := d.missingParams(t, spec); len(missing) > 0 {
-		return invalid("Validation failed for pipelinerun %s with error invalid input params for task %s: missing values for these params which have no default values: %s", d.Run.Name, t.Name, missing)
+	params := slices.Concat(t.Params, matrixPlaceholders(t.Matrix))
+	if t.TaskSpec != nil {
+		params = append(params, d.inherited(nil, spec.Params, params)...)
+	}
+	if err := variables.Check(spec.Params, params); err != nil {
+		return invalid("Validation failed for pipelinerun %s with error invalid input params for task %s: %v", d.Run.Name, cmp.Or(localTask(t.PipelineTask), t.Name), err)
 	}
 	return nil
 }
@@ -182,36 +188,16 @@ func (d *decision) checkOptional(t *task, spec *crds.TaskSpec) *refusal {
 	asked := keyed(spec.Workspaces, func(w crds.WorkspaceDeclaration) string { return w.Name })
 	for _, w := range t.Workspaces {
 		own, ok := asked[w.Name]
-		if d.declared[workspaceOf(w)].Optional && ok && !own.Optional {
+		_, declared := d.declared[workspaceOf(w)]
+		if _, bound := d.bindingOf(workspaceOf(w)); !declared && !bound && !own.Optional {
+			return d.badSpec("pipeline task %q expects workspace with name %q but none exists in pipeline spec", t.Name, workspaceOf(w))
+		}
+		// Tekton applies this rule only to a binding that sets the workspace field.
+		if d.declared[w.Workspace].Optional && ok && !own.Optional {
 			return refused(crds.PipelineRunReasonRequiredWorkspaceMarkedOptional, "Optional workspace not supported by task: pipeline workspace %q is marked optional but pipeline task %q requires it be provided", workspaceOf(w), t.Name)
 		}
 	}
 	return nil
-}
-
-func (d *decision) missingParams(t *task, spec *crds.TaskSpec) []string {
-	given := map[string]bool{}
-	for _, param := range t.Params {
-		given[param.Name] = true
-	}
-	if t.Matrix != nil {
-		for _, param := range t.Matrix.Params {
-			given[param.Name] = true
-		}
-		for _, include := range t.Matrix.Include {
-			for _, param := range include.Params {
-				given[param.Name] = true
-			}
-		}
-	}
-	var missing []string
-	for _, param := range spec.Params {
-		_, fromPipeline := d.values[param.Name]
-		if param.Default == nil && !given[param.Name] && !(fromPipeline && t.TaskSpec != nil) {
-			missing = append(missing, param.Name)
-		}
-	}
-	return missing
 }
 
 // checkMatrix counts the combinations, where they do not depend on results.
@@ -219,7 +205,7 @@ func (d *decision) checkMatrix(t *task) *refusal {
 	if t.Matrix == nil || t.DynamicMatrix {
 		return nil
 	}
-	_, r := combinations(d.of(t), t, d.config.maxMatrix())
+	_, r := d.combinations(d.of(t), t)
 	return r
 }
 
@@ -232,7 +218,7 @@ func (d *decision) checkResults(spec *crds.PipelineSpec) *refusal {
 			switch {
 			case r != nil || one.Kind != reference.Result || from == nil:
 			case !d.leaves(from, one.Result):
-				r = refused(crds.PipelineRunReasonInvalidPipelineResultReference, "invalid pipeline result reference: %q is not a result of pipeline task %q", one.Result, one.Task)
+				r = refused(crds.PipelineRunReasonInvalidPipelineResultReference, "invalid pipeline result reference: %q is not a named result returned by pipeline task %q", one.Result, one.Task)
 			}
 		})
 		if r != nil {

@@ -1,6 +1,8 @@
 package pipelinerun
 
 import (
+	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -30,7 +32,7 @@ func (d *decision) checkParams(spec *crds.PipelineSpec) *refusal {
 		return refused(crds.PipelineRunReasonParameterMissing, "PipelineRun %s is missing some parameters required by Pipeline %s: pipelineRun missing parameters: %s", d.key(), d.pipelineKey(), missing)
 	}
 	if len(wrong) > 0 {
-		return refused(crds.PipelineRunReasonParameterTypeMismatch, "PipelineRun %s parameters have type mismatches with Pipeline %s's parameters: parameters have inconsistent types : %s", d.key(), d.pipelineKey(), wrong)
+		return refused(crds.PipelineRunReasonParameterTypeMismatch, "PipelineRun %s parameters have mismatching types with Pipeline %s's parameters: parameters have inconsistent types : %s", d.key(), d.pipelineKey(), wrong)
 	}
 	if r := d.checkKeys(spec); r != nil {
 		return r
@@ -38,7 +40,22 @@ func (d *decision) checkParams(spec *crds.PipelineSpec) *refusal {
 	if r := d.checkEnums(spec, given); r != nil {
 		return r
 	}
-	return d.checkUses()
+	return cmp.Or(d.checkDefaults(spec, given), d.checkUses())
+}
+
+// checkDefaults rejects a string default that is in use and refers to an unknown param.
+func (d *decision) checkDefaults(spec *crds.PipelineSpec, given map[string]crds.ParamValue) *refusal {
+	for _, param := range spec.Params {
+		if _, overridden := given[param.Name]; overridden || param.Default == nil {
+			continue
+		}
+		for _, name := range referencesIn(param.Default.StringVal) {
+			if strings.HasPrefix(name, "params.") && !d.vars.Known(name) {
+				return d.badParams(fmt.Errorf("param %q references undefined param %q; declare it or correct the default", param.Name, name))
+			}
+		}
+	}
+	return nil
 }
 
 func (d *decision) checkKeys(spec *crds.PipelineSpec) *refusal {
@@ -56,7 +73,7 @@ func (d *decision) checkKeys(spec *crds.PipelineSpec) *refusal {
 		}
 	}
 	if len(missing) > 0 {
-		return refused(crds.PipelineRunReasonObjectParameterMissKeys, "PipelineRun %s is missing object keys required by Pipeline %s's parameters: pipelineRun missing object keys for parameters: %v", d.key(), d.pipelineKey(), missing)
+		return refused(crds.PipelineRunReasonObjectParameterMissKeys, "PipelineRun %s parameters is missing object keys required by Pipeline %s's parameters: pipelineRun missing object keys for parameters: %v", d.key(), d.pipelineKey(), missing)
 	}
 	return nil
 }
@@ -100,7 +117,7 @@ func (d *decision) checkUses() *refusal {
 	slices.Sort(outside)
 	switch {
 	case len(unknown) > 0:
-		return d.badSpec("non-existent variable in %v: neither does the pipeline declare it nor the run give it", slices.Compact(unknown))
+		return d.badSpec("non-existent variable in %v; declare the param in the pipeline or set it in spec.params", slices.Compact(unknown))
 	case len(outside) > 0:
 		return refused(crds.PipelineRunReasonParamArrayIndexingInvalid, "PipelineRun %s's Pipeline %s can't be Run: non-existent param references:%v", d.key(), d.pipelineKey(), slices.Compact(outside))
 	default:

@@ -1,6 +1,7 @@
 package pipelinerun
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -8,6 +9,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
+	"millrace/crds/defaulting"
+	"millrace/internal/runs/concurrency"
+	"millrace/reconcile/variables"
 )
 
 // maxRefused is after how many refusals in one reconcile nothing more is tried: what
@@ -19,22 +23,19 @@ const maxRefused = 3
 // all are there, or about to be, the task runs, and the status will say so.
 func (d *decision) begin(t *task) ([]Action, *refusal) {
 	if len(t.runs) > 0 { // some were made, and not written down
-		if !d.loadResults(t.WhenRefs) || !d.loadResults(t.Refs) {
+		if !d.loadInputs(t) {
 			return nil, nil
 		}
-		if _, shown, r := d.evaluate(t); r == nil {
+		if _, shown, r := evaluate(d.vars, t); r == nil {
 			t.shown = shown
 		}
 	}
 	v := d.of(t)
-	all, r := combinations(v, t, d.config.maxMatrix())
+	all, r := d.combinations(v, t)
 	if r != nil {
 		return nil, r
 	}
-	made := map[string]*child{}
-	for _, one := range t.runs {
-		made[one.Name] = one.child
-	}
+	made := keyed(slices.Concat(t.runs, t.reused), func(r run) string { return r.Name })
 	var actions []Action
 	runs := make([]run, 0, len(all))
 	whole := true
@@ -45,9 +46,9 @@ func (d *decision) begin(t *task) ([]Action, *refusal) {
 		}
 		ref := t.reference(t.kind(), name)
 		ref.DisplayName, ref.WhenExpressions = displayName(v, t, c), t.shown
-		runs = append(runs, run{ChildStatusReference: ref, child: made[name]})
+		runs = append(runs, run{ChildStatusReference: ref, child: made[name].child, told: made[name].told})
 		switch {
-		case made[name] != nil:
+		case made[name].child != nil:
 		case d.Refused[name] != nil, len(d.Refused) >= maxRefused, d.lacksClaim():
 			whole = false
 		default:
@@ -63,7 +64,7 @@ func (d *decision) begin(t *task) ([]Action, *refusal) {
 	}
 	if len(actions) > 0 && len(d.Run.Status.ChildReferences) == 0 && !d.claimed {
 		d.claimed = true
-		actions = append(d.claims(), actions...)
+		actions = slices.Concat(d.claims(), d.assistant(), actions)
 	}
 	if whole {
 		t.runs, t.recorded, t.state = runs, true, running
@@ -92,7 +93,7 @@ func custom(t *crds.PipelineTask) bool {
 		return t.TaskSpec.IsCustom()
 	}
 	ref := t.TaskRef
-	return ref != nil && ref.APIVersion != "" && ref.Kind != "" && !strings.HasPrefix(ref.APIVersion, crds.Group+"/")
+	return ref != nil && ref.APIVersion != "" && ref.Kind != "" && (ref.Kind != crds.KindTask || !strings.HasPrefix(ref.APIVersion, crds.Group+"/"))
 }
 
 func (d *decision) create(t *task, name string, c combination) (Action, error) {
@@ -101,90 +102,101 @@ func (d *decision) create(t *task, name string, c combination) (Action, error) {
 		run, err := d.pipelineRun(t, name, c)
 		return CreatePipelineRun{run}, err
 	case crds.KindCustomRun:
-		return d.customRun(t, name, c), nil
+		run, err := d.customRun(t, name, c)
+		return CreateCustomRun{run}, err
 	default:
 		run, err := d.taskRun(t, name, c)
 		return CreateTaskRun{run}, err
 	}
 }
 
-func (d *decision) taskRun(t *task, name string, c combination) (*crds.TaskRun, error) {
-	v := d.of(t)
+func (d *decision) taskRun(t *task, name string, c combination) (_ *crds.TaskRun, err error) {
+	v := d.of(t).Marked()
 	own := d.specOf(t.Name)
 	tr := &crds.TaskRun{
 		TypeMeta:   metav1.TypeMeta{APIVersion: crds.APIVersion, Kind: crds.KindTaskRun},
 		ObjectMeta: d.metadata(t, name, own),
 		Spec: crds.TaskRunSpec{
-			Params:             taskParams(v, t.Params, c.params),
+			Params:             childParams(v, t, c),
 			Retries:            max(t.Retries, 0),
-			Timeout:            d.runTimeout(t, own),
+			Timeout:            d.defaultedTimeout(t, own),
 			ServiceAccountName: own.ServiceAccountName,
 			PodTemplate:        own.PodTemplate,
-			Workspaces:         d.workspaces(v, t),
+			TaskRef:            expandTaskRef(v, t.TaskRef),
 			StepSpecs:          own.StepSpecs,
 			SidecarSpecs:       own.SidecarSpecs,
 			ComputeResources:   own.ComputeResources,
 			ManagedBy:          d.Run.Spec.ManagedBy,
 		},
 	}
-	d.tellClaims(tr.Annotations, tr.Spec.Workspaces)
-	if t.TaskRef != nil {
-		ref := *t.TaskRef
-		ref.Name = v.Text(ref.Name)
-		ref.Params = taskParams(v, ref.Params, nil)
-		tr.Spec.TaskRef = &ref
-		return tr, nil
+	if _, ok := tr.Labels[defaulting.LabelManagedBy]; !ok { // as admission would
+		tr.Labels[defaulting.LabelManagedBy] = defaulting.Defaults{ManagedBy: d.config.ManagedByLabel}.Manager()
 	}
-	spec, given, err := d.propagate(t, tr.Spec.Params)
-	tr.Spec.TaskSpec = spec
-	tr.Spec.Params = append(tr.Spec.Params, given...)
+	if d.config.Release != "" {
+		metav1.SetMetaDataAnnotation(&tr.ObjectMeta, crds.AnnotationRelease, d.config.Release)
+	}
+	workspaces := t.Workspaces
+	if t.TaskSpec != nil {
+		spec, err := scope{v, d.values}.propagate(t.TaskSpec.TaskSpec, tr.Spec.Params)
+		if err != nil {
+			return nil, err
+		}
+		tr.Spec.TaskSpec = &spec
+		tr.Spec.Params = append(tr.Spec.Params, d.inherited(referencesIn(substitutable(spec)), spec.Params, tr.Spec.Params)...)
+		if workspaces, err = d.embeddedWorkspaces(t, &spec); err != nil {
+			return nil, err
+		}
+	}
+	tr.Spec.Workspaces = d.workspaces(v, workspaces)
+	d.place(&tr.ObjectMeta, workspaces)
+	d.tellClaims(tr.Annotations, tr.Spec.Workspaces)
+	tr.Spec, err = variables.Seal(&tr.ObjectMeta, tr.Spec)
 	return tr, err
 }
 
-func (d *decision) customRun(t *task, name string, c combination) Action {
-	v := d.of(t)
+func (d *decision) customRun(t *task, name string, c combination) (_ *crds.CustomRun, err error) {
+	v := d.of(t).Marked()
 	own := d.specOf(t.Name)
 	cr := &crds.CustomRun{
 		TypeMeta:   metav1.TypeMeta{APIVersion: crds.APIVersionCustomRuns, Kind: crds.KindCustomRun},
 		ObjectMeta: d.metadata(t, name, own),
 		Spec: crds.CustomRunSpec{
-			Params:             taskParams(v, t.Params, c.params),
+			Params:             childParams(v, t, c),
 			Retries:            max(t.Retries, 0),
 			Timeout:            d.runTimeout(t, own),
 			ServiceAccountName: own.ServiceAccountName,
-			Workspaces:         d.workspaces(v, t),
+			Workspaces:         d.workspaces(v, t.Workspaces),
+			CustomRef:          expandTaskRef(v, t.TaskRef),
 		},
 	}
-	if t.TaskRef != nil {
-		ref := *t.TaskRef
-		ref.Name = v.Text(ref.Name)
-		cr.Spec.CustomRef = &ref
-	} else {
+	if t.TaskSpec != nil {
 		cr.Spec.CustomSpec = &crds.EmbeddedCustomRunSpec{
 			APIVersion: t.TaskSpec.APIVersion, Kind: t.TaskSpec.Kind, Metadata: t.TaskSpec.Metadata, Spec: t.TaskSpec.Spec,
 		}
 	}
-	return CreateCustomRun{cr}
+	d.place(&cr.ObjectMeta, t.Workspaces)
+	cr.Spec, err = variables.Seal(&metav1.ObjectMeta{}, cr.Spec) // its controller has no use for the annotation
+	return cr, err
 }
 
 // metadata is that of a run of the task. Of labels and annotations with one name
 // those of taskRunSpecs win, then those of the run of the pipeline, then those of an
-// embedded task.
+// embedded task. A child that is not a TaskRun gets only the run's.
 func (d *decision) metadata(t *task, name string, own crds.PipelineTaskRunSpec) metav1.ObjectMeta {
 	labels, annotations := map[string]string{}, map[string]string{}
-	if t.TaskSpec != nil {
+	isTaskRun := t.kind() == crds.KindTaskRun
+	if isTaskRun && t.TaskSpec != nil {
 		maps.Copy(labels, t.TaskSpec.Metadata.Labels)
 		maps.Copy(annotations, t.TaskSpec.Metadata.Annotations)
 	}
-	maps.Copy(labels, d.Run.Labels)
-	maps.Copy(annotations, d.Run.Annotations)
-	if own.Metadata != nil {
+	concurrency.Inherit(labels, annotations, d.Run)
+	if isTaskRun && own.Metadata != nil {
 		maps.Copy(labels, own.Metadata.Labels)
 		maps.Copy(annotations, own.Metadata.Annotations)
 	}
 	// Whoever said so: what we create passes by admission, which drops the same.
 	maps.DeleteFunc(annotations, func(name, _ string) bool { return staysWithRun(name) })
-	labels[labelPipeline] = pipelineName(d.Run)
+	labels[labelPipeline] = cmp.Or(labels[labelPipeline], pipelineName(d.Run))
 	labels[labelPipelineRun] = d.Run.Name
 	labels[labelPipelineRunUID] = string(d.Run.UID)
 	labels[labelPipelineTask] = t.Name
@@ -192,7 +204,7 @@ func (d *decision) metadata(t *task, name string, own crds.PipelineTaskRunSpec) 
 	if t.Final {
 		labels[labelMemberOf] = memberOfFinally
 	}
-	if t.ignores() {
+	if isTaskRun && t.ignores() {
 		annotations[annotationOnError] = string(crds.PipelineTaskContinue)
 	}
 	return metav1.ObjectMeta{

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -169,21 +168,8 @@ func (f Facets) summary(kind string, g indexer.Glance) (c child, known bool) {
 		Kind: kind, Name: g.Key().Name, UID: g.UID(), Version: g.ResourceVersion(), PipelineTask: v[atTask],
 		Status: corev1.ConditionStatus(v[atStatus]), Reason: v[atReason],
 		Cancelled: isCancel(v[atAsked]), TimedOut: isTimeout(v[atAsked], v[atMessage]), Deleting: v[atDeleting] != "",
-		Ending: endingOf(kind, v[atAsked]), Started: startOf(v[atStarted]),
+		Ending: endingOf(kind, v[atAsked]),
 	}, true
-}
-
-// startOf is when a CustomRun says that it began. One that writes a time which is none
-// has not begun: its own clock is all that there is to go by.
-func startOf(text string) time.Time {
-	if text == "" {
-		return time.Time{}
-	}
-	at, err := time.Parse(time.RFC3339, text)
-	if err != nil {
-		return time.Time{}
-	}
-	return at
 }
 
 // isCancel tells whether spec.status asks a child to stop, in the words of its kind.
@@ -218,11 +204,7 @@ func ofTaskRun(run *crds.TaskRun) child {
 }
 
 func ofCustomRun(run *crds.CustomRun) child {
-	c := summaryOf(crds.KindCustomRun, run, run.Succeeded(), string(run.Spec.Status), string(run.Spec.StatusMessage))
-	if run.Status.StartTime != nil {
-		c.Started = run.Status.StartTime.Time
-	}
-	return c
+	return summaryOf(crds.KindCustomRun, run, run.Succeeded(), string(run.Spec.Status), string(run.Spec.StatusMessage))
 }
 
 func ofPipelineRun(run *crds.PipelineRun) child {
@@ -260,7 +242,7 @@ func (r *Reconciler) results(ctx context.Context, key types.NamespacedName, kind
 		if run == nil || err != nil {
 			return nil, err
 		}
-		return run.Status.Results, nil
+		return taskResults(run), nil
 	}
 }
 

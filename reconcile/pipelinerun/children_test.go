@@ -132,7 +132,7 @@ func TestNewsOfAChildIsItsEnd(t *testing.T) {
 		{taskRun, "done", "done", false},
 		{taskRun, "running", "deleting", true},
 		{taskRun, "running", "", true},
-		{custom, "made", "running", true}, // its time begins, and nobody else keeps it
+		{custom, "made", "running", false},
 		{custom, "running", "running", false},
 		{custom, "running", "done", true},
 	} {
@@ -144,7 +144,7 @@ func TestNewsOfAChildIsItsEnd(t *testing.T) {
 }
 
 // A hundred children of one task share what is kept of their facets: nothing in them is
-// a child's own. (A CustomRun's start is; there are few of those.)
+// a child's own.
 func TestFacetsOfTaskRunsAreFew(t *testing.T) {
 	for _, facet := range TaskRunFacets().List() {
 		if strings.Contains(facet.String(), "Time") && !strings.Contains(facet.String(), "deletion") {

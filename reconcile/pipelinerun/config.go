@@ -6,6 +6,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/defaulting"
+	"millrace/internal/runs/coschedule"
 	"millrace/reconcile/resolution"
 )
 
@@ -15,6 +16,11 @@ type Config struct {
 	// ManagedBy are the values of spec.managedBy that make a run ours; a run without
 	// one is ours if crds.ManagedBy is among them. Default: crds.ManagedBy.
 	ManagedBy []string
+	// ManagedByLabel is app.kubernetes.io/managed-by for TaskRuns that inherit no such
+	// label. Default: tekton-pipelines.
+	ManagedByLabel string
+	// Release is the annotation pipeline.tekton.dev/release of child TaskRuns. Default: none.
+	Release string
 	// DefaultTimeout is for runs that name none, and what a TaskRun gets that names
 	// none. Default: one hour; negative: none.
 	DefaultTimeout time.Duration
@@ -28,14 +34,29 @@ type Config struct {
 	Alpha bool
 	// CEL allows conditions of tasks in CEL. Default: a pipeline that has one is refused.
 	CEL bool
-	// Resolver tells whether pipelines may come from the resolver of that name, by a
-	// ResolutionRequest, and the Tasks of pipelines too. Default: none may but the
-	// cluster resolver, which is built in.
+	// Stable rejects beta fields: enable-api-fields: stable.
+	Stable bool
+	// Artifacts enables artifact variables and status: enable-artifacts.
+	Artifacts bool
+	// DisableInlineSpec lists the kinds that may not embed a spec: disable-inline-spec.
+	DisableInlineSpec []string
+	// Resolver selects the external resolvers, which are called through a
+	// ResolutionRequest even if one of that name is built in. Default: none.
 	Resolver func(name string) bool
+	// ResolutionTimeout limits the resolution of one reference. Default: one minute.
+	ResolutionTimeout time.Duration
+	// canFetch is set if Parts.Resolution has the built-in remote resolvers.
+	canFetch bool
 	// Namespace is the only one whose Pipelines runs may be made of. Default: all are.
 	Namespace string
 	// Provenance goes into the status of every run that starts. Default: nothing.
 	Provenance *crds.Provenance
+	// OmitRefSource keeps the source of a resolved definition out of status.provenance.
+	OmitRefSource bool
+	// Coschedule places the pods of a run. Default: pods that share a PVC share a node.
+	Coschedule coschedule.Config
+	// hasObjects is set if Parts.Objects is.
+	hasObjects bool
 }
 
 func (c Config) maxMatrix() int {
@@ -50,8 +71,12 @@ func (c Config) defaultTimeout() time.Duration {
 	return defaulting.Defaults{Timeout: c.DefaultTimeout}.RunTimeout()
 }
 
-func (c Config) mayResolve(resolver string) bool {
-	return resolver == resolution.ClusterResolver || c.Resolver != nil && c.Resolver(resolver)
+func (c Config) mayResolve(resolver string) bool { return c.external(resolver) || c.builtin(resolver) }
+
+func (c Config) external(resolver string) bool { return c.Resolver != nil && c.Resolver(resolver) }
+
+func (c Config) builtin(resolver string) bool {
+	return resolver == resolution.ClusterResolver || c.canFetch && resolution.IsRemote(resolver) && !c.external(resolver)
 }
 
 // manager is who executes the run.

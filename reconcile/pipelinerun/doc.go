@@ -25,9 +25,10 @@
 //     for a run that the cache alone shows as going on: that is written, or asked for,
 //     first. (TestNoTaskBeginsOnTheWordOfAnOldCache, TestAGarbledAnswerConfirmsNothing)
 //
-//  2. What is run is written down before it is run: status.pipelineSpec is stored
-//     before the first child is made. A Pipeline that is edited or deleted in mid-run
-//     changes nothing.
+//  2. What is run is written down before it is run: status.pipelineSpec is stored,
+//     with params substituted, before the first child is made. A Pipeline that is edited
+//     or deleted in mid-run changes nothing. Results are substituted when a child is
+//     created, and are never expanded. (TestResultsAreNeverExpanded)
 //
 //  3. No task begins before those that it depends on have ended, none twice, and the
 //     run ends as a simple interpreter of the same graph says, whatever is lost,

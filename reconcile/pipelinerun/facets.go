@@ -24,7 +24,6 @@ const (
 	atMessage        // and why
 	atTask           // as the pipeline names it
 	atDeleting
-	atStarted // of a CustomRun alone, whose time nobody else keeps
 	facetsAtMost
 )
 
@@ -42,7 +41,7 @@ func TaskRunFacets() Facets {
 
 // CustomRunFacets are those of CustomRuns.
 func CustomRunFacets() Facets {
-	return Facets{append(TaskRunFacets().list, wire.NewFacet("status.startTime"))}
+	return TaskRunFacets()
 }
 
 // InnerFacets are those of PipelineRuns within others, which have no spec.statusMessage.
@@ -74,7 +73,6 @@ func (f Facets) IsNews(c indexer.Change) bool {
 type turn struct {
 	ended          string
 	deleting, clue bool // clue: the facets are not known
-	started        string
 }
 
 func (f Facets) of(o *wire.Object) turn {
@@ -82,7 +80,7 @@ func (f Facets) of(o *wire.Object) turn {
 	if !o.Facets(f.list, v[:]) {
 		return turn{ended: o.ResourceVersion(), clue: true} // each state may be news
 	}
-	t := turn{deleting: v[atDeleting] != "", started: v[atStarted]}
+	t := turn{deleting: v[atDeleting] != ""}
 	if v[atStatus] == "True" || v[atStatus] == "False" {
 		t.ended = v[atStatus]
 	}

@@ -20,7 +20,7 @@ func (d *decision) follow() Plan {
 	}
 	if missing := d.tally(); len(missing) > 0 {
 		slices.Sort(missing)
-		return Plan{Why: "children that were there are not in the cache", Missing: missing}
+		return Plan{Why: "recorded children are missing from the cache", Missing: missing}
 	}
 	if d.Run.IsCancelled() {
 		return d.windDown(crds.PipelineRunReasonCancelled, wasCancelled(d.Run), cancelledByUser)
@@ -29,10 +29,13 @@ func (d *decision) follow() Plan {
 		return d.fail(r)
 	}
 	if len(d.need) > 0 {
-		return Plan{Why: "results are needed to go on", Results: slices.Sorted(maps.Keys(d.need))}
+		return Plan{Why: "task results are needed to continue", Results: slices.Sorted(maps.Keys(d.need))}
 	}
 	if d.late && d.anyLeft() {
 		return d.windDown(crds.PipelineRunReasonTimedOut, timedOut(d.Run, d.config), cancelledByTimeout)
+	}
+	if len(d.spec.Finally) == 0 && d.tasksTimedOut() {
+		return d.windDown(crds.PipelineRunReasonTimedOut, d.tasksTimeoutMessage(), cancelledByTimeout)
 	}
 	return d.advance()
 }
@@ -50,12 +53,14 @@ func (d *decision) load(spec *crds.PipelineSpec) (r *refusal) {
 		d.Tally = tie(d.graph, refs, d.Children)
 	}
 	d.tasks, d.order = d.Tally.copied()
-	d.vars = d.variables()
+	if err := d.loadVariables(); err != nil {
+		return d.badParams(err)
+	}
 	d.setCalm()
 	d.need = map[string]bool{}
 	pipeline, tasks, finally := d.deadlines(d.Run.Status)
 	d.late, d.tasksLate, d.finallyLate = d.reached(pipeline), d.reached(tasks), d.reached(finally)
-	return nil
+	return d.loadReused()
 }
 
 // classify finds the state of every task, and which may begin. A task that can never
@@ -83,6 +88,12 @@ func (d *decision) classify() *refusal {
 // graphDone tells that no task of the graph runs, or will.
 func (d *decision) graphDone() bool {
 	return !slices.ContainsFunc(d.order, func(t *task) bool { return !t.state.done() })
+}
+
+// finallyStarted reports whether a finally task has a child or was skipped by its when
+// expressions.
+func (d *decision) finallyStarted() bool {
+	return slices.ContainsFunc(d.tasks[len(d.order):], func(t *task) bool { return t.recorded || t.reason == crds.SkippingReasonWhen })
 }
 
 // anyLeft tells that the run has not ended by itself: something runs, or was stopped or
@@ -117,24 +128,24 @@ func (d *decision) advance() Plan {
 				return d.fail(r)
 			}
 			if len(d.need) > 0 {
-				return Plan{Why: "results are needed to go on", Results: slices.Sorted(maps.Keys(d.need))}
+				return Plan{Why: "task results are needed to continue", Results: slices.Sorted(maps.Keys(d.need))}
 			}
 			at = -1 // others may be ready now
 		}
-		if t.Final && status.FinallyStartTime == nil && t.state == running {
-			at := metav1.NewTime(d.now.Truncate(time.Second))
-			status.FinallyStartTime = &at
-		}
+	}
+	if status.FinallyStartTime == nil && d.finallyStarted() {
+		at := metav1.NewTime(d.now.Truncate(time.Second))
+		status.FinallyStartTime = &at
 	}
 	if p.begins() && !d.Confirmed { // nothing in a creation insists on the run's version, as a write of the run does
-		return Plan{Why: "a task is to begin, and the run may be further than the cache", Confirm: true}
+		return Plan{Why: "a task is ready but the cached run may be stale", Confirm: true}
 	}
 	status = d.told(status)
 	if len(d.need) > 0 {
-		return Plan{Why: "results are needed for those of the pipeline", Results: slices.Sorted(maps.Keys(d.need))}
+		return Plan{Why: "task results are needed for the pipeline results", Results: slices.Sorted(maps.Keys(d.need))}
 	}
 	if kinds := d.unsought(); status.CompletionTime != nil && len(kinds) > 0 {
-		return Plan{Why: "the run ends before its time, and may have children that no cache shows", Kinds: kinds}
+		return Plan{Why: "the run is stopping early and may have uncached children", Kinds: kinds}
 	}
 	p.Why = d.why()
 	p.Actions = append(p.Actions, d.write("", status).Actions...)

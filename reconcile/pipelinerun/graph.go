@@ -22,6 +22,7 @@ type task struct {
 	*graph.Node
 
 	runs     []run // in the order in which they were made
+	reused   []run // see reuse
 	recorded bool  // status.childReferences has them, all of them
 	state    state
 	reason   crds.SkippingReason  // of a skipped one

@@ -334,7 +334,7 @@ func (g *gamble) judge(f *fate, stopping bool) bool {
 	switch {
 	case (waits || fell) && early != "":
 		return skip(early)
-	case waits && parent:
+	case waits && parent && len(f.When) == 0:
 		return skip(crds.SkippingReasonParentTasks)
 	case waits:
 		return false
@@ -369,18 +369,16 @@ func (g *gamble) inTurn(f *fate, parent bool) (state string, reason crds.Skippin
 	if f.when != "" && !g.has(f.when) {
 		unknown = f.when
 	}
-	switch {
-	case unknown == "" && f.static == "no":
-		return "skipped", crds.SkippingReasonWhen
-	case parent:
-		return "skipped", crds.SkippingReasonParentTasks
-	}
 	for _, name := range f.results {
 		if unknown == "" && !g.has(name) {
 			unknown = name
 		}
 	}
 	switch {
+	case f.static == "no" && (unknown == "" || !f.final):
+		return "skipped", crds.SkippingReasonWhen
+	case parent:
+		return "skipped", crds.SkippingReasonParentTasks
 	case unknown == "":
 		return "go", ""
 	case f.final || f.OnError != "" || g.by[unknown].state == "skipped":
@@ -421,6 +419,9 @@ func (g *gamble) compare() {
 		var reason crds.SkippingReason
 		if i >= 0 {
 			reason = g.w.run.Status.SkippedTasks[i].Reason
+		}
+		if early := g.early(f, g.stopping()); g.w.run.IsDone() && f.state == "skipped" && early != "" {
+			f.reason = early
 		}
 		if reason != f.reason {
 			g.t.Errorf("task %s is skipped because %q, and the interpreter says %q", f.Name, reason, f.reason)

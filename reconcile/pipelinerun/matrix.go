@@ -1,61 +1,109 @@
 package pipelinerun
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
 
 	"millrace/crds"
-	"millrace/crds/reference"
 	"millrace/reconcile/variables"
 )
 
 // A combination is what one run of a matrix is given.
 type combination struct {
 	params crds.Params
-	name   string // for people; of the include that made it, or fits it
 }
 
-// combinations are the runs that a matrix asks for: the product of its parameters,
-// the first of which changes fastest; each include is added to those that it does not
-// contradict, and is one of its own if there are none. A task without a matrix is one
-// combination of nothing.
-func combinations(v variables.Set, t *task, most int) ([]combination, *refusal) {
+// combinations returns one combination for each child of a task. The first param of a
+// matrix varies fastest. An include entry extends the generated combinations that it
+// does not contradict, and may add one of its own.
+func (d *decision) combinations(v variables.Set, t *task) ([]combination, *refusal) {
 	if t.Matrix == nil {
 		return []combination{{}}, nil
 	}
-	product, r := multiplied(v, t, most)
+	v, most, legacy := v.Marked(), d.config.maxMatrix(), isLegacy(d.Run)
+	all, r := multiplied(v, t, most)
 	if r != nil {
 		return nil, r
 	}
-	var names []string
-	for range product {
-		names = append(names, "")
-	}
+	extensible, axes := all, axesOf(all)
 	for _, include := range t.Matrix.Include {
 		own := includeParams(v, include)
 		fitted := false
-		for i, one := range product {
+		for _, one := range extensible {
 			if contradicts(one, own) {
 				continue
 			}
-			fitted = true
 			if !afford(v, own) {
 				return nil, invalid("%v", v.Overspent())
 			}
+			fitted = true
 			maps.Copy(one, own)
-			if include.Name != "" {
-				names[i] = include.Name
-			}
 		}
-		if !fitted {
-			product, names = append(product, own), append(names, include.Name)
+		switch {
+		case fitted:
+		case legacy:
+			all = append(all, own)
+			extensible = all
+		case len(axes) == 0 || axes.lack(own):
+			all = append(all, own)
 		}
-		if len(product) > most {
+		if len(all) > most {
 			return nil, tooManyCombinations(t, most)
 		}
 	}
-	return named(product, names), nil
+	return toCombinations(all), nil
+}
+
+// matrixAxes holds the set of values of each matrix param.
+type matrixAxes map[string]map[string]bool
+
+func axesOf(product []map[string]string) matrixAxes {
+	axes := matrixAxes{}
+	for _, one := range product {
+		for name, value := range one {
+			if axes[name] == nil {
+				axes[name] = map[string]bool{}
+			}
+			axes[name][variables.Plain(value)] = true
+		}
+	}
+	return axes
+}
+
+// lack reports whether an include entry gives a matrix param a new value.
+func (a matrixAxes) lack(include map[string]string) bool {
+	for name, value := range include {
+		if a[name] != nil && !a[name][variables.Plain(value)] {
+			return true
+		}
+	}
+	return false
+}
+
+// matrixPlaceholders returns the params that a matrix sets. Their values differ by
+// child, so each is a reference to itself.
+func matrixPlaceholders(m *crds.Matrix) crds.Params {
+	if m == nil {
+		return nil
+	}
+	params := slices.Clone(m.Params)
+	for _, include := range m.Include {
+		params = append(params, include.Params...)
+	}
+	for i := range params {
+		params[i].Value = crds.NewString("$(params." + params[i].Name + ")")
+	}
+	return params
+}
+
+// matrixLength is the number of combinations, whether or not the task has run.
+func (d *decision) matrixLength(t *task) int {
+	if t.DynamicMatrix {
+		return len(t.runs)
+	}
+	return d.mostRuns(t)
 }
 
 // mostRuns is how many runs a task can have at the most: as many as it has combinations,
@@ -67,7 +115,7 @@ func (d *decision) mostRuns(t *task) int {
 	if !t.DynamicMatrix {
 		v := d.of(t)
 		v.Budget = variables.NewBudget() // nothing is put in anywhere
-		if all, r := combinations(v, t, d.config.maxMatrix()); r == nil {
+		if all, r := d.combinations(v, t); r == nil {
 			return len(all)
 		}
 	}
@@ -82,7 +130,7 @@ func typeOf(value crds.ParamValue) crds.ParamType {
 }
 
 func tooManyCombinations(t *task, most int) *refusal {
-	return refused(crds.PipelineRunReasonInvalidMatrixParameterTypes, "expected 0 <= combinations of the matrix of pipelineTask %q <= %d, and there are more", t.Name, most)
+	return refused(crds.PipelineRunReasonInvalidMatrixParameterTypes, "expected 0 <= combinations of the matrix of pipelineTask %q <= %d; use fewer values or raise default-max-matrix-combinations-count", t.Name, most)
 }
 
 // multiplied is the product of the parameters of a matrix.
@@ -136,17 +184,16 @@ func includeParams(v variables.Set, include crds.MatrixInclude) map[string]strin
 // contradicts tells that an include has another value for a parameter of one.
 func contradicts(one, own map[string]string) bool {
 	for name, value := range own {
-		if have, ok := one[name]; ok && have != value {
+		if have, ok := one[name]; ok && variables.Plain(have) != variables.Plain(value) {
 			return true
 		}
 	}
 	return false
 }
 
-func named(product []map[string]string, names []string) []combination {
+func toCombinations(product []map[string]string) []combination {
 	all := make([]combination, len(product))
 	for i, one := range product {
-		all[i].name = names[i]
 		for _, name := range slices.Sorted(maps.Keys(one)) {
 			all[i].params = append(all[i].params, crds.Param{Name: name, Value: crds.NewString(one[name])})
 		}
@@ -166,25 +213,32 @@ func (d *decision) emptyMatrix(t *task) bool {
 	})
 }
 
-// displayName is what people call a run of the task. Parameters of the pipeline come
-// before those of the task.
+// displayName returns the names of the include entries that match a combination, or
+// else the task's display name. The child's params override the pipeline's.
 func displayName(v variables.Set, t *task, c combination) string {
-	text := t.DisplayName
-	if c.name != "" {
-		text = c.name
-	}
-	if !strings.Contains(text, "$(") {
+	text := cmp.Or(includeNames(v, t, c), t.DisplayName)
+	if !hasVariables(text) {
 		return text
 	}
-	own := map[string]string{}
-	for _, param := range slices.Concat(t.Params, c.params) {
-		value := v.Param(param.Value)
-		if value.Type != crds.ParamTypeString && value.Type != "" || v.Known("params."+param.Name) {
-			continue
-		}
-		for _, spelling := range reference.Spellings("params", param.Name) {
-			own[spelling] = value.StringVal
+	own := variables.New()
+	own.SetParams(variables.Values(nil, childParams(v, t, c)))
+	return v.With(own.Strings).Text(text)
+}
+
+func includeNames(v variables.Set, t *task, c combination) string {
+	if t.Matrix == nil {
+		return ""
+	}
+	values := variables.Values(nil, c.params)
+	differs := func(param crds.Param) bool {
+		value, ok := values[param.Name]
+		return !ok || variables.Plain(value.StringVal) != v.Text(param.Value.StringVal)
+	}
+	var names []string
+	for _, include := range t.Matrix.Include {
+		if include.Name != "" && !slices.ContainsFunc(include.Params, differs) {
+			names = append(names, include.Name)
 		}
 	}
-	return v.With(own).Text(text)
+	return strings.Join(names, " ")
 }

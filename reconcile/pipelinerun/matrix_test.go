@@ -2,6 +2,7 @@ package pipelinerun
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -18,7 +19,8 @@ func combinationsOf(t *testing.T, text string) string {
 	if err := yaml.UnmarshalStrict([]byte(text), &matrix); err != nil {
 		t.Fatal(err)
 	}
-	all, r := combinations(variables.New(), &task{Node: &graph.Node{PipelineTask: &crds.PipelineTask{Name: "t", Matrix: &matrix}}}, 256)
+	d := decision{observation: observation{Run: &crds.PipelineRun{}}}
+	all, r := d.combinations(variables.New(), &task{Node: &graph.Node{PipelineTask: &crds.PipelineTask{Name: "t", Matrix: &matrix}}})
 	if r != nil {
 		return r.message
 	}
@@ -93,5 +95,31 @@ func TestAMatrixOfNothingIsOneRun(t *testing.T) {
 	w.reconcile()
 	if len(w.created) != 1 || w.run.IsDone() {
 		t.Errorf("%v were created, and the run says %s", w.created, w.run.Succeeded().Message)
+	}
+}
+
+func TestMatrixIncludeEntriesStaySeparate(t *testing.T) {
+	const linux, mac, race = "{name: os, value: linux}", "{name: os, value: mac}", "{name: flags, value: race}"
+	for matrix, want := range map[string]string{
+		"include: [{params: [" + linux + "]}, {params: [" + linux + ", " + race + "]}]":                                      "os=linux\nflags=race os=linux",
+		"params: [{name: os, value: [linux]}]\ninclude: [{params: [" + mac + "]}, {params: [" + race + "]}]":                 "flags=race os=linux\nos=mac",
+		"params: [{name: os, value: [linux]}]\ninclude: [{params: [" + race + "]}, {params: [{name: flags, value: other}]}]": "flags=race os=linux",
+	} {
+		if got := combinationsOf(t, matrix); got != want {
+			t.Errorf("%s: got %q, want %q", matrix, got, want)
+		}
+	}
+}
+
+func TestMatrixNamesKeepTheirIndex(t *testing.T) {
+	run := &crds.PipelineRun{}
+	for run.Name = "r"; len(run.Name) <= 63; run.Name += "r" {
+		for task := "t"; len(task) <= 63; task += "t" {
+			for _, i := range []int{0, 9, 10} {
+				if name := childName(run, task, i, 11); len(name) > 63 || !strings.HasSuffix(name, "-"+strconv.Itoa(i)) {
+					t.Fatalf("child %d of %s/%s is named %s", i, run.Name, task, name)
+				}
+			}
+		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/reconcile"
 )
 
 // A memory is of runs that go on, as the last reconcile left them: what it has written
@@ -46,8 +47,9 @@ func (m *memory) take(key types.NamespacedName, uid types.UID, resourceVersion s
 }
 
 // keep remembers a run that goes on, if it could be read.
-func (m *memory) keep(key types.NamespacedName, o *observation) {
-	if o.Run.IsDone() || o.Unreadable != nil {
+func (m *memory) keep(key types.NamespacedName, o *observation, _ reconcile.Result) {
+	// No reconcile would see the end of another controller's run, and free its entry.
+	if !o.config.ours(o.Run) || o.Run.IsDone() || o.Unreadable != nil {
 		return
 	}
 	m.mu.Lock()

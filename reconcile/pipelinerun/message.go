@@ -6,17 +6,25 @@ import (
 	"strings"
 
 	"millrace/crds"
+	"millrace/internal/runs/concurrency"
 )
 
 // What is said of a run is said in Tekton's words where Tekton says it: people search
 // for these, and tools compare them.
 
 func wasCancelled(pr *crds.PipelineRun) string {
+	if why := pr.Annotations[annotationMessage]; why != "" && concurrency.Joined(pr) {
+		return fmt.Sprintf("PipelineRun %q was cancelled. %s", pr.Name, why)
+	}
 	return fmt.Sprintf("PipelineRun %q was cancelled", pr.Name)
 }
 
 func timedOut(pr *crds.PipelineRun, c Config) string {
 	return fmt.Sprintf("PipelineRun %q failed to finish within %q", pr.Name, limitsOf(pr, c).pipeline)
+}
+
+func (d *decision) tasksTimeoutMessage() string {
+	return fmt.Sprintf("PipelineRun %q failed due to tasks failed to finish within %q", d.Run.Name, limitsOf(d.Run, d.config).tasks)
 }
 
 // What children are told when they are stopped.
@@ -68,11 +76,6 @@ func overdue(reason crds.SkippingReason) bool {
 
 func (n counts) completed() int { return n.succeeded + n.failed + n.ignored + n.cancelled }
 
-// good tells that the run is a success, as far as its tasks are concerned.
-func (n counts) good(d *decision) bool {
-	return n.failed+n.overdue+n.cancelled+n.ineligible == 0 && !d.askedToEnd()
-}
-
 func (d *decision) askedToEnd() bool {
 	return d.Run.IsGracefullyCancelled() || d.Run.IsGracefullyStopped()
 }
@@ -123,7 +126,7 @@ func (d *decision) outcome(n counts) crds.Condition {
 	case n.ineligible > 0:
 		return failure(crds.PipelineRunReasonFailedValidation, message+d.faults())
 	case d.tasksTimedOut():
-		return failure(crds.PipelineRunReasonTimedOut, fmt.Sprintf("PipelineRun %q failed due to tasks failed to finish within %q", d.Run.Name, limitsOf(d.Run, d.config).tasks))
+		return failure(crds.PipelineRunReasonTimedOut, d.tasksTimeoutMessage())
 	case n.failed > 0 || n.overdue > 0:
 		return failure(crds.PipelineRunReasonFailed, message+d.deleted())
 	case d.askedToEnd():
@@ -137,7 +140,7 @@ func (d *decision) outcome(n counts) crds.Condition {
 	}
 }
 
-// faults are what is wrong with tasks that could never run. Tekton counts them only.
+// faults are what is wrong with tasks that could never run.
 func (d *decision) faults() string {
 	var out strings.Builder
 	for _, t := range d.tasks {
@@ -145,7 +148,7 @@ func (d *decision) faults() string {
 			out.WriteString("; " + t.fault)
 		}
 	}
-	return out.String()
+	return " (" + strings.TrimPrefix(out.String(), "; ") + ")"
 }
 
 // deleted tells of runs that somebody has deleted.
@@ -153,8 +156,8 @@ func (d *decision) deleted() string {
 	var out strings.Builder
 	for _, t := range d.tasks {
 		for _, r := range t.runs {
-			if r.child == nil && t.state.fell() && out.Len() < 500 {
-				fmt.Fprintf(&out, "; %s %q was deleted before the PipelineRun had ended", r.Kind, r.Name)
+			if (r.child == nil || r.child.UID == "" && d.Gone[r.Name]) && t.state.fell() && out.Len() < 500 {
+				fmt.Fprintf(&out, "; %s %q was deleted before the PipelineRun completed", r.Kind, r.Name)
 			}
 		}
 	}

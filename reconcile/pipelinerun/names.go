@@ -1,17 +1,18 @@
 package pipelinerun
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
+	"cmp"
 	"strconv"
+	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
 	"millrace/crds/conversion"
+	"millrace/internal/runs/coschedule"
 	"millrace/reconcile"
+	"millrace/reconcile/variables"
 )
 
 // Labels and annotations that tkn, dashboards and Tekton's own tests look for.
@@ -36,45 +37,47 @@ const (
 	annotationClaims = "millrace.dev/pipeline-claims"
 )
 
-// staysWith tells annotations of an object that what is made of it does not get: what
-// kubectl compares the object with, what it says in another version, and what Tekton's
-// Chains and Results note on a run once they are done with it, so that one which had it
-// from the start would be passed over.
+// staysWith reports whether an annotation describes only the object that has it.
 func staysWith(annotation string) bool {
-	return annotation == annotationLastApplied || conversion.Keeps(annotation) || crds.IsReservedAnnotation(annotation)
+	return annotation == annotationLastApplied || annotation == crds.AnnotationRerunOf || annotation == variables.LiteralsAnnotation || conversion.Keeps(annotation)
 }
 
-// staysWithRun tells annotations of a run that its children do not get: those, and what
-// was said to the run alone.
+// staysWithRun reports whether a run's annotation is withheld from its children.
+// Tekton Chains would skip a child that had its annotations from the start.
 func staysWithRun(annotation string) bool {
-	return staysWith(annotation) || annotation == annotationMessage
+	return staysWith(annotation) || annotation == annotationMessage || crds.IsReservedAnnotation(annotation)
 }
 
 // childName is the run of a task, or the one of a combination of its matrix. It is
 // the same for every reconcile, so that a second run for the same cannot be made: the
 // API server refuses the name. A matrix of one combination has no number, as in Tekton.
 func childName(run *crds.PipelineRun, task string, combination, combinations int) string {
-	suffix := "-" + task
-	if combinations > 1 {
-		suffix += "-" + strconv.Itoa(combination)
+	base := reconcile.ChildName(run.Name, "-"+task)
+	if combinations <= 1 {
+		return base
 	}
-	return reconcile.ChildName(run.Name, suffix)
+	index := "-" + strconv.Itoa(combination)
+	name := reconcile.ChildName(run.Name, "-"+task+index)
+	if strings.HasSuffix(name, index) || isLegacy(run) {
+		return name
+	}
+	// Truncation removed the index.
+	room := reconcile.MaxName - len("-"+strconv.Itoa(combinations))
+	return base[:min(len(base), room)] + index
 }
 
-// claimName has Tekton's shape: the template's name, and ten digits. It follows from
-// the run, so that making the claim twice is making it once.
-func claimName(run types.UID, b crds.WorkspaceBinding) string {
-	name := b.VolumeClaimTemplate.Name
-	if name == "" {
-		name = "pvc"
-	}
-	sum := sha256.Sum256([]byte(string(run) + "/" + b.Name))
-	return name + "-" + hex.EncodeToString(sum[:])[:10]
+// annotationClaimOf, followed by a workspace, is a status annotation. It names the PVC of
+// a volumeClaimTemplate if Tekton or another run created that PVC.
+const annotationClaimOf = "millrace.dev/pvc."
+
+// claimName returns the PVC of a volumeClaimTemplate.
+func claimName(run *crds.PipelineRun, b crds.WorkspaceBinding) string {
+	return cmp.Or(run.Status.Annotations[annotationClaimOf+b.Name], coschedule.ClaimName(run.UID, b))
 }
 
-// pipelineName is what labels, $(context.pipeline.name) and messages call the pipeline.
+// pipelineName is what $(context.pipeline.name) and messages call the pipeline.
 func pipelineName(run *crds.PipelineRun) string {
-	if name := run.Labels[labelPipeline]; name != "" && run.HasStarted() {
+	if name := run.Labels[labelPipeline]; name != "" && run.HasStarted() && run.Spec.PipelineRef != nil {
 		return name
 	}
 	if key, err := pipelineOf(run); err == nil && key.Name != "" {

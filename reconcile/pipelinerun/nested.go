@@ -2,7 +2,6 @@ package pipelinerun
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,8 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/crds/reference"
 	"millrace/reconcile/call"
+	"millrace/reconcile/variables"
 )
 
 // A task of a pipeline may be a pipeline: then its run is a PipelineRun, which this
@@ -28,101 +27,76 @@ const maxNesting = 10
 func nested(t *crds.PipelineTask) bool { return t.PipelineRef != nil || t.PipelineSpec != nil }
 
 // pipelineRun is the run of a task that is a pipeline.
-func (d *decision) pipelineRun(t *task, name string, c combination) (*crds.PipelineRun, error) {
-	v := d.of(t)
+func (d *decision) pipelineRun(t *task, name string, c combination) (_ *crds.PipelineRun, err error) {
+	v := d.of(t).Marked()
 	own := d.specOf(t.Name)
 	pr := &crds.PipelineRun{
 		TypeMeta:   metav1.TypeMeta{APIVersion: crds.APIVersion, Kind: crds.KindPipelineRun},
 		ObjectMeta: d.metadata(t, name, own),
 		Spec: crds.PipelineRunSpec{
-			Params:          taskParams(v, t.Params, c.params),
+			Params:          childParams(v, t, c),
+			PipelineRef:     expandPipelineRef(v, t.PipelineRef),
+			PipelineSpec:    t.PipelineSpec,
 			TaskRunTemplate: crds.PipelineTaskRunTemplate{ServiceAccountName: own.ServiceAccountName, PodTemplate: own.PodTemplate},
-			Workspaces:      d.workspaces(v, t),
+			Workspaces:      d.workspaces(v, t.Workspaces),
+			Timeouts:        &crds.TimeoutFields{Pipeline: d.defaultedTimeout(t, own)},
 			ManagedBy:       d.Run.Spec.ManagedBy,
 		},
 	}
+	d.place(&pr.ObjectMeta, t.Workspaces)
 	d.tellClaims(pr.Annotations, pr.Spec.Workspaces)
-	if timeout := d.runTimeout(t, own); timeout != nil {
-		pr.Spec.Timeouts = &crds.TimeoutFields{Pipeline: timeout}
+	if spec := t.PipelineSpec; spec != nil {
+		defaults := variables.Values(spec.Params, nil) // unlike a task's, these override the outer pipeline
+		for _, param := range d.inherited(referencesIn(spec), spec.Params, pr.Spec.Params) {
+			if _, ok := defaults[param.Name]; !ok {
+				pr.Spec.Params = append(pr.Spec.Params, param)
+			}
+		}
 	}
-	if t.PipelineRef != nil {
-		ref := *t.PipelineRef
-		ref.Name = v.Text(ref.Name)
-		ref.Params = taskParams(v, ref.Params, nil)
-		pr.Spec.PipelineRef = &ref
-		return pr, nil
-	}
-	given, err := d.propagated(t.PipelineSpec, pr.Spec.Params)
-	pr.Spec.PipelineSpec = t.PipelineSpec
-	pr.Spec.Params = append(pr.Spec.Params, given...)
+	pr.Spec, err = variables.Seal(&pr.ObjectMeta, pr.Spec)
 	return pr, err
 }
 
-// propagated are parameters that an embedded pipeline uses, and neither is given nor has
-// a default for: its run is given them, and its text stays as it is.
-func (d *decision) propagated(spec *crds.PipelineSpec, own crds.Params) (given crds.Params, err error) {
-	raw, err := json.Marshal(spec)
-	if err != nil {
-		return nil, fmt.Errorf("encode the pipeline: %w", err)
-	}
-	done := map[string]bool{}
-	for _, param := range own {
-		done[param.Name] = true
-	}
-	for _, param := range spec.Params {
-		done[param.Name] = done[param.Name] || param.Default != nil
-	}
-	give := func(name string, value crds.ParamValue) {
-		if !done[name] && d.vars.Budget.Afford(len(value.StringVal)) {
-			done[name] = true
-			given = append(given, crds.Param{Name: name, Value: value})
-		}
-	}
-	for _, param := range spec.Params {
-		if value, known := d.values[param.Name]; known {
-			give(param.Name, value)
-		}
-	}
-	reference.Each(string(raw), func(text string) {
-		if name, value, known := paramOf(d.values, text); known {
-			give(name, value)
-		}
-	})
-	slices.SortFunc(given, func(a, b crds.Param) int { return strings.Compare(a.Name, b.Name) })
-	return given, nil
+// nestedKey returns the Pipeline that a task refers to by name, if it can be looked up at the start.
+func (d *decision) nestedKey(t *task) (types.NamespacedName, bool) {
+	key, err := pipelineBy(t.PipelineRef, d.Run.Namespace)
+	return key, err == nil && key.Name != "" && !hasVariables(key.String()) && t.PipelineRef.Resolver == ""
 }
 
-// checkNested looks at a task that is a pipeline, beyond the rules of admission.
-func (d *decision) checkNested(t *crds.PipelineTask) *refusal {
-	switch ref := t.PipelineRef; {
-	case !nested(t):
-		return nil
-	case ref != nil && ref.Resolver != "" && !d.config.mayResolve(ref.Resolver):
-		return d.badSpec("pipeline task %q: pipelineRef.resolver: %s is not allowed here: apply the Pipeline to the cluster, and refer to it by name", t.Name, ref.Resolver)
-	case t.Retries > 0:
-		return d.badSpec("pipeline task %q is a pipeline, and a pipeline is not tried again: give retries to its tasks", t.Name)
+// checkNested checks that the Pipeline which a task refers to is available.
+func (d *decision) checkNested(t *task) *refusal {
+	if ref := t.PipelineRef; ref != nil && ref.Resolver != "" && !d.config.mayResolve(ref.Resolver) {
+		return d.badSpec("pipeline task %q: pipelineRef.resolver: %s", t.Name, resolverDisabled(ref.Resolver, crds.KindPipeline))
 	}
-	own := d.specOf(t.Name)
-	if len(own.StepSpecs)+len(own.SidecarSpecs) > 0 || own.ComputeResources != nil {
-		return refused(crds.PipelineRunReasonInvalidTaskRunSpec, "taskRunSpecs of pipeline task %q: it is a pipeline, and has no steps, sidecars or computeResources of its own", t.Name)
+	if key, ok := d.nestedKey(t); ok && d.Nested[key] != nil {
+		return refused(crds.PipelineRunReasonCouldntGetPipeline, "Pipeline %s can't be Run; it contains child Pipelines that don't exist: Couldn't retrieve Pipeline %q: %v", d.pipelineKey(), key.Name, d.Nested[key])
 	}
 	return nil
+}
+
+// cycleKey identifies a Pipeline for cycle detection. The cluster resolver's default
+// namespace need not be the run's, so it gets a name that no namespace has.
+func cycleKey(ref *crds.PipelineRef, namespace string) (types.NamespacedName, error) {
+	if ref != nil && ref.Resolver != "" {
+		namespace = "(default-namespace)"
+	}
+	return pipelineBy(ref, namespace)
 }
 
 // checkNesting finds pipelines that would be run within themselves, for ever.
 func (d *decision) checkNesting(spec *crds.PipelineSpec) *refusal {
 	around := d.Around
-	if own, err := pipelineOf(d.Run); err == nil {
+	if own, err := cycleKey(pipelineRefOf(d.Run), d.Run.Namespace); err == nil {
 		around = append([]types.NamespacedName{own}, around...)
 		if r := d.within(own, d.Around); r != nil {
 			return r
 		}
 	}
 	if len(d.Around) > maxNesting {
-		return refused(crds.PipelineRunReasonInvalidGraph, "PipelineRun %s is within %d others, one within the other, and no more are allowed: does a pipeline run itself?", d.key(), len(d.Around))
+		return refused(crds.PipelineRunReasonInvalidGraph, "PipelineRun %s is nested %d levels deep and the limit is %d; check whether a pipeline runs itself", d.key(), len(d.Around), maxNesting)
 	}
 	for _, t := range slices.Concat(spec.Tasks, spec.Finally) {
-		if key, err := pipelineBy(t.PipelineRef, d.Run.Namespace); err == nil && !hasVariables(key.Name) && !hasVariables(key.Namespace) {
+		if key, err := cycleKey(t.PipelineRef, d.Run.Namespace); err == nil && !hasVariables(key.Name) && !hasVariables(key.Namespace) {
 			if r := d.within(key, around); r != nil {
 				return r
 			}
@@ -143,7 +117,7 @@ func (d *decision) within(key types.NamespacedName, around []types.NamespacedNam
 			way = append([]string{one.Name}, way...)
 		}
 	}
-	return refused(crds.PipelineRunReasonInvalidGraph, "PipelineRun %s can't be Run: cycle detected; a pipeline is within itself: %s", d.key(), strings.Join(way, " runs "))
+	return refused(crds.PipelineRunReasonInvalidGraph, "PipelineRun %s can't be Run: cycle detected in nested pipelines: %s; remove one of these references", d.key(), strings.Join(way, " runs "))
 }
 
 // around are the pipelines of the runs around a run, the next one first; of one that is
@@ -158,11 +132,11 @@ func (r *Reconciler) around(ctx context.Context, run *crds.PipelineRun) (pipelin
 		parent, _, err := call.Find(ctx, key, r.parts.Caches.PipelineRun, r.parts.Client.GetPipelineRun)
 		switch {
 		case err != nil:
-			return nil, fmt.Errorf("get the PipelineRun around: %w", err)
+			return nil, fmt.Errorf("get parent PipelineRun: %w", err)
 		case parent == nil || parent.UID != controller.UID:
 			return pipelines, nil // it has gone, and its children go with it
 		}
-		pipeline, _ := pipelineOf(parent) // else it is one that nobody finds by its name
+		pipeline, _ := cycleKey(pipelineRefOf(parent), parent.Namespace) // else it is one that nobody finds by its name
 		pipelines = append(pipelines, pipeline)
 		run = parent
 	}

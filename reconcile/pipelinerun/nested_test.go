@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/crds/defaulting"
 )
 
 // settleAll reconciles every PipelineRun that there is until none has anything to do.
@@ -70,7 +71,7 @@ func TestAPipelineWithinAPipeline(t *testing.T) {
 				t.Errorf("%s is %q, want %q", label, got, want)
 			}
 		}
-		if got := c.taskRun("run-a-c").Labels; got[labelPipelineRun] != "run-a" || got[labelPipeline] != "inner" || got[labelPipelineTask] != "c" {
+		if got := c.taskRun("run-a-c").Labels; got[labelPipelineRun] != "run-a" || got[labelPipeline] != "inner" || got[labelPipelineTask] != "c" || got[defaulting.LabelManagedBy] != "tekton-pipelines" {
 			t.Errorf("labels of the TaskRun: %v", got)
 		}
 		c.patch(crds.ResourceTaskRuns, "run-a-c", `{"status":{"results":[{"name":"r","type":"string","value":"x"}]}}`)
@@ -124,9 +125,11 @@ func TestAPipelineWithinItselfEnds(t *testing.T) {
 		runs      int
 		says      string
 	}{
-		"itself":      {[]string{pipelineOfOne("outer", again("{name: outer}"))}, 1, "outer runs outer"},
-		"another":     {[]string{pipelineOfOne("outer", again("{name: other}")), pipelineOfOne("other", again("{name: outer}"))}, 2, "outer runs other runs outer"},
-		"a parameter": {[]string{strings.Replace(pipelineOfOne("outer", again(byParam)), "none", "outer", 1)}, 2, "outer runs outer"},
+		"itself":  {[]string{pipelineOfOne("outer", again("{name: outer}"))}, 1, "outer runs outer"},
+		"another": {[]string{pipelineOfOne("outer", again("{name: other}")), pipelineOfOne("other", again("{name: outer}"))}, 2, "outer runs other runs outer"},
+		// The first level may be another Pipeline of that name, in the resolver's default namespace.
+		"default namespace": {[]string{pipelineOfOne("outer", again("{resolver: cluster, params: [{name: name, value: outer}]}"))}, 2, "outer runs outer"},
+		"a parameter":       {[]string{strings.Replace(pipelineOfOne("outer", again(byParam)), "none", "outer", 1)}, 1, "outer runs outer"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			c := newCluster(t, append(one.pipelines, outerRun)...)

@@ -2,10 +2,8 @@ package pipelinerun
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -22,18 +20,23 @@ import (
 // long: then the server is asked for the run and for its children. That none of those
 // can be made twice is not enough: a run that is cancelled would end before children
 // that it does not see (seed 207873).
-// known is the run, where it need not be decoded again. nil means: no such run.
-func (r *Reconciler) observe(ctx context.Context, key types.NamespacedName, known remembered) (*observation, error) {
+// nil means: no such run.
+func (r *Reconciler) observe(ctx context.Context, key types.NamespacedName) (*observation, error) {
+	uid, version, _ := r.parts.Caches.Known(key)
+	known := r.memory.take(key, uid, version)
 	doubt := r.parts.Gate.InDoubt(key)
 	o := &observation{
 		config: r.configNow(), Run: known.run, Graph: known.graph, Tally: known.tally, sights: known.sights, Gone: known.gone, Confirmed: known.confirmed,
-		Tasks:   map[string]taskAnswer{},
+		Tasks: map[string]taskAnswer{}, Remote: map[string]remoteAnswer{}, Nested: map[types.NamespacedName]error{},
 		Results: map[string][]crds.TaskRunResult{}, Refused: map[string]error{},
 	}
 	if o.Gone == nil {
 		o.Gone = map[string]bool{}
 	}
 	if err := r.observeRun(ctx, key, doubt, o); err != nil || o.Run == nil {
+		if err == nil {
+			r.unrecorded.prune(key, nil)
+		}
 		return nil, err
 	}
 	if !o.config.ours(o.Run) {
@@ -42,51 +45,13 @@ func (r *Reconciler) observe(ctx context.Context, key types.NamespacedName, know
 	if err := r.observeChildren(ctx, key, doubt, o); err != nil {
 		return nil, err
 	}
+	if err := r.observeUnrecorded(ctx, key, o); err != nil {
+		return nil, err
+	}
 	if o.ChildrenSought = doubt; doubt {
 		r.parts.Gate.Clear(key)
 	}
 	return o, r.observePipeline(ctx, o)
-}
-
-func (r *Reconciler) observeRun(ctx context.Context, key types.NamespacedName, doubt bool, o *observation) error {
-	if doubt {
-		o.Run = nil
-		return r.readRun(ctx, key, o)
-	}
-	if o.Run != nil {
-		return nil
-	}
-	run, ok, err := r.parts.Caches.PipelineRun(key)
-	if !ok {
-		return nil
-	}
-	if err != nil {
-		return r.observeHead(key, err, o)
-	}
-	o.Run = &run
-	return nil
-}
-
-// readRun asks the server, and has the next reconcile wait for the cache to be
-// where the server was.
-func (r *Reconciler) readRun(ctx context.Context, key types.NamespacedName, o *observation) error {
-	run, err := r.parts.Client.GetPipelineRun(ctx, key)
-	var unreadable *call.UnreadableError
-	switch {
-	case apierrors.IsNotFound(err):
-		r.parts.Gate.Clear(key)
-		uid, _, _ := r.parts.Caches.Known(key)
-		r.absent.Note(key, uid, time.Now())
-		return nil
-	case errors.As(err, &unreadable):
-		return r.observeHead(key, err, o)
-	case err != nil:
-		return fmt.Errorf("get PipelineRun: %w", err)
-	}
-	r.absent.Found(key)
-	r.parts.Gate.Wrote(key, r.parts.Caches.PipelineRuns, run.ResourceVersion)
-	o.Run, o.Confirmed = run, true
-	return nil
 }
 
 // confirm asks the server for the run of a plan that was made of what the cache shows.
@@ -96,8 +61,7 @@ func (r *Reconciler) readRun(ctx context.Context, key types.NamespacedName, o *o
 // or restored, and then what it needs to start was not observed.
 func (r *Reconciler) confirm(ctx context.Context, key types.NamespacedName, o *observation) (again bool, result reconcile.Result, err error) {
 	now := *o
-	now.Run = nil
-	if err := r.readRun(ctx, key, &now); err != nil {
+	if err := r.observeRun(ctx, key, true, &now); err != nil {
 		return false, result, err
 	}
 	switch {
@@ -117,21 +81,22 @@ func (r *Reconciler) confirm(ctx context.Context, key types.NamespacedName, o *o
 	return true, result, nil
 }
 
-func (r *Reconciler) observeHead(key types.NamespacedName, unreadable error, o *observation) error {
+func (r *Reconciler) observeRun(ctx context.Context, key types.NamespacedName, fromServer bool, o *observation) (err error) {
+	if o.Run != nil && !fromServer {
+		return nil // remembered from the last reconcile
+	}
+	o.Run, o.Unreadable, err = r.runs.Read(ctx, key, fromServer)
+	o.Confirmed = o.Confirmed || fromServer && o.Run != nil && o.Unreadable == nil
+	return err
+}
+
+func (r *Reconciler) head(key types.NamespacedName) (crds.PipelineRun, bool, error) {
 	head, ok, err := r.parts.Caches.Head(key)
-	if err != nil {
-		return fmt.Errorf("read PipelineRun: %w", errors.Join(unreadable, err))
-	}
-	if !ok {
-		return nil
-	}
-	o.Unreadable = unreadable
-	o.Run = &crds.PipelineRun{
+	return crds.PipelineRun{
 		ObjectMeta: head.ObjectMeta,
 		Spec:       crds.PipelineRunSpec{ManagedBy: head.Spec.ManagedBy},
 		Status:     crds.PipelineRunStatus{Conditions: head.Status.Conditions, ChildReferences: head.Status.ChildReferences},
-	}
-	return nil
+	}, ok, err
 }
 
 func (r *Reconciler) observeChildren(ctx context.Context, key types.NamespacedName, doubt bool, o *observation) error {
@@ -176,55 +141,50 @@ func (r *Reconciler) settle(ctx context.Context, key types.NamespacedName, of Ch
 // that was created together with its run may reach its cache later than the run did,
 // so the server is asked before a run fails for the want of one.
 func (r *Reconciler) observePipeline(ctx context.Context, o *observation) (err error) {
-	if o.Run.Status.PipelineSpec != nil || o.Run.IsDone() || o.Unreadable != nil {
+	if o.Run.Status.PipelineSpec != nil {
+		return r.observeTakeover(ctx, o)
+	}
+	if o.Run.IsDone() || o.Unreadable != nil {
 		return nil //nolint:nilerr // that the run cannot be read, the plan will say
+	}
+	if err := r.observeSlot(ctx, o); err != nil || o.Wait != nil {
+		return err
+	}
+	if o.Run.Annotations[crds.AnnotationRerunOf] != "" || isRerun(o.Run) {
+		return r.observeRerun(ctx, o)
 	}
 	if o.Around, err = r.around(ctx, o.Run); err != nil {
 		return err
 	}
-	if ref := remote(o.Run, o.config); ref != nil {
-		return r.observeRequest(ctx, o, *ref)
+	switch run, ref := o.Run, pipelineRefOf(o.Run); {
+	case ref == nil || run.Spec.PipelineSpec != nil:
+	case ref.Resolver == "" && ref.Name != "":
+		o.Pipeline, o.Lookup.Err, err = r.pipeline(ctx, types.NamespacedName{Namespace: run.Namespace, Name: ref.Name})
+	case ref.Resolver != "" && ref.Name == "" && (run.HasStarted() || !run.IsPending() && !run.IsCancelled()):
+		o.Pipeline, o.Lookup, err = resolution.Lookup(ctx, r.resolutionScope(o), crds.KindPipeline, ref.ResolverRef, r.pipeline)
 	}
-	key, wrong := reachable(o.Run, o.config)
-	if none := wrong != nil || key.Name == ""; none {
-		return nil // the plan will say so
-	}
-	o.Pipeline, o.NoPipeline, err = call.Find(ctx, key, r.parts.Caches.Pipeline, r.parts.Client.GetPipeline)
-	if err != nil {
-		return fmt.Errorf("get Pipeline: %w", err)
-	}
-	return nil
-}
-
-// observeRequest reads the answer of a resolver, from the server: a run asks once, and a
-// cache of requests would be one for that alone.
-func (r *Reconciler) observeRequest(ctx context.Context, o *observation, ref crds.ResolverRef) error {
-	name := resolution.RequestName(o.Run.Namespace, o.Run.Name, ref)
-	request, err := r.parts.Client.GetRequest(ctx, types.NamespacedName{Namespace: o.Run.Namespace, Name: name})
-	switch {
-	case apierrors.IsNotFound(err):
-		return nil
-	case err != nil:
-		return fmt.Errorf("get ResolutionRequest: %w", err)
-	}
-	if controller := metav1.GetControllerOf(request); controller != nil && controller.UID == o.Run.UID {
-		o.Request = request // one of an earlier run of this name goes, and has not the answer of now
-	}
-	return nil
+	return err
 }
 
 // find answers what a plan has asked for.
 func (r *Reconciler) find(ctx context.Context, key types.NamespacedName, o *observation, p Plan) error {
 	for _, name := range p.Tasks {
-		task, none, err := call.Find(ctx, beside(key, name), r.parts.Caches.Task, r.parts.Client.GetTask)
+		task, none, err := r.task(ctx, beside(key, name))
 		if err != nil {
-			return fmt.Errorf("get Task: %w", err)
+			return err
 		}
 		answer := taskAnswer{None: none}
 		if task != nil {
 			answer.Spec = &task.Spec
 		}
 		o.Tasks[name] = answer
+	}
+	for _, pipeline := range p.Pipelines {
+		_, none, err := r.pipeline(ctx, pipeline)
+		if err != nil {
+			return err
+		}
+		o.Nested[pipeline] = none
 	}
 	for _, name := range p.Results {
 		results, err := r.results(ctx, key, o.kindOf(name), name)
@@ -243,7 +203,7 @@ func (r *Reconciler) find(ctx context.Context, key types.NamespacedName, o *obse
 			return err
 		}
 	}
-	return nil
+	return r.findRemote(ctx, o, p.remote)
 }
 
 // seek asks the server for all children of these kinds.
@@ -318,6 +278,7 @@ type wholeChild struct {
 
 	object  metav1.Object
 	results []crds.TaskRunResult
+	params  crds.Params
 }
 
 func (r *Reconciler) getChild(ctx context.Context, key types.NamespacedName, kind string) (wholeChild, error) {
@@ -327,19 +288,19 @@ func (r *Reconciler) getChild(ctx context.Context, key types.NamespacedName, kin
 		if err != nil {
 			return wholeChild{}, err
 		}
-		return wholeChild{ofCustomRun(run), run, customResults(run)}, nil
+		return wholeChild{ofCustomRun(run), run, customResults(run), run.Spec.Params}, nil
 	case crds.KindPipelineRun:
 		run, err := r.parts.Client.GetPipelineRun(ctx, key)
 		if err != nil {
 			return wholeChild{}, err
 		}
-		return wholeChild{ofPipelineRun(run), run, pipelineResults(run)}, nil
+		return wholeChild{ofPipelineRun(run), run, pipelineResults(run), run.Spec.Params}, nil
 	default:
 		run, err := r.parts.Client.GetTaskRun(ctx, key)
 		if err != nil {
 			return wholeChild{}, err
 		}
-		return wholeChild{ofTaskRun(run), run, run.Status.Results}, nil
+		return wholeChild{ofTaskRun(run), run, taskResults(run), run.Spec.Params}, nil
 	}
 }
 

@@ -36,9 +36,9 @@ func (d *decision) checkOnError(t *task) *refusal {
 	known := []crds.PipelineTaskOnErrorType{"", crds.PipelineTaskContinue, crds.PipelineTaskStopAndFail}
 	switch said := d.onError(t); {
 	case !slices.Contains(known, said):
-		return d.badSpec("pipeline task %q: onError: %s is %q, and must be %s or %s", t.Name, t.OnError, said, crds.PipelineTaskContinue, crds.PipelineTaskStopAndFail)
+		return d.badSpec("pipeline task %q: onError is %q; use %s or %s", t.Name, said, crds.PipelineTaskContinue, crds.PipelineTaskStopAndFail)
 	case t.ignores() && t.Retries > 0:
-		return d.badSpec("pipeline task %q: onError: %s is %q, and a failure that is ignored is not tried again: leave out retries, or give another value", t.Name, t.OnError, said)
+		return d.badSpec("pipeline task %q: onError: continue cannot be combined with retries; remove one of them", t.Name)
 	default:
 		return nil
 	}

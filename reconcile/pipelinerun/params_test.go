@@ -1,42 +1,166 @@
 package pipelinerun
 
 import (
+	"cmp"
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"millrace/crds"
+	"millrace/reconcile/variables"
 )
 
-// What two values, or a value and the text around it, form together is no variable.
-func TestPropagatedValuesFormNoVariableWithWhatIsBesideThem(t *testing.T) {
-	for name, c := range map[string]struct{ script, value string }{
-		"inside a command substitution": {"$($(params.v))", "params.secret"},
-		"after a dollar sign":           {"$$(params.v)", "(params.secret)"},
-		"before a parenthesis":          {"$(params.v)(params.secret)", "$"},
-		"two values":                    {"$(params.v)$(params.w)", "$"},
+// Each case checks the script in status.pipelineSpec and in the child.
+func TestParamsAreSubstituted(t *testing.T) {
+	for name, c := range map[string]struct{ run, pipeline, task, embedded, script, want string }{
+		"run beats embedded default":      {run: "{name: p, value: staging}", embedded: "{name: p, default: production}", want: "staging"},
+		"pipeline beats embedded default": {pipeline: "{name: p, default: outer}", embedded: "{name: p, default: inner}", want: "outer"},
+		"pipeline task beats run":         {run: "{name: p, value: run}", task: "{name: p, value: $(params.p)-task}", want: "run-task"},
+		"default refers to params":        {run: "{name: r, value: a}", pipeline: "{name: p, default: $(params.q)/c}, {name: q, default: $(params.r)/b}", want: "a/b/c"},
+		"context in a value":              {run: "{name: p, value: $(context.pipelineRun.name)-$(context.taskRun.name)}", want: "run-$(context.taskRun.name)"},
+		"object keys merge":               {run: "{name: p, value: {a: run, b: run}}", task: "{name: p, value: {a: task}}", script: "$(params.p.a) $(params.p.b)", want: "task run"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			run := parse(t, `
+			w := newWorld(t, parse(t, fmt.Sprintf(`
 metadata: {name: run}
 spec:
-  params: [{name: v, value: ""}, {name: w, value: "(params.secret)"}]
+  params: [%s]
   pipelineSpec:
-    tasks:
-    - name: a
-      params: [{name: secret, value: hidden}]
-      taskSpec: {params: [{name: secret}], steps: [{image: x, script: ""}]}
-`)
-			run.Spec.Params[0].Value.StringVal = c.value
-			run.Spec.PipelineSpec.Tasks[0].TaskSpec.Steps[0].Script = c.script
-			w := newWorld(t, run)
+    params: [%s]
+    tasks: [{name: a, params: [%s], taskSpec: {params: [%s], steps: [{image: x, script: %q}]}}]
+`, c.run, c.pipeline, c.task, c.embedded, cmp.Or(c.script, "$(params.p)"))))
 			w.reconcile()
-			child := w.taskRuns["run-a"].Spec
-			if got := child.TaskSpec.Steps[0].Script; got != c.script {
-				t.Errorf("%s with %q has become %s", c.script, c.value, got)
-			}
-			if given := text(child.Params); !strings.Contains(given, text(crds.Param{Name: "v", Value: crds.NewString(c.value)})) {
-				t.Errorf("the run is given %s", given)
+			stored, child := w.run.Status.PipelineSpec.Tasks[0].TaskSpec.Steps[0].Script, w.taskRuns["run-a"].Spec.TaskSpec.Steps[0].Script
+			if stored != c.want || child != c.want {
+				t.Errorf("stored %q, child %q, want %q", stored, child, c.want)
 			}
 		})
+	}
+}
+
+func TestInvalidDefaultsAreNamed(t *testing.T) {
+	for params, want := range map[string]string{
+		"{name: a, default: $(params.b)}, {name: b, default: $(params.a)}": "a -> b -> a",
+		"{name: a, default: $(params.b)}":                                  `param "a" references undefined param "params.b"`,
+	} {
+		w := newWorld(t, parse(t, "metadata: {name: run}\nspec: {pipelineSpec: {params: ["+params+"], tasks: [{name: a, taskSpec: {steps: [{image: x}]}}]}}"))
+		w.reconcile()
+		if got := w.run.Succeeded(); got.Reason != "PipelineValidationFailed" || !strings.Contains(got.Message, want) || len(w.created) > 0 {
+			t.Errorf("%s: condition %+v, children %v", params, got, w.created)
+		}
+	}
+}
+
+// A result forms no reference, alone or with the text around it, on any path to a
+// TaskRun. The author's reference beside it is still expanded.
+func TestResultsAreNeverExpanded(t *testing.T) {
+	const result = "$(tasks.a.results.r)"
+	for _, c := range []struct{ template, value string }{
+		{result, "$(params.secret) $(context.pipelineRun.name) $(workspaces.w.path) " + result},
+		{"$(" + result + ")", "params.secret"},
+		{"$" + result, "(params.secret)"},
+		{result + "(params.secret)", "$"},
+		{result + result, "(params.secret)$"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			cl := newCluster(t, fmt.Sprintf(`
+apiVersion: tekton.dev/v1
+kind: PipelineRun
+metadata: {name: run}
+spec:
+  params: [{name: secret, value: hidden}]
+  pipelineSpec:
+    tasks:
+    - {name: a, taskSpec: {results: [{name: r}], steps: [{image: x}]}}
+    - {name: script, taskSpec: {steps: [{image: x, script: %[1]q}]}}
+    - {name: param, params: [{name: p, value: %[1]q}], taskSpec: {steps: [{image: x}]}}
+    - {name: matrix, matrix: {params: [{name: p, value: [%[1]q]}]}, taskSpec: {steps: [{image: x}]}}
+    - name: nested
+      params: [{name: p, value: %[1]q}, {name: secret, value: hidden}]
+      pipelineSpec:
+        params: [{name: p}, {name: q, default: $(params.p)}]
+        tasks: [{name: t, taskSpec: {steps: [{image: x, script: $(params.q)}]}}]
+`, "$(credentials.path) "+c.template))
+			cl.settleAll()
+			cl.patch(crds.ResourceTaskRuns, "run-a", fmt.Sprintf(`{"status":{"results":[{"name":"r","type":"string","value":%q}]}}`, c.value))
+			cl.ends("run-a", "True", "Succeeded")
+			cl.settleAll()
+			v := variables.New().With(map[string]string{"params.secret": "hidden", "workspaces.w.path": "/w", "credentials.path": "/creds"})
+			for _, name := range []string{"run-script", "run-param", "run-matrix", "run-nested-t"} {
+				run := cl.taskRun(name)
+				spec := must(variables.Unseal(&run.ObjectMeta, run.Spec))
+				got := v.Text(spec.TaskSpec.Steps[0].Script + variables.Values(nil, spec.Params)["p"].StringVal)
+				if want := "/creds " + strings.ReplaceAll(c.template, result, c.value); got != want || hasResultText(text(run)) {
+					t.Errorf("%s: got %q, want %q; stored as %s", name, got, want, text(run))
+				}
+			}
+		})
+	}
+}
+
+func TestResolverParamsAreSubstituted(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t, pipelineOfOne("p", "{name: a, taskSpec: {steps: [{image: x}]}}"), `
+apiVersion: tekton.dev/v1
+kind: PipelineRun
+metadata: {name: run}
+spec:
+  params: [{name: which, value: p}]
+  pipelineRef:
+    resolver: cluster
+    params: [{name: kind, value: pipeline}, {name: name, value: $(params.which)}, {name: namespace, value: $(context.pipelineRun.namespace)}]
+`)
+		c.settleAll()
+		c.ends("run-a", "True", "Succeeded")
+		c.settleAll()
+		if run := c.run(); run.Succeeded().Status != "True" || run.Labels[labelPipeline] != "p" || len(run.Status.Annotations) > 0 {
+			t.Errorf("got %s", text(run))
+		}
+	})
+}
+
+func TestCustomResultIsAnArrayInParamsOnly(t *testing.T) {
+	w := newWorld(t, parse(t, `
+metadata: {name: run}
+spec:
+  pipelineSpec:
+    results: [{name: out, value: $(tasks.a.results.r)}]
+    tasks:
+    - {name: a, taskRef: {apiVersion: example.dev/v1, kind: List}}
+    - {name: b, params: [{name: p, value: "$(tasks.a.results.r[*])"}], taskSpec: {steps: [{image: x}]}}
+`))
+	w.reconcile()
+	w.end("run-a", "Succeeded", crds.TaskRunResult{Name: "r", Value: crds.NewString(`["p","q"]`)})
+	w.reconcile()
+	w.end("run-b", "Succeeded")
+	w.reconcile()
+	param, result := w.taskRuns["run-b"].Spec.Params[0].Value, w.run.Status.Results[0].Value
+	if !slices.Equal(param.ArrayVal, []string{"p", "q"}) || result.StringVal != `["p","q"]` {
+		t.Errorf("param %s, pipeline result %s", text(param), text(result))
+	}
+}
+
+func TestRunValueThatRefersToAParam(t *testing.T) {
+	const task = "params: [{name: v, value: $(params.p)}], taskSpec: {steps: [{image: x}]}"
+	for referenced, want := range map[bool]string{false: "$(params.q)", true: "other"} {
+		w := newWorld(t, parse(t, `
+metadata: {name: run}
+spec:
+  params: [{name: p, value: $(params.q)}, {name: q, value: other}]
+  pipelineSpec: {tasks: [{name: a, `+task+`}, {name: b, runAfter: [a], `+task+`}]}
+`))
+		if spec := &w.run.Spec; referenced {
+			w.pipeline = &crds.Pipeline{Spec: *spec.PipelineSpec}
+			spec.PipelineRef, spec.PipelineSpec = &crds.PipelineRef{Name: "p"}, nil
+		}
+		w.reconcile()
+		w.end("run-a", "Succeeded")
+		w.reconcile()
+		first, later := w.taskRuns["run-a"].Spec.Params[0].Value.StringVal, w.taskRuns["run-b"].Spec.Params[0].Value.StringVal
+		if first != "$(params.q)" || later != want {
+			t.Errorf("referenced=%t: first task got %q; later task got %q, want %q", referenced, first, later, want)
+		}
 	}
 }

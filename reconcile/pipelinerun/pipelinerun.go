@@ -8,11 +8,13 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/klog/v2"
 
 	"millrace/crds"
+	"millrace/internal/runs/concurrency"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
+	"millrace/reconcile/internal/shell"
+	"millrace/reconcile/resolution"
 )
 
 // Caches are where a reconcile reads. The functions that return an object return a
@@ -84,25 +86,50 @@ type Parts struct {
 	// have changed since. It is asked once in each reconcile, which goes by that to its
 	// end. Default: nothing changes.
 	Settings func(*Config)
+	// Resolution adds the built-in remote resolvers and verification. Optional.
+	Resolution resolution.Hooks
+	// Objects adds PVC cleanup, affinity assistants and takeover from Tekton. Optional.
+	Objects ObjectClient
+	// Groups enforces the limits of concurrency groups. Optional.
+	Groups *concurrency.Groups
 }
 
 // Reconciler executes PipelineRuns.
 type Reconciler struct {
 	config  Config
 	parts   Parts
-	settled reconcile.Settled
+	runs    shell.Runs[crds.PipelineRun, *crds.PipelineRun]
+	loop    shell.Loop[observation, Plan, Action]
 	memory  memory
-	absent  call.Absent
+	settled reconcile.Settled
+
+	unrecorded unrecorded
 }
 
 // New returns a Reconciler, which does nothing by itself.
 func New(config Config, parts Parts) *Reconciler {
-	return &Reconciler{config: config, parts: parts}
+	r := &Reconciler{config: config, parts: parts}
+	tracker := &shell.Tracker{Gate: parts.Gate, Cache: parts.Caches.PipelineRuns, Known: parts.Caches.Known}
+	r.runs = shell.Runs[crds.PipelineRun, *crds.PipelineRun]{
+		Tracker: tracker, Kind: crds.KindPipelineRun, Cached: parts.Caches.PipelineRun, Head: r.head,
+		Recorder: parts.Recorder, Started: parts.Trace.Started, Completed: r.completed,
+	}
+	if parts.Client != nil { // a Reconciler that only receives events needs none
+		r.runs.Get, r.runs.Patch = parts.Client.GetPipelineRun, parts.Client.PatchPipelineRun
+	}
+	r.loop = shell.Loop[observation, Plan, Action]{
+		Tracker: tracker, MaxPlans: maxPlans, Settled: r.isSettled, Observe: r.observe, Plan: r.nextPlan,
+		Do: r.do, Lookup: r.answer, Verb: verb, Finish: r.finish,
+		Planned: parts.Trace.Planned, Noop: parts.Trace.Noop,
+	}
+	return r
 }
 
 // configNow is what a reconcile that begins now goes by.
 func (r *Reconciler) configNow() Config {
 	c := r.config
+	c.canFetch = r.parts.Resolution.Fetch != nil
+	c.hasObjects = r.parts.Objects != nil
 	if r.parts.Settings != nil {
 		r.parts.Settings(&c)
 	}
@@ -121,48 +148,25 @@ const maxPlans = 10
 // An error is trouble with the API server or the network, and asks for the key to
 // be tried again; a run that is wrong is no error but a condition of that run.
 func (r *Reconciler) Reconcile(ctx context.Context, key types.NamespacedName) (reconcile.Result, error) {
-	uid, version, _ := r.parts.Caches.Known(key)
-	if r.settled.Is(key, version) && !r.HasUnended(uid) {
-		return reconcile.Result{}, nil
-	}
-	wait, ask := r.absent.Look(key, uid, time.Now())
-	if wait > 0 {
-		return reconcile.Result{RequeueAfter: wait}, nil
-	}
-	if ask {
-		r.parts.Gate.Doubt(key)
-	}
-	o, err := r.observe(ctx, key, r.memory.take(key, uid, version))
-	if o == nil || err != nil {
-		wait, _ = r.absent.Look(key, uid, time.Now())
-		return reconcile.Result{RequeueAfter: wait}, err
-	}
-	if o.config.ours(o.Run) { // of others' runs no reconcile would see the end, which is to forget them
-		defer r.memory.keep(key, o)
-	}
-	for range maxPlans {
-		o.draw()
-		p := plan(*o, time.Now(), o.config)
-		if o.settles(p) {
-			r.settled.Add(key, o.Run.ResourceVersion)
-		}
-		r.tell(ctx, key, p)
-		again, result, err := r.act(ctx, key, o, p)
-		if !again || err != nil {
-			return result, err
-		}
-	}
-	return reconcile.Result{Requeue: true}, nil
+	return r.loop.Reconcile(ctx, key)
 }
 
-func (r *Reconciler) tell(ctx context.Context, key types.NamespacedName, p Plan) {
-	klog.FromContext(ctx).V(4).Info("Planned", "plan", p)
-	if r.parts.Trace.Planned != nil {
-		r.parts.Trace.Planned(key, p)
+func (r *Reconciler) finish(key types.NamespacedName, o *observation, result reconcile.Result) {
+	r.unrecorded.prune(key, o.Run)
+	r.memory.keep(key, o, result)
+}
+
+func (r *Reconciler) isSettled(key types.NamespacedName, uid types.UID, resourceVersion string) bool {
+	return r.settled.Is(key, resourceVersion) && !r.HasUnended(uid)
+}
+
+func (r *Reconciler) nextPlan(key types.NamespacedName, o *observation) (Plan, shell.Outline[Action]) {
+	o.draw()
+	p := plan(*o, time.Now(), o.config)
+	if o.settles(p) {
+		r.settled.Add(key, o.Run.ResourceVersion)
 	}
-	if len(p.Actions) == 0 && !p.asks() && r.parts.Trace.Noop != nil {
-		r.parts.Trace.Noop(key)
-	}
+	return p, shell.Outline[Action]{Run: o.Run.UID, Actions: p.Actions, NeedsLookup: p.asks(), Requeue: p.Requeue}
 }
 
 // draw takes the pipeline of a run that has begun apart, once for all of its plans, and

@@ -11,7 +11,10 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/crds/reference"
+	"millrace/internal/runs/concurrency"
 	"millrace/reconcile"
+	"millrace/reconcile/resolution"
 	"millrace/reconcile/variables"
 )
 
@@ -25,17 +28,19 @@ type observation struct {
 	// Pipeline is the Pipeline of spec.pipelineRef. It is looked at until
 	// status.pipelineSpec is there, and only until then.
 	Pipeline *crds.Pipeline
-	// NoPipeline is why there is no pipeline to run, for good; nil as a rule.
-	NoPipeline error
+	// Lookup is the outcome of resolving spec.pipelineRef.
+	Lookup resolution.Outcome
 	// Around are the pipelines of the PipelineRuns that this one is within, the next one
 	// first; looked at as long as Pipeline is.
 	Around []types.NamespacedName
-	// Request is the ResolutionRequest of spec.pipelineRef, if there is one; looked at
-	// as long as Pipeline is.
-	Request *crds.ResolutionRequest
+	// Remote has the outcomes of built-in resolvers, by pipeline task.
+	Remote map[string]remoteAnswer
 	// Tasks are the Tasks that the pipeline refers to by name, as far as a plan has
 	// asked for them.
 	Tasks map[string]taskAnswer
+	// Nested has an entry for each nested Pipeline that was looked up: nil if it exists,
+	// otherwise the reason it is unavailable.
+	Nested map[types.NamespacedName]error
 	// Children are the runs whose controller has the run's UID, whatever they are
 	// called; as summaries, which nobody changes, in no order.
 	Children []*child
@@ -64,6 +69,12 @@ type observation struct {
 	// Unstorable is the server's answer to a write of the run, in this reconcile,
 	// that it will never take.
 	Unstorable error
+	// Takeover holds the status annotations that a run started by Tekton needs.
+	Takeover map[string]string
+	// Wait is set while the run has no slot in its concurrency group.
+	Wait *concurrency.Wait
+	// Snapshot is set for a rerun that has not copied its source yet.
+	Snapshot *snapshot
 
 	// config is what the observation, and the plan that is made of it, go by.
 	config Config
@@ -89,8 +100,7 @@ type child struct {
 	TimedOut     bool                   // and spec.statusMessage says that our time was up
 	Deleting     bool                   // it has a deletionTimestamp
 	// Ending is how a PipelineRun is asked to end; of other kinds there is one way.
-	Ending  crds.PipelineRunSpecStatus
-	Started time.Time // of a CustomRun alone: when the attempt began
+	Ending crds.PipelineRunSpecStatus
 }
 
 func (c *child) done() bool {
@@ -113,11 +123,14 @@ type Plan struct {
 	Kinds   []string      // kinds of children of which those on the server must be known to go on
 	Confirm bool          // the run must be looked for on the server to go on
 	Requeue time.Duration // look again after that; 0: when something changes
+
+	Pipelines []types.NamespacedName // nested Pipelines that must be looked up to continue
+	remote    []remoteRef            // references that must be resolved to continue
 }
 
 // asks tells whether the plan is only for finding something out.
 func (p Plan) asks() bool {
-	return p.Confirm || len(p.Tasks)+len(p.Results)+len(p.Missing)+len(p.Kinds) > 0
+	return p.Confirm || len(p.Tasks)+len(p.Pipelines)+len(p.remote)+len(p.Results)+len(p.Missing)+len(p.Kinds) > 0
 }
 
 // begins tells whether the plan makes a child.
@@ -140,22 +153,28 @@ func (p Plan) String() string {
 		out.WriteString("\n  " + action.String())
 	}
 	for _, name := range p.Tasks {
-		out.WriteString("\n  look for Task " + name)
+		out.WriteString("\n  get Task " + name)
+	}
+	for _, key := range p.Pipelines {
+		out.WriteString("\n  get Pipeline " + key.String())
+	}
+	for _, r := range p.remote {
+		out.WriteString("\n  resolve the " + r.kind + " of " + r.task)
 	}
 	for _, name := range p.Results {
 		out.WriteString("\n  read the results of " + name)
 	}
 	for _, name := range p.Missing {
-		out.WriteString("\n  look for " + name + " on the server")
+		out.WriteString("\n  get " + name + " from the API server")
 	}
 	for _, kind := range p.Kinds {
-		out.WriteString("\n  look for the run's " + kind + "s on the server")
+		out.WriteString("\n  list the run's " + kind + "s from the API server")
 	}
 	if p.Confirm {
-		out.WriteString("\n  look for the run on the server")
+		out.WriteString("\n  get the run from the API server")
 	}
 	if p.Requeue > 0 {
-		out.WriteString("\n  look again in " + p.Requeue.String())
+		out.WriteString("\n  requeue after " + p.Requeue.String())
 	}
 	return out.String()
 }
@@ -173,17 +192,23 @@ func plan(o observation, now time.Time, c Config) Plan {
 	case run.IsDone():
 		return d.tidy()
 	case o.Unreadable != nil:
-		return d.fail(invalid("the PipelineRun cannot be read, correct it and create it again: %v", o.Unreadable))
+		return d.fail(invalid("the PipelineRun cannot be decoded: %v; correct and recreate it", o.Unreadable))
 	case o.Unstorable != nil:
-		return d.tooLarge()
-	case run.IsCancelled() && !run.HasStarted():
-		return d.refuse(&refusal{crds.PipelineRunReasonCancelled, wasCancelled(run)})
+		return d.withCleanup(d.tooLarge())
+	case run.IsCancelled() && !run.HasStarted(), d.leavesQueue():
+		return d.withMetadata(d.refuse(&refusal{crds.PipelineRunReasonCancelled, wasCancelled(run)}))
+	case o.Snapshot != nil && !isRerun(run):
+		return d.storeSnapshot()
 	case run.IsPending() && !run.HasStarted():
-		return d.hold()
+		return d.withMetadata(d.hold())
+	case run.Status.PipelineSpec == nil && o.Wait != nil:
+		return d.queued()
 	case run.Status.PipelineSpec == nil:
-		return d.start()
+		return d.withMetadata(d.start())
+	case o.Takeover != nil && isLegacy(run):
+		return d.annotate("Tekton started the run", o.Takeover)
 	default:
-		return d.follow()
+		return d.withCleanup(d.follow())
 	}
 }
 
@@ -193,19 +218,22 @@ type decision struct {
 	now    time.Time
 	config Config
 
-	spec     *crds.PipelineSpec // status.pipelineSpec
-	graph    *drawing
-	tasks    []*task                                      // all: those of the graph, then those of finally
-	order    []*task                                      // those of the graph, each after what it needs
-	bindings map[string]crds.WorkspaceBinding             // see bindingOf
-	declared map[string]crds.PipelineWorkspaceDeclaration // the workspaces of the pipeline
-	own      map[string]crds.PipelineTaskRunSpec          // see specOf
-	merged   map[string]crds.PipelineTaskRunSpec          // likewise; by no name, that of the other tasks
-	values   map[string]crds.ParamValue                   // of the parameters of the pipeline
-	vars     variables.Set
-	need     map[string]bool // children whose results must be known to go on
-
-	found *crds.RefSource // where a resolver has found the pipeline
+	spec      *crds.PipelineSpec   // status.pipelineSpec
+	runSpec   crds.PipelineRunSpec // the run's spec, with text from a parent's results marked
+	graph     *drawing
+	tasks     []*task                                      // all: those of the graph, then those of finally
+	order     []*task                                      // those of the graph, each after what it needs
+	bindings  map[string]crds.WorkspaceBinding             // see bindingOf
+	boundRefs []reference.Task                             // see bindingRefs
+	declared  map[string]crds.PipelineWorkspaceDeclaration // the workspaces of the pipeline
+	own       map[string]crds.PipelineTaskRunSpec          // see specOf
+	merged    map[string]crds.PipelineTaskRunSpec          // likewise; by no name, that of the other tasks
+	values    map[string]crds.ParamValue                   // of the parameters of the pipeline
+	vars      variables.Set
+	need      map[string]bool // children whose results must be known to go on
+	reused    reusedChildren
+	claimVars *variables.Set // see claimVariables
+	combines  *bool          // see combinesClaims
 
 	late, tasksLate, finallyLate bool          // the time of the run, its graph or its finally is over
 	stopping                     bool          // a task of the graph has failed the run

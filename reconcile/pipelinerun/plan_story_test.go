@@ -20,6 +20,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
+	"millrace/crds/defaulting"
 )
 
 // A story is a file of YAML: a PipelineRun, the Pipeline and the Tasks that are there,
@@ -48,7 +49,6 @@ type planMoment struct {
 	Say  string `json:"say"`
 
 	End    map[string]ending `json:"end,omitempty"`    // children that have ended, by name
-	Start  []string          `json:"start,omitempty"`  // CustomRuns whose attempt begins
 	Delete []string          `json:"delete,omitempty"` // children that somebody deletes
 	Forget []string          `json:"forget,omitempty"` // the references to children, that a writer died before it wrote
 	Run    map[string]any    `json:"run,omitempty"`    // a user's merge patch
@@ -157,9 +157,6 @@ func (s *teller) happen(m planMoment) {
 		}
 		s.end(name, m.End[name].Reason, results...)
 	}
-	for _, name := range m.Start {
-		s.child(name).Started = s.now
-	}
 	for _, name := range m.Delete {
 		s.vanish(name)
 	}
@@ -225,7 +222,10 @@ func (s *teller) tell(at, say string) {
 func (s *teller) tellStatus(before crds.PipelineRunStatus) {
 	after := *clone(&s.run.Status)
 	after.PipelineSpec, after.ObservedGeneration, after.Conditions = nil, 0, nil
-	after.ChildReferences = after.ChildReferences[min(len(before.ChildReferences), len(after.ChildReferences)):]
+	delete(after.Annotations, annotationSubstituted)
+	after.ChildReferences = slices.DeleteFunc(after.ChildReferences, func(ref crds.ChildStatusReference) bool {
+		return slices.ContainsFunc(before.ChildReferences, func(old crds.ChildStatusReference) bool { return old.Name == ref.Name })
+	})
 	after.SkippedTasks = slices.DeleteFunc(after.SkippedTasks, func(skip crds.SkippedTask) bool {
 		return slices.ContainsFunc(before.SkippedTasks, func(old crds.SkippedTask) bool { return text(old) == text(skip) })
 	})
@@ -246,6 +246,9 @@ func (s *teller) tellStatus(before crds.PipelineRunStatus) {
 func (s *teller) createdObject(name string) any {
 	if run, ok := s.taskRuns[name]; ok {
 		run = clone(run)
+		if run.Spec.Timeout.Duration == time.Hour {
+			run.Spec.Timeout = nil
+		}
 		s.strip(&run.ObjectMeta)
 		return run
 	}
@@ -261,7 +264,7 @@ func (s *teller) createdObject(name string) any {
 
 func (s *teller) strip(meta *metav1.ObjectMeta) {
 	meta.OwnerReferences, meta.Namespace = nil, ""
-	for _, usual := range []string{labelPipeline, labelPipelineRun, labelPipelineRunUID, labelPipelineTask} {
+	for _, usual := range []string{labelPipeline, labelPipelineRun, labelPipelineRunUID, labelPipelineTask, defaulting.LabelManagedBy} {
 		delete(meta.Labels, usual)
 	}
 	if meta.Labels[labelMemberOf] == memberOfTasks {

@@ -60,10 +60,10 @@ func TestUnreadableRunEnds(t *testing.T) {
 	}
 	o.ChildrenSought = true
 	p = plan(o, w.now, w.config)
-	want := `the run ends: PipelineValidationFailed
+	want := `the run fails: PipelineValidationFailed
   cancel TaskRun run-a, uid uid-1: TaskRun cancelled as the PipelineRun it belongs to has been cancelled.
   cancel TaskRun run-b, uid uid-2: TaskRun cancelled as the PipelineRun it belongs to has been cancelled.
-  patch status: Succeeded False PipelineValidationFailed: the PipelineRun cannot be read, correct it and create it again: spec.params: cannot unmarshal`
+  patch status: Succeeded False PipelineValidationFailed: the PipelineRun cannot be decoded: spec.params: cannot unmarshal; correct and recreate it`
 	if p.String() != want {
 		t.Errorf("got\n%s\nwant\n%s", p, want)
 	}
@@ -78,7 +78,7 @@ func TestTooLargeRunEnds(t *testing.T) {
 	o.Unstorable = tooLarge
 	p := plan(o, w.now, w.config)
 	status := p.Actions[0].(PatchStatus).Status
-	if status.PipelineSpec != nil || !strings.Contains(p.String(), "with the pipeline in its status, make that smaller: etcdserver: request is too large") {
+	if status.PipelineSpec != nil || !strings.Contains(p.String(), "etcdserver: request is too large; reduce the size of the pipeline or its params") {
 		t.Errorf("at the start: %s", p)
 	}
 	w.reconcile()
@@ -159,6 +159,7 @@ func TestLabelsOfChildren(t *testing.T) {
 		want := map[string]string{
 			"tekton.dev/pipeline": "run", "tekton.dev/pipelineRun": "run", "tekton.dev/pipelineRunUID": "uid-of-run",
 			"tekton.dev/pipelineTask": strings.TrimPrefix(name, "run-"), "tekton.dev/memberOf": memberOf,
+			"app.kubernetes.io/managed-by": "tekton-pipelines",
 		}
 		if text(meta.Labels) != text(want) {
 			t.Errorf("%s has %v, want %v", name, meta.Labels, want)
@@ -255,19 +256,19 @@ func TestAMatrixThatTurnsOutTooLargeIsRefusedWhole(t *testing.T) {
 		}
 		end := w.run.Succeeded()
 		if end.Status != corev1.ConditionFalse || end.Reason != string(crds.PipelineRunReasonInvalidMatrixParameterTypes) ||
-			!strings.Contains(end.Message, `expected 0 <= combinations of the matrix of pipelineTask "c" <= 2, and there are more`) {
+			!strings.Contains(end.Message, `expected 0 <= combinations of the matrix of pipelineTask "c" <= 2; use fewer values`) {
 			t.Errorf("of %d values: the run ends with %+v", values, end)
 		}
 	}
 }
 
-// What Tekton's other programs note on a PipelineRun is of that run: a child that had
-// the note of Chains would pass for signed, and that of Results for recorded.
+// What Tekton Chains notes on a PipelineRun is of that run: a child that had
+// the note of Chains would pass for signed. Annotations for Results are inherited.
 func TestReservedAnnotationsStayWithTheRun(t *testing.T) {
 	w := newWorld(t, parse(t, twoAtOnce))
 	w.run.Annotations = map[string]string{"chains.tekton.dev/signed": "true", "results.tekton.dev/record": "a/b", "kept": "yes"}
 	w.reconcile()
-	if got := text(w.taskRuns["run-a"].Annotations); got != `{"kept":"yes"}` {
+	if got := text(w.taskRuns["run-a"].Annotations); got != `{"kept":"yes","results.tekton.dev/record":"a/b"}` {
 		t.Errorf("the child has %s", got)
 	}
 }
@@ -281,7 +282,7 @@ func TestNobodyHandsAReservedAnnotationToAChild(t *testing.T) {
 	w := newWorld(t, run)
 	w.reconcile()
 	for _, child := range []string{"run-a", "run-b"} {
-		if got := text(w.taskRuns[child].Annotations); got != `{"kept":"yes"}` {
+		if got := text(w.taskRuns[child].Annotations); got != `{"kept":"yes","results.tekton.dev/record":"a/b"}` {
 			t.Errorf("%s has %s", child, got)
 		}
 	}

@@ -27,7 +27,7 @@ func FuzzReferences(f *testing.F) {
 			}
 			d := &decision{}
 			d.spec, d.Run = &crds.PipelineSpec{}, &crds.PipelineRun{}
-			v := d.variables()
+			v := d.contextVariables()
 			setResult(v, r.Task, r.Result, crds.NewString("value"))
 			after := r.Name[strings.Index(r.Name, r.Result)+len(r.Result):]
 			if plain := after == "" || after == `"]` || after == "']"; plain && !v.Known(r.Name) {

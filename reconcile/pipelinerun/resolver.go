@@ -1,67 +1,137 @@
 package pipelinerun
 
 import (
-	"errors"
+	"cmp"
+	"context"
 	"fmt"
+	"slices"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
 	"millrace/crds"
+	"millrace/reconcile/call"
 	"millrace/reconcile/resolution"
 )
 
-// remote is the reference of a run to a pipeline that somebody's resolver is to fetch;
-// nil if there is none, or if that is not allowed here.
-func remote(pr *crds.PipelineRun, c Config) *crds.ResolverRef {
-	ref := pr.Spec.PipelineRef
-	if ref == nil || ref.Name != "" || ref.Resolver == "" || ref.Resolver == resolution.ClusterResolver || !c.mayResolve(ref.Resolver) {
-		return nil
-	}
-	return &ref.ResolverRef
+// A remoteRef is a pipeline task's reference to a built-in resolver.
+type remoteRef struct {
+	task, kind string
+	ref        crds.ResolverRef
 }
 
-// awaitResolver asks a resolver for the pipeline, and waits for what it says; nil when
-// it has said it, or is not needed.
-func (d *decision) awaitResolver() *Plan {
-	ref := remote(d.Run, d.config)
-	if ref == nil || d.Run.Spec.PipelineSpec != nil {
-		return nil
-	}
-	if d.Request == nil {
-		p := d.askResolver(*ref)
-		return &p
-	}
-	p := d.resolving("")
-	pipeline, source, err := resolution.Read[crds.Pipeline](d.Request, crds.KindPipeline, d.now)
+// A remoteAnswer is the outcome of a remoteRef. Spec is set for a resolved Task.
+type remoteAnswer struct {
+	resolution.Outcome
+
+	Spec *crds.TaskSpec
+}
+
+// remoteOf returns the reference of a task, if it can be resolved before any child starts.
+func (d *decision) remoteOf(t *task) (remoteRef, bool) {
+	var r remoteRef
 	switch {
-	case errors.Is(err, resolution.ErrPending):
-		p.Requeue = d.soon()
-		return &p
-	case err != nil:
-		d.NoPipeline = err
-	default:
-		d.Pipeline, d.found = pipeline, source
+	case t.PipelineRef != nil:
+		r = remoteRef{t.Name, crds.KindPipeline, t.PipelineRef.ResolverRef}
+	case t.TaskRef != nil && !custom(t.PipelineTask):
+		r = remoteRef{t.Name, crds.KindTask, t.TaskRef.ResolverRef}
+	}
+	return r, d.config.builtin(r.ref.Resolver) && !slices.ContainsFunc(r.ref.Params, func(p crds.Param) bool { return anyString(p.Value, hasVariables) })
+}
+
+func (r *Reconciler) resolutionScope(o *observation) *resolution.Scope {
+	return &resolution.Scope{
+		Hooks: r.parts.Resolution, Run: o.Run, Owner: owner(o.Run), GetRequest: r.parts.Client.GetRequest,
+		Watched: o.config.Namespace, External: o.config.Resolver, Timeout: o.config.ResolutionTimeout, Now: time.Now(),
+	}
+}
+
+func (r *Reconciler) task(ctx context.Context, key types.NamespacedName) (task *crds.Task, none, err error) {
+	if task, none, err = call.Find(ctx, key, r.parts.Caches.Task, r.parts.Client.GetTask); err != nil {
+		err = fmt.Errorf("get Task: %w", err)
+	}
+	return task, none, err
+}
+
+func (r *Reconciler) pipeline(ctx context.Context, key types.NamespacedName) (pipeline *crds.Pipeline, none, err error) {
+	if pipeline, none, err = call.Find(ctx, key, r.parts.Caches.Pipeline, r.parts.Client.GetPipeline); err != nil {
+		err = fmt.Errorf("get Pipeline: %w", err)
+	}
+	return pipeline, none, err
+}
+
+// findRemote looks up each distinct reference once. The run reports the worst verdict
+// among its Pipeline and Tasks.
+func (r *Reconciler) findRemote(ctx context.Context, o *observation, refs []remoteRef) (err error) {
+	scope, seen := r.resolutionScope(o), map[string]remoteAnswer{}
+	for _, one := range refs {
+		id := fmt.Sprintf("%s %#v", one.kind, one.ref)
+		answer, ok := seen[id]
+		var task *crds.Task
+		switch {
+		case ok:
+		case one.kind == crds.KindPipeline:
+			_, answer.Outcome, err = resolution.Lookup(ctx, scope, one.kind, one.ref, r.pipeline)
+		default:
+			task, answer.Outcome, err = resolution.Lookup(ctx, scope, one.kind, one.ref, r.task)
+		}
+		if err != nil {
+			return err
+		}
+		if task != nil {
+			answer.Spec = &task.Spec
+		}
+		seen[id], o.Remote[one.task] = answer, answer
+		if before := o.Lookup.Condition; before == nil || before.Status == corev1.ConditionTrue || answer.Rejected != nil {
+			o.Lookup.Condition = cmp.Or(answer.Condition, before)
+		}
 	}
 	return nil
 }
 
-// askResolver makes the request. One that is refused for now is made again later, and
-// the run says why it waits.
-func (d *decision) askResolver(ref crds.ResolverRef) Plan {
+// checkRemote returns the first failed lookup, or else a pending one, if any.
+func (d *decision) checkRemote() (pending resolution.Outcome, r *refusal) {
+	for _, t := range d.tasks {
+		switch answer := d.Remote[t.Name]; {
+		case answer.Rejected != nil:
+			return pending, refused(crds.PipelineRunReasonResourceVerificationFailed, "pipeline task %q: %v", t.Name, answer.Rejected)
+		case answer.Err != nil && nested(t.PipelineTask):
+			return pending, refused(crds.PipelineRunReasonCouldntGetPipeline, "Pipeline %s can't be Run; it contains child Pipelines that don't exist: pipeline task %q: %v", d.pipelineKey(), t.Name, answer.Err)
+		case answer.Err != nil:
+			return pending, refused(crds.PipelineRunReasonCouldntGetTask, "Pipeline %s can't be Run; it contains Tasks that don't exist: pipeline task %q: %v", d.pipelineKey(), t.Name, answer.Err)
+		case answer.Pending:
+			pending = answer.Outcome
+		}
+	}
+	return pending, nil
+}
+
+// awaitResolver waits for a lookup and creates its ResolutionRequest, if it needs one.
+func (d *decision) awaitResolver(reason crds.PipelineRunReason, what string, pending resolution.Outcome) Plan {
+	why := "a resolver fetches the " + what
+	if quiet := pending.Quiet(d.now); quiet > 0 {
+		return Plan{Why: why, Requeue: quiet}
+	}
 	if r := d.answers(); r != nil {
 		return d.refuse(r)
 	}
+	message := fmt.Sprintf("PipelineRun %s awaiting remote resource", d.key())
 	if d.waitsFor != "" {
-		p := d.resolving("; " + d.waitsFor)
-		p.Requeue = d.retry
-		return p
+		message += "; " + d.waitsFor
 	}
-	p := d.resolving("")
-	p.Actions = append(p.Actions, CreateRequest{resolution.Request(d.Run.Namespace, d.Run.Name, owner(d.Run), ref)})
-	p.Requeue = time.Second
+	p := d.write(why, d.set(d.Run.Status, ongoing(reason, message)))
+	switch {
+	case d.waitsFor != "":
+		p.Requeue = d.retry
+	case pending.Create != nil:
+		p.Actions, p.Requeue = append(p.Actions, CreateRequest{pending.Create}), time.Second
+	default:
+		p.Requeue = d.soon()
+	}
 	return p
 }
 
-func (d *decision) resolving(detail string) Plan {
-	return d.write("a resolver fetches the pipeline", d.set(d.Run.Status, ongoing(crds.PipelineRunReasonResolvingPipelineRef,
-		fmt.Sprintf("PipelineRun %s/%s awaiting remote resource%s", d.Run.Namespace, d.Run.Name, detail))))
+func resolverDisabled(resolver, kind string) string {
+	return fmt.Sprintf("%s is not enabled; add it to --resolvers, or apply the %s to the cluster and refer to it by name", resolver, kind)
 }

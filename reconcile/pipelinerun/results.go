@@ -1,7 +1,9 @@
 package pipelinerun
 
 import (
+	"encoding/json"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -10,30 +12,36 @@ import (
 	"millrace/reconcile/variables"
 )
 
+// loadInputs loads the results that a task or the run's workspace bindings refer to.
+// It reports whether all of them have been read.
+func (d *decision) loadInputs(t *task) bool {
+	return d.loadResults(slices.Concat(t.WhenRefs, t.Refs, d.bindingRefs()))
+}
+
 // loadResults makes the results that these references name known, or asks for them.
 // It tells whether all that there are are known.
 func (d *decision) loadResults(refs []reference.Task) bool {
 	all := true
 	for _, r := range refs {
 		from := d.task(r.Task)
-		if from == nil || r.Kind == reference.State || r.Kind == reference.Output {
+		if from == nil || r.Kind == reference.State {
 			continue
 		}
-		all = d.loadTask(from, r.Kind) && all
+		if r.Kind == reference.MatrixLength {
+			d.vars.Strings[r.Name] = strconv.Itoa(d.matrixLength(from))
+			continue
+		}
+		all = d.loadTask(from) && all
+		if r.Kind == reference.ResultLength {
+			d.vars.Strings[r.Name] = strconv.Itoa(len(d.vars.Arrays[resultName(r)]))
+		}
 	}
 	return all
 }
 
 // loadTask reads what a task has left. Of one that has not run there is nothing.
-func (d *decision) loadTask(t *task, kind reference.Kind) bool {
-	if !t.state.ended() {
-		return true
-	}
-	if kind == reference.MatrixLength {
-		d.vars.Strings["tasks."+t.Name+".matrix.length"] = strconv.Itoa(len(t.runs))
-		return true
-	}
-	if t.loaded {
+func (d *decision) loadTask(t *task) bool {
+	if !t.state.ended() || t.loaded {
 		return true
 	}
 	all := true
@@ -46,30 +54,39 @@ func (d *decision) loadTask(t *task, kind reference.Kind) bool {
 	if all {
 		t.loaded = true
 		d.setResults(t)
+		d.setArtifacts(t)
 	}
 	return all
 }
 
 // setResults makes the results of a task known under all their spellings; those of a
-// matrix as arrays, in the order of its runs.
+// matrix as arrays, in the order of its children's names ("-10" before "-2"), as in Tekton.
 func (d *decision) setResults(t *task) {
 	if t.Matrix == nil {
 		for _, r := range t.runs {
 			for _, result := range d.Results[r.Name] {
-				setResult(d.vars, t.Name, result.Name, result.Value)
+				setResult(d.vars, t.Name, result.Name, variables.LiteralValue(result.Value))
+				// A CustomRun has only string results; a JSON array is also usable as an array.
+				var array []string
+				if r.Kind == crds.KindCustomRun && json.Unmarshal([]byte(result.Value.StringVal), &array) == nil && len(array) > 0 {
+					setResult(d.vars, t.Name, result.Name, variables.LiteralValue(crds.NewArray(array...)))
+				}
 			}
 		}
 		return
 	}
 	gathered := map[string][]string{}
-	for _, r := range t.runs {
+	runs := slices.Clone(t.runs)
+	if !isLegacy(d.Run) {
+		slices.SortFunc(runs, func(a, b run) int { return strings.Compare(a.Name, b.Name) })
+	}
+	for _, r := range runs {
 		for _, result := range d.Results[r.Name] {
-			gathered[result.Name] = append(gathered[result.Name], asText(result.Value))
+			gathered[result.Name] = append(gathered[result.Name], variables.Literal(asText(result.Value)))
 		}
 	}
 	for name, values := range gathered {
 		setResult(d.vars, t.Name, name, crds.NewArray(values...))
-		d.vars.Strings["tasks."+t.Name+".matrix."+name+".length"] = strconv.Itoa(len(values))
 	}
 }
 
@@ -79,7 +96,15 @@ func setResult(v variables.Set, task, result string, value crds.ParamValue) {
 	}
 }
 
-// asText is the value in an array of others like it; only strings can be there.
+// resultName is the variable for the whole result that r refers to.
+func resultName(r reference.Task) string { return "tasks." + r.Task + ".results." + r.Result }
+
+// unwritten reports whether the whole result is missing, rather than an index or key.
+func (d *decision) unwritten(r reference.Task) bool {
+	return r.Kind == reference.Result && !d.vars.Known(resultName(r))
+}
+
+// asText returns a string unchanged, and an array or object as JSON.
 func asText(value crds.ParamValue) string {
 	if value.Type == crds.ParamTypeString || value.Type == "" {
 		return value.StringVal
@@ -95,7 +120,7 @@ func asText(value crds.ParamValue) string {
 func (d *decision) unknown(refs []reference.Task) []reference.Task {
 	var unknown []reference.Task
 	for _, r := range refs {
-		if r.Kind != reference.Output && !d.vars.Known(r.Name) {
+		if r.Kind != reference.Output && r.Kind != reference.State && !d.vars.Known(r.Name) {
 			unknown = append(unknown, r)
 		}
 	}
@@ -129,16 +154,12 @@ func (d *decision) setStates() {
 	d.vars.Strings["tasks.status"] = string(all)
 }
 
-// reasonOfRuns is that of the run which decided the state of the task.
+// reasonOfRuns is the reason of the first child that did not succeed, or else of the
+// first child.
 func (t *task) reasonOfRuns() string {
-	for _, r := range t.runs {
-		switch {
-		case t.assessRun(r.child) != t.state || r.child == nil:
-		case t.state == ignored:
-			return string(crds.TaskRunReasonFailureIgnored)
-		default:
-			return r.child.Reason
-		}
+	at := slices.IndexFunc(t.runs, func(r run) bool { return t.assessRun(r.child) != succeeded })
+	if c := t.runs[max(at, 0)].child; c != nil {
+		return c.Reason
 	}
 	return string(crds.TaskRunReasonFailed)
 }
@@ -157,6 +178,10 @@ func (d *decision) results() (results []crds.PipelineRunResult, r *refusal) {
 		switch d.available(refs) {
 		case present:
 			value := d.vars.Param(ofTasks(declared.Value))
+			name, _ := reference.Whole(ofTasks(declared.Value).StringVal)
+			if text, isString := d.vars.Strings[name]; isString { // even if a CustomRun wrote a JSON array
+				value = crds.NewString(variables.Plain(text))
+			}
 			results = append(results, crds.PipelineRunResult{Name: declared.Name, Value: value})
 		case absent:
 			faults = append(faults, declared.Name)
@@ -183,12 +208,11 @@ func (d *decision) available(refs []reference.Task) availability {
 	for _, r := range refs {
 		from := d.task(r.Task)
 		switch {
-		case from == nil:
-			found = max(found, absent)
-		case from.state != succeeded:
-			return excused
-		case !d.vars.Known(r.Name):
-			found = absent
+		case d.vars.Known(r.Name):
+		case from != nil && from.state != succeeded && d.unwritten(r):
+			found = excused
+		default:
+			return absent
 		}
 	}
 	return found

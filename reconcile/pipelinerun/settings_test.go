@@ -24,8 +24,8 @@ spec:
 `
 
 // An administrator shortens the default time-out while a PipelineRun is at work. The
-// run keeps the time that it began with, and so has the task that begins later, over
-// a restart of the controller as well.
+// run keeps the time that it began with, over a restart of the controller as well. A task
+// that starts later gets the new default, as in Tekton.
 func TestARunThatHasBegunKeepsItsTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		byDefault := 2 * time.Hour
@@ -33,8 +33,8 @@ func TestARunThatHasBegunKeepsItsTimeout(t *testing.T) {
 		c := newCluster(t, oneAfterTheOther)
 		c.rec.parts.Settings = settings
 		c.settle(nil)
-		if given := c.taskRun("run-a").Spec.Timeout; given != nil {
-			t.Errorf("the first task has %s, and not what TaskRuns have by default", given.Duration)
+		if given := c.taskRun("run-a").Spec.Timeout; given == nil || given.Duration != 2*time.Hour {
+			t.Errorf("the first task has %v, want the default", given)
 		}
 
 		byDefault = time.Minute
@@ -46,7 +46,7 @@ func TestARunThatHasBegunKeepsItsTimeout(t *testing.T) {
 		if c.run().IsDone() {
 			t.Fatalf("ended: %+v", c.run().Succeeded())
 		}
-		if given := c.taskRun("run-b").Spec.Timeout; given == nil || given.Duration != 2*time.Hour {
+		if given := c.taskRun("run-b").Spec.Timeout; given == nil || given.Duration != time.Minute {
 			t.Errorf("the second task has %v", given)
 		}
 
@@ -68,5 +68,14 @@ func TestAReconcileAsksForTheSettingsOnce(t *testing.T) {
 	_, err := c.rec.Reconcile(context.Background(), types.NamespacedName{Namespace: "default", Name: "run"})
 	if err != nil || len(c.calls) < 2 || asked != 1 {
 		t.Errorf("asked %d times for %q: %v", asked, c.calls, err)
+	}
+}
+
+func TestChildHasTheReleaseAnnotation(t *testing.T) {
+	c := newCluster(t, oneAfterTheOther)
+	c.rec.parts.Settings = func(to *Config) { to.Release = "abc1234" }
+	c.settle(nil)
+	if got := c.taskRun("run-a").Annotations[crds.AnnotationRelease]; got != "abc1234" {
+		t.Errorf("got %q, want abc1234", got)
 	}
 }

@@ -2,6 +2,7 @@ package pipelinerun
 
 import (
 	"fmt"
+	"slices"
 
 	"millrace/crds"
 	"millrace/crds/reference"
@@ -12,6 +13,9 @@ import (
 // be run any more, unless it follows one that failed: else the run would forget, when
 // another task fails, why it ends.
 func (d *decision) look(t *task) *refusal {
+	if r := d.reuse(t); r != nil {
+		return r
+	}
 	switch {
 	case t.recorded, t.state == ineligible, t.state == skipped:
 		return nil
@@ -33,7 +37,7 @@ func (d *decision) look(t *task) *refusal {
 	switch {
 	case early != "":
 		d.skip(t, early)
-	case d.byParent(t):
+	case d.byParent(t) && len(t.When) == 0: // a false when expression takes precedence, once all parents are done
 		d.skip(t, crds.SkippingReasonParentTasks)
 	}
 	return nil
@@ -44,33 +48,19 @@ func (d *decision) lookInTurn(t *task) *refusal {
 	if t.Final {
 		d.setStates()
 	}
-	if !d.loadResults(t.WhenRefs) {
+	if !d.loadInputs(t) {
 		return nil
 	}
-	holds, unknown := true, d.unknown(t.WhenRefs)
-	if len(unknown) == 0 {
-		var r *refusal
-		if holds, t.shown, r = d.evaluate(t); r != nil {
-			return r
-		}
+	unknown := d.unknown(slices.Concat(t.WhenRefs, t.Refs))
+	holds, r := d.guard(t, unknown)
+	if r != nil {
+		return r
 	}
-	switch {
+	switch reason := d.skipAfter(t); {
 	case !holds:
 		d.skip(t, crds.SkippingReasonWhen)
-		return nil
 	case d.byParent(t):
 		d.skip(t, crds.SkippingReasonParentTasks)
-		return nil
-	case len(unknown) > 0:
-		d.lacks(t, unknown)
-		return nil
-	}
-	if !d.loadResults(t.Refs) {
-		return nil
-	}
-	unknown = d.unknown(t.Refs)
-	reason := d.skipAfter(t)
-	switch {
 	case len(unknown) > 0:
 		d.lacks(t, unknown)
 	case reason != "":
@@ -81,10 +71,34 @@ func (d *decision) lookInTurn(t *task) *refusal {
 	return nil
 }
 
+// guard evaluates the when expressions of a task. It returns true if the task's
+// unknown references must decide instead.
+//
+// If any result is missing, Tekton substitutes none and compares the references as
+// strings. So "in" skips the task, and the tasks that follow it still run.
+func (d *decision) guard(t *task, unknown []reference.Task) (holds bool, r *refusal) {
+	switch {
+	case len(t.When) == 0, t.Final && len(unknown) > 0:
+		return true, nil
+	case slices.ContainsFunc(unknown, d.unwritten):
+		v := d.contextVariables()
+		v.SetParams(d.values)
+		holds, t.shown, r = evaluate(v, t)
+		return holds || r != nil, nil
+	case len(d.unknown(t.WhenRefs)) > 0: // an index or key that the result lacks
+		return true, nil
+	}
+	holds, t.shown, r = evaluate(d.vars, t)
+	return holds, r
+}
+
 func (d *decision) skip(t *task, reason crds.SkippingReason) {
 	t.state, t.reason = skipped, reason
-	if reason != crds.SkippingReasonWhen {
+	switch {
+	case t.Final && reason != crds.SkippingReasonWhen:
 		t.shown = nil
+	case t.shown == nil:
+		t.shown = t.When
 	}
 }
 
@@ -137,5 +151,8 @@ func (d *decision) lacks(t *task, unknown []reference.Task) {
 		return
 	}
 	t.state = ineligible
-	t.fault = fmt.Sprintf("task %q refers to $(%s), and task %q has not left that", t.Name, first.Name, first.Task)
+	t.fault = fmt.Sprintf("task %q refers to $(%s), which task %q did not emit", t.Name, first.Name, first.Task)
+	if from != nil && from.state == succeeded && d.unwritten(first) {
+		t.fault = fmt.Sprintf("task %q completed successfully but did not emit the result %q, which is referenced by task %q", first.Task, first.Result, t.Name)
+	}
 }

@@ -7,59 +7,77 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/runs/coschedule"
 	"millrace/reconcile/call"
 	"millrace/reconcile/frozen"
 	"millrace/reconcile/resolution"
 )
 
-// start writes down what is going to be run before it makes anything run. From then
-// on a crash at any point finds the same pipeline, the same start and the same names;
-// a Pipeline that was edited meanwhile cannot get in between. The pipeline is written
-// down as its author wrote it: values are put in when a task begins, all at once, so
-// that none of them is ever looked at again.
+// start stores the substituted pipeline before it creates any child. After a crash the
+// run therefore has the same pipeline, start time and child names, even if the
+// Pipeline was edited.
 func (d *decision) start() Plan {
-	if wait := d.awaitResolver(); wait != nil {
-		return *wait
+	if d.Lookup.Pending {
+		return d.awaitResolver(crds.PipelineRunReasonResolvingPipelineRef, "pipeline", d.Lookup)
 	}
 	spec, r := d.source()
 	if r != nil {
 		return d.refuse(r)
 	}
-	if names := d.unlooked(spec); len(names) > 0 {
-		return Plan{Why: "the pipeline refers to Tasks", Tasks: names}
-	}
 	begun := *d.Run
-	var first []Action
-	if metadata := d.fromPipeline(); metadata != nil {
-		first = append(first, *metadata)
-		begun.Labels = call.Merged(begun.Labels, metadata.Labels)
-		begun.Annotations = call.Merged(begun.Annotations, metadata.Annotations)
-	}
+	metadata := d.fromPipeline()
+	begun.Labels = call.Merged(begun.Labels, metadata.Labels)
+	begun.Annotations = call.Merged(begun.Annotations, metadata.Annotations)
 	begun.Status.StartTime = d.startTime()
 	begun.Status.PipelineSpec = spec
+	begun.Status.Annotations = call.Merged(begun.Status.Annotations, map[string]string{annotationSubstituted: "true"})
+	delete(begun.Status.Annotations, annotationPipeline)
 	if given := d.Run.Spec.Timeouts; given == nil || given.Pipeline == nil {
 		begun.Status.Annotations = frozen.Keep(begun.Status.Annotations, d.config.defaultTimeout())
+	}
+	if d.config.Coschedule.PerRun() && d.config.hasObjects && !isChild(d.Run) {
+		begun.Status.Annotations[annotationAssistants] = coschedule.AssistantName(d.Run.Name, "")
 	}
 	begun.Status.Provenance = d.provenance()
 	begun.Status = d.set(begun.Status, ongoing(crds.PipelineRunReasonStarted, ""))
 	begun.Status.ObservedGeneration = d.Run.Generation
 	next := decision{observation: d.observation, now: d.now, config: d.config}
 	next.Run, next.Confirmed = &begun, true // the status is written first, which only who has the newest can
-	for _, check := range []func() *refusal{next.check, func() *refusal { return next.checkNesting(spec) }} {
-		if r := check(); r != nil {
-			return d.refuse(r)
-		}
+	if r := next.checkDefinition(spec); r != nil {
+		return next.refuse(r)
+	}
+	spec, err := next.substitute()
+	if err != nil {
+		return next.refuse(next.badParams(err))
+	}
+	begun.Status.PipelineSpec = spec
+	if r := next.load(spec); r != nil {
+		return next.refuse(r)
+	}
+	if p := next.lookups(); p.asks() {
+		return p
+	}
+	if pending, r := next.checkRemote(); r != nil {
+		return next.refuse(r)
+	} else if pending.Pending {
+		return d.awaitResolver(crds.PipelineRunReasonResolvingTaskRef, "tasks", pending)
+	}
+	if r := next.checkTasks(); r != nil {
+		return next.refuse(r)
+	}
+	if p, must := d.join(&next); must {
+		return p
 	}
 	p := next.follow()
-	p.Why = "the run has not begun"
-	p.Actions = slices.Concat(first, []Action{PatchStatus{begun.Status}}, p.Actions)
+	p.Why = "the run has not started"
+	p.Actions = append([]Action{PatchStatus{begun.Status}}, p.Actions...)
 	return p
 }
 
 // pipelineOf is the Pipeline that a run refers to; none if it refers to no object of
 // this cluster.
 func pipelineOf(pr *crds.PipelineRun) (types.NamespacedName, error) {
-	return pipelineBy(pr.Spec.PipelineRef, pr.Namespace)
+	return pipelineBy(pipelineRefOf(pr), pr.Namespace)
 }
 
 // reachable is pipelineOf, or why a controller that serves one namespace does not look.
@@ -89,24 +107,30 @@ func (d *decision) source() (*crds.PipelineSpec, *refusal) {
 	pr, ref := d.Run, d.Run.Spec.PipelineRef
 	_, wrong := reachable(pr, d.config)
 	switch {
+	case isRerun(pr) && d.Lookup.Err != nil:
+		return nil, d.unresolved("status.annotations[%s] was modified: %v; create the rerun again", annotationPipeline, d.Lookup.Err)
+	case isRerun(pr):
+		return &d.Pipeline.Spec, nil
 	case ref == nil && pr.Spec.PipelineSpec == nil:
 		return nil, d.unresolved("PipelineRun %s not providing PipelineRef or PipelineSpec", pr.Name)
 	case ref == nil:
 		return pr.Spec.PipelineSpec, nil
 	case pr.Spec.PipelineSpec != nil:
-		return nil, invalid("spec.pipelineRef and spec.pipelineSpec are both given, and a run can have one of them")
+		return nil, invalid("spec.pipelineRef and spec.pipelineSpec are both set; remove one of them")
 	case ref.Resolver != "" && !d.config.mayResolve(ref.Resolver):
-		return nil, d.unresolved("spec.pipelineRef.resolver: %s is not allowed here: apply the Pipeline to the cluster, and refer to it by name", ref.Resolver)
+		return nil, d.unresolved("spec.pipelineRef.resolver: %s", resolverDisabled(ref.Resolver, crds.KindPipeline))
 	case wrong != nil:
 		return nil, d.unresolved("error requesting remote resource: %v", wrong)
 	case ref.Resolver == "" && len(ref.Params) > 0:
-		return nil, invalid("spec.pipelineRef.params belong to a resolver, and none is named; parameters of the pipeline go into spec.params")
+		return nil, invalid("spec.pipelineRef.params requires a resolver; set pipelineRef.resolver, or move pipeline params to spec.params")
 	case ref.Resolver == "" && ref.Name == "":
 		return nil, d.unresolved("PipelineRun %s not providing PipelineRef or PipelineSpec: spec.pipelineRef has no name", pr.Name)
-	case d.NoPipeline != nil:
-		return nil, d.unresolved("error when listing pipelines for pipelineRun %s: %v", pr.Name, d.NoPipeline)
+	case d.Lookup.Rejected != nil:
+		return nil, refused(crds.PipelineRunReasonResourceVerificationFailed, "%v", d.Lookup.Rejected)
+	case d.Lookup.Err != nil:
+		return nil, d.unresolved("error when listing pipelines for pipelineRun %s: %v", pr.Name, d.Lookup.Err)
 	case d.Pipeline == nil:
-		return nil, d.unresolved("the pipeline has not been looked for")
+		return nil, d.unresolved("the Pipeline has not been fetched")
 	default:
 		return &d.Pipeline.Spec, nil
 	}
@@ -118,17 +142,28 @@ func (d *decision) unresolved(format string, args ...any) *refusal {
 	return r
 }
 
-// unlooked are the Tasks that the pipeline refers to and that have not been looked
-// for. They are looked at once, to check the pipeline; each TaskRun reads its own.
-func (d *decision) unlooked(spec *crds.PipelineSpec) []string {
-	names := map[string]bool{}
-	for _, t := range slices.Concat(spec.Tasks, spec.Finally) {
-		name := localTask(&t)
-		if _, looked := d.Tasks[name]; name != "" && !looked {
-			names[name] = true
+// lookups plans to read the referenced Tasks and Pipelines that have not been read.
+// They are needed once, for validation; each child reads its own.
+func (d *decision) lookups() Plan {
+	p := Plan{Why: "the pipeline refers to Tasks or Pipelines"}
+	tasks, pipelines := map[string]bool{}, map[types.NamespacedName]bool{}
+	for _, t := range d.tasks {
+		name := localTask(t.PipelineTask)
+		if _, read := d.Tasks[name]; name != "" && !read {
+			tasks[name] = true
+		}
+		ref, early := d.remoteOf(t)
+		if _, read := d.Remote[t.Name]; early && !read {
+			p.remote = append(p.remote, ref)
+		}
+		key, ok := d.nestedKey(t)
+		if _, read := d.Nested[key]; ok && !read && !pipelines[key] {
+			pipelines[key] = true
+			p.Pipelines = append(p.Pipelines, key)
 		}
 	}
-	return slices.Sorted(maps.Keys(names))
+	p.Tasks = slices.Sorted(maps.Keys(tasks))
+	return p
 }
 
 // localTask is the Task of this namespace that a task refers to; empty if none, or if
@@ -140,34 +175,12 @@ func localTask(t *crds.PipelineTask) string {
 	return t.TaskRef.Name
 }
 
-// fromPipeline are the labels and annotations that a run takes over from its Pipeline,
-// where it has none of the name; tkn finds the runs of a pipeline by them.
-func (d *decision) fromPipeline() *PatchMetadata {
-	labels, annotations := map[string]string{}, map[string]string{}
-	if d.Pipeline != nil {
-		labels = call.Missing(d.Pipeline.Labels, d.Run.Labels)
-		annotations = call.Missing(d.Pipeline.Annotations, d.Run.Annotations)
-		maps.DeleteFunc(annotations, func(key, _ string) bool { return staysWith(key) })
-	}
-	name := d.Run.Name
-	if d.Pipeline != nil {
-		name = d.Pipeline.Name
-	}
-	if d.Run.Labels[labelPipeline] != name {
-		labels[labelPipeline] = name
-	}
-	if len(labels) == 0 && len(annotations) == 0 {
-		return nil
-	}
-	return &PatchMetadata{Labels: labels, Annotations: annotations}
-}
-
 // provenance is the settings of the program, and where the pipeline was found if it is
 // not an object of the run's own namespace.
 func (d *decision) provenance() *crds.Provenance {
 	ref := d.Run.Spec.PipelineRef
-	if ref == nil || ref.Resolver == "" || d.Pipeline == nil {
+	if ref == nil || ref.Resolver == "" || d.Pipeline == nil || d.config.OmitRefSource || isRerun(d.Run) && d.Lookup.Source == nil {
 		return d.config.Provenance
 	}
-	return resolution.Provenance(d.config.Provenance, d.found, crds.KindPipeline, d.Pipeline, d.Pipeline.Spec)
+	return resolution.Provenance(d.config.Provenance, d.Lookup.Source, crds.KindPipeline, d.Pipeline, d.Pipeline.Spec)
 }

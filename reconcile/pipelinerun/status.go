@@ -1,7 +1,10 @@
 package pipelinerun
 
 import (
+	"cmp"
+	"maps"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -26,6 +29,9 @@ func success(reason crds.PipelineRunReason, message string) crds.Condition {
 func (d *decision) set(status crds.PipelineRunStatus, condition crds.Condition) crds.PipelineRunStatus {
 	status.Conditions = slices.Clone(status.Conditions)
 	status.Conditions.Set(condition, d.now)
+	if verified := d.Lookup.Condition; verified != nil { // second, because tkn reads only the first
+		status.Conditions.Set(*verified, d.now)
+	}
 	return status
 }
 
@@ -51,6 +57,16 @@ func (d *decision) ended(status crds.PipelineRunStatus, condition crds.Condition
 		status.StartTime = d.startTime()
 	}
 	status.CompletionTime = reconcile.CompletionTime(d.now, *status.StartTime)
+	status.Annotations = maps.Clone(status.Annotations)
+	delete(status.Annotations, annotationSubstituted)
+	delete(status.Annotations, annotationPipeline)
+	if d.graph != nil { // Tekton's order; until now references were only appended, which keeps patches small
+		status.ChildReferences = slices.SortedFunc(slices.Values(status.ChildReferences), func(a, b crds.ChildStatusReference) int {
+			i, _ := d.graph.Find(a.PipelineTaskName)
+			j, _ := d.graph.Find(b.PipelineTaskName)
+			return cmp.Or(cmp.Compare(i, j), strings.Compare(a.Name, b.Name))
+		})
+	}
 	return status
 }
 
@@ -90,14 +106,19 @@ func (d *decision) told(status crds.PipelineRunStatus) crds.PipelineRunStatus {
 	status.SkippedTasks = d.skippedTasks()
 	n := d.count()
 	if n.incomplete > 0 {
-		return d.set(status, d.underWay(n))
+		return d.set(status, d.withReuse(d.underWay(n)))
+	}
+	// Tekton reports a stopped run's reason for every skipped task. The original reasons
+	// were needed until now, because they decide which tasks can run.
+	for i, skip := range status.SkippedTasks {
+		status.SkippedTasks[i].Reason = cmp.Or(d.skipBefore(d.task(skip.Name)), skip.Reason)
 	}
 	results, r := d.results()
 	if len(results) > 0 {
 		status.Results = results
 	}
-	if r != nil && n.good(d) {
+	if r != nil {
 		return d.ended(status, failure(r.reason, r.message))
 	}
-	return d.ended(status, d.outcome(n))
+	return d.ended(status, d.withReuse(d.outcome(n)))
 }

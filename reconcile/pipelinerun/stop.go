@@ -72,7 +72,7 @@ func (d *decision) stops() Plan {
 		}
 		for _, r := range t.runs {
 			switch {
-			case !t.Final && d.tasksLate, t.Final && d.finallyLate, d.expired(t, r.child):
+			case !t.Final && d.tasksLate, t.Final && d.finallyLate:
 				p.Actions = append(p.Actions, stop(r.child, cancelledByTimeout)...)
 			case !t.Final && d.Run.IsGracefullyCancelled():
 				p.Actions = append(p.Actions, end(r.child, d.Run.Spec.Status, cancelledByUser)...)
@@ -82,24 +82,6 @@ func (d *decision) stops() Plan {
 		}
 	}
 	return p
-}
-
-// expired tells that an attempt of a CustomRun has taken too long. Whoever runs it
-// may not know of timeouts; for TaskRuns, taskrun keeps the time.
-func (d *decision) expired(t *task, c *child) bool {
-	if c == nil || c.done() || c.Cancelled || c.Kind != crds.KindCustomRun || c.Started.IsZero() {
-		return false
-	}
-	limit := d.runTimeout(t, d.specOf(t.Name))
-	if limit == nil || limit.Duration <= 0 {
-		return false
-	}
-	deadline := c.Started.Add(limit.Duration)
-	if d.now.Before(deadline) {
-		d.retry = reconcile.Soonest(d.retry, deadline.Sub(d.now))
-		return false
-	}
-	return true
 }
 
 // windDown ends a run from outside: by its user, or because its time is up. It has
@@ -117,16 +99,25 @@ func (d *decision) windDown(reason crds.PipelineRunReason, message, told string)
 		}
 	}
 	if kinds := d.unsought(); awaited == 0 && len(kinds) > 0 {
-		return Plan{Why: "the run is being ended, and may have children that no cache shows", Kinds: kinds}
+		return Plan{Why: "the run is stopping and may have uncached children", Kinds: kinds}
 	}
 	status.ChildReferences = d.references(status)
-	status.SkippedTasks = d.skippedTasks()
+	// Tekton completes the run at the deadline, so it lists no task skipped after that.
+	if !slices.ContainsFunc(d.Children, func(c *child) bool { return c.TimedOut }) {
+		status.SkippedTasks = d.skippedTasks()
+	}
+	if awaited == 0 && reason == crds.PipelineRunReasonTimedOut {
+		status.Results, _ = d.results() // the timeout is the failure to report
+		if len(d.need) > 0 {
+			return Plan{Why: "task results are needed for the pipeline results", Results: slices.Sorted(maps.Keys(d.need))}
+		}
+	}
 	if awaited > 0 {
-		status = d.set(status, ongoing(crds.PipelineRunReasonStopping, fmt.Sprintf("%s; %d of its %s have not ended yet", message, awaited, d.awaitedOnes())))
+		status = d.set(status, ongoing(crds.PipelineRunReasonStopping, fmt.Sprintf("%s; waiting for %d of its %s to stop", message, awaited, d.awaitedOnes())))
 	} else {
 		status = d.ended(status, failure(reason, message))
 	}
-	p := d.write("the run is being ended: "+string(reason), status)
+	p := d.write("the run is stopping: "+string(reason), status)
 	p.Actions = append(d.stopAll(told), p.Actions...)
 	p.Requeue = d.retry
 	return p
@@ -175,7 +166,7 @@ func (d *decision) awaitedOnes() string {
 // is asked for what no cache shows, since nobody looks for it again.
 func (d *decision) fail(r *refusal) Plan {
 	if kinds := d.unseen(); len(kinds) > 0 {
-		return Plan{Why: "the run cannot go on, and may have children that no cache shows", Kinds: kinds}
+		return Plan{Why: "the run is failing and may have uncached children", Kinds: kinds}
 	}
 	status := d.Run.Status
 	for _, t := range d.tasks { // of runs that were about to be made there is nothing to tell
@@ -183,7 +174,7 @@ func (d *decision) fail(r *refusal) Plan {
 		t.recorded = t.recorded || len(t.runs) > 0
 	}
 	status.ChildReferences = d.references(status)
-	p := d.write("the run ends: "+string(r.reason), d.ended(status, failure(r.reason, r.message)))
+	p := d.write("the run fails: "+string(r.reason), d.ended(status, failure(r.reason, r.message)))
 	d.retry = 0 // of a refusal that does not matter any more
 	p.Actions = append(d.stopAll(cancelledByUser), p.Actions...)
 	p.Requeue = d.retry
@@ -192,17 +183,17 @@ func (d *decision) fail(r *refusal) Plan {
 
 // refuse ends a run that cannot be run.
 func (d *decision) refuse(r *refusal) Plan {
-	return d.write("the run ends: "+string(r.reason), d.ended(d.Run.Status, failure(r.reason, r.message)))
+	return d.write("the run fails: "+string(r.reason), d.ended(d.Run.Status, failure(r.reason, r.message)))
 }
 
 // tooLarge ends a run whose status the server will not take. What it has stored so
 // far it can store again.
 func (d *decision) tooLarge() Plan {
-	what := "with the pipeline in its status, make that smaller"
+	what := "reduce the size of the pipeline or its params"
 	if d.Run.Status.PipelineSpec != nil {
-		what = "with what has become of its tasks, make fewer or smaller ones, and smaller results"
+		what = "use fewer tasks or smaller results"
 	}
-	return d.fail(refused(crds.PipelineRunReasonFailed, "the run cannot be stored %s: %v", what, d.Unstorable))
+	return d.fail(refused(crds.PipelineRunReasonFailed, "the run cannot be stored: %v; %s", d.Unstorable, what))
 }
 
 // tidy is all that is left to do for a run that is done: to stop what it has begun,
@@ -225,7 +216,7 @@ func (d *decision) answers() *refusal {
 			return refused(crds.PipelineRunReasonCreateRunFailed, "error creating %s: %v", name, err)
 		}
 		if d.waitsFor == "" {
-			d.waitsFor = fmt.Sprintf("%s is refused, and will be tried again: %v", name, err)
+			d.waitsFor = fmt.Sprintf("%s was rejected and will be retried: %v", name, err)
 			d.retry = reconcile.Soonest(d.retry, d.soon())
 		}
 	}

@@ -1,6 +1,7 @@
 package pipelinerun
 
 import (
+	"cmp"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -75,26 +76,29 @@ func (d *decision) wake(status crds.PipelineRunStatus) time.Duration {
 	return wait
 }
 
-// runTimeout is what the run of a task gets: its own, by taskRunSpecs or by the
-// pipeline; else, where the run as a whole may take longer than TaskRuns take by
-// default, as long as its part of the run may. nil leaves it to that default.
+// runTimeout returns a child's timeout: that of taskRunSpecs, of the pipeline task, or
+// of its section (tasks or finally) if that exceeds the default. nil means the default.
+// The child's controller enforces it, for each attempt.
 func (d *decision) runTimeout(t *task, spec crds.PipelineTaskRunSpec) *metav1.Duration {
-	switch {
-	case spec.Timeout != nil:
-		return spec.Timeout
-	case t.Timeout != nil:
-		return t.Timeout
+	if own := cmp.Or(spec.Timeout, t.Timeout); own != nil {
+		return own
 	}
-	l := limitsOf(d.Run, d.config)
-	part := l.tasks
+	l, given := limitsOf(d.Run, d.config), cmp.Or(d.Run.Spec.Timeouts, &crds.TimeoutFields{})
+	limit, explicit := l.tasks, given.Tasks != nil
 	if t.Final {
-		part = l.finally
+		limit, explicit = l.finally, given.Finally != nil
 	}
-	if part == 0 {
-		part = l.pipeline
+	if limit == 0 && isLegacy(d.Run) {
+		limit, explicit = l.pipeline, true
 	}
-	if byDefault := d.config.defaultTimeout(); byDefault == 0 || part != 0 && part <= byDefault {
-		return nil
+	if limit == 0 && explicit || limit > d.config.defaultTimeout() {
+		return &metav1.Duration{Duration: limit}
 	}
-	return &metav1.Duration{Duration: part}
+	return nil
+}
+
+// defaultedTimeout is runTimeout with the default filled in. Tekton's admission does
+// that for TaskRuns and PipelineRuns; our children bypass admission.
+func (d *decision) defaultedTimeout(t *task, spec crds.PipelineTaskRunSpec) *metav1.Duration {
+	return cmp.Or(d.runTimeout(t, spec), &metav1.Duration{Duration: d.config.defaultTimeout()})
 }

@@ -6,19 +6,19 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/expression"
+	"millrace/reconcile/variables"
 )
 
-// evaluate tells whether the conditions of a task hold, and what they are with the
-// values in them.
-func (d *decision) evaluate(t *task) (holds bool, shown crds.WhenExpressions, r *refusal) {
+// evaluate reports whether the task's when expressions hold, and returns them with
+// the variables of v replaced.
+func evaluate(v variables.Set, t *task) (holds bool, shown crds.WhenExpressions, r *refusal) {
+	shown, err := expandWhen(v, t.When)
+	if err != nil {
+		return false, nil, celFailed(t, err)
+	}
 	holds = true
-	for _, w := range t.When {
-		one, err := d.withValues(w)
-		if err != nil {
-			return false, nil, celFailed(t, err)
-		}
-		shown = append(shown, one)
-		ok, err := allows(one)
+	for _, w := range shown {
+		ok, err := allows(w)
 		if err != nil {
 			return false, nil, celFailed(t, err)
 		}
@@ -31,16 +31,20 @@ func celFailed(t *task, err error) *refusal {
 	return refused(crds.PipelineRunReasonCELEvaluationFailed, "error evaluating CEL of pipeline task %q: %v", t.Name, err)
 }
 
-// withValues replaces the variables of a condition. An array may stand for several
-// values; in an expression every value is text.
-func (d *decision) withValues(w crds.WhenExpression) (crds.WhenExpression, error) {
-	one := crds.WhenExpression{Input: d.vars.Text(w.Input), Operator: w.Operator}
-	for _, value := range w.Values {
-		one.Values = append(one.Values, d.vars.Elements(value)...)
+// expandWhen replaces the variables of when expressions. An array becomes several
+// values, or JSON if it is the input. In CEL, a value never becomes code.
+func expandWhen(v variables.Set, when crds.WhenExpressions) (out crds.WhenExpressions, err error) {
+	for _, w := range when {
+		one := crds.WhenExpression{Input: asText(v.Param(crds.NewString(w.Input))), Operator: w.Operator}
+		for _, value := range w.Values {
+			one.Values = append(one.Values, v.Elements(value)...)
+		}
+		if one.CEL, err = v.Expression(w.CEL); err != nil {
+			return nil, err
+		}
+		out = append(out, one)
 	}
-	var err error
-	one.CEL, err = d.vars.Expression(w.CEL)
-	return one, err
+	return out, nil
 }
 
 func allows(w crds.WhenExpression) (bool, error) {

@@ -44,7 +44,8 @@ spec:
 		}
 	}
 	d := decision{observation: observation{Run: &crds.PipelineRun{}}}
-	if b := d.bind(variables.New(), crds.WorkspaceBinding{}, "w", "../x"); b.SubPath != "x" {
+	v := variables.New().Marked().With(map[string]string{"tasks.a.results.r": variables.Literal("../x")})
+	if b := d.bind(v, crds.WorkspaceBinding{}, "w", "$(tasks.a.results.r)"); b.SubPath != "x" {
 		t.Errorf("of a workspace without a path of its own: %q", b.SubPath)
 	}
 }
@@ -76,7 +77,7 @@ spec:
 `)
 		c.settleAll()
 		claim := func(name, template string) string {
-			return claimName(c.pipelineRun("run").UID, crds.WorkspaceBinding{Name: name, VolumeClaimTemplate: &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: template}}})
+			return claimName(c.pipelineRun("run"), crds.WorkspaceBinding{Name: name, VolumeClaimTemplate: &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: template}}})
 		}
 		source, cache := claim("source", "src"), claim("cache", "big")
 		for name, want := range map[string]string{"run-both": source + "," + cache, "run-none": "", "run-within-one": source} {

@@ -1,6 +1,7 @@
 package pipelinerun
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -16,6 +17,7 @@ import (
 
 	"millrace/crds"
 	"millrace/reconcile/call"
+	"millrace/reconcile/resolution"
 )
 
 // A world is what a server would keep for one PipelineRun, and carries plans out at
@@ -68,15 +70,34 @@ func (w *world) observe() observation {
 	o := observation{
 		Run: clone(w.run), Confirmed: true, Children: pointers(w.children),
 		Tasks: map[string]taskAnswer{}, Gone: map[string]bool{}, Results: map[string][]crds.TaskRunResult{}, Refused: map[string]error{},
+		Nested: map[types.NamespacedName]error{}, Remote: map[string]remoteAnswer{},
 	}
-	if w.request != nil {
-		o.Request = clone(w.request)
+	ref := pipelineRefOf(w.run)
+	if ref == nil || w.run.Status.PipelineSpec != nil {
+		return o
 	}
-	if ref := w.run.Spec.PipelineRef; ref != nil && w.run.Status.PipelineSpec == nil && remote(w.run, w.config) == nil { // whoever is asked finds the one that there is
-		if o.Pipeline = w.pipeline; o.Pipeline == nil {
-			o.NoPipeline = fmt.Errorf("pipelines.tekton.dev %q not found", ref.Name)
+	find := func(context.Context, types.NamespacedName) (_ *crds.Pipeline, none, err error) {
+		if w.pipeline == nil {
+			none = fmt.Errorf("pipelines.tekton.dev %q not found", ref.Name)
 		}
+		return w.pipeline, none, nil
 	}
+	scope := &resolution.Scope{
+		Run: w.run, Owner: owner(w.run), External: w.config.Resolver, Now: w.now,
+		GetRequest: func(context.Context, types.NamespacedName) (*crds.ResolutionRequest, error) {
+			if w.request == nil {
+				return &crds.ResolutionRequest{}, nil // not this run's
+			}
+			return w.request, nil
+		},
+	}
+	var err error
+	if ref.Resolver == "" {
+		o.Pipeline, o.Lookup.Err, err = find(context.Background(), types.NamespacedName{})
+	} else {
+		o.Pipeline, o.Lookup, err = resolution.Lookup(context.Background(), scope, crds.KindPipeline, ref.ResolverRef, find)
+	}
+	check(err)
 	return o
 }
 
@@ -87,6 +108,12 @@ func (w *world) answer(o *observation, p Plan) {
 		if w.tasks[name] == nil {
 			o.Tasks[name] = taskAnswer{None: fmt.Errorf("tasks.tekton.dev %q not found", name)}
 		}
+	}
+	for _, r := range p.remote {
+		o.Remote[r.task] = remoteAnswer{}
+	}
+	for _, key := range p.Pipelines {
+		o.Nested[key] = nil
 	}
 	for _, name := range p.Results {
 		o.Results[name] = w.results[name]

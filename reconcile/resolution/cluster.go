@@ -14,7 +14,7 @@ import (
 )
 
 // ClusterResolver is the name of the resolver that takes objects of other namespaces.
-const ClusterResolver = "cluster"
+const ClusterResolver = crds.ResolverCluster
 
 // Cluster is the object that a reference to the cluster resolver means, if it is of
 // that kind. Parameters are Tekton's: name, and, if they are not those that are meant
@@ -24,7 +24,7 @@ func Cluster(ref crds.ResolverRef, kind, namespace string) (types.NamespacedName
 	for _, param := range ref.Params {
 		value := param.Value
 		if value.Type != crds.ParamTypeString && value.Type != "" {
-			return key, fmt.Errorf("cluster resolver: param %q is no string", param.Name)
+			return key, fmt.Errorf("cluster resolver: param %q must be a string", param.Name)
 		}
 		switch param.Name {
 		case "name":
@@ -33,12 +33,12 @@ func Cluster(ref crds.ResolverRef, kind, namespace string) (types.NamespacedName
 			key.Namespace = value.StringVal
 		case "kind":
 			if !strings.EqualFold(value.StringVal, kind) {
-				return key, fmt.Errorf("cluster resolver: a %s is needed here, and kind is %q", kind, value.StringVal)
+				return key, fmt.Errorf("cluster resolver: param kind must be %s, not %q", kind, value.StringVal)
 			}
 		}
 	}
 	if key.Name == "" || key.Namespace == "" {
-		return key, fmt.Errorf("missing required cluster resolver params: name and namespace must be there")
+		return key, fmt.Errorf("missing required cluster resolver params: set name and namespace")
 	}
 	return key, nil
 }
@@ -49,7 +49,7 @@ func Within(served string, key types.NamespacedName) error {
 	if served == "" || served == key.Namespace {
 		return nil
 	}
-	return fmt.Errorf("cluster resolver: the controller serves the namespace %s alone, and %s is of %s", served, key.Name, key.Namespace)
+	return fmt.Errorf("cluster resolver: the controller watches only namespace %s, but %s is in %s: copy it to the watched namespace", served, key.Name, key.Namespace)
 }
 
 // Provenance is that of a run which begins with such an object: with found, where a

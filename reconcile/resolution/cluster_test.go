@@ -28,10 +28,10 @@ func TestClusterReferences(t *testing.T) {
 		{params("kind", "task", "name", "build", "namespace", "shared"), "shared/build"},
 		{params("name", "build"), "own/build"},
 		{params("kind", "Task", "name", "build", "unknown", "x"), "own/build"},
-		{params("kind", "pipeline", "name", "build"), `cluster resolver: a Task is needed here, and kind is "pipeline"`},
+		{params("kind", "pipeline", "name", "build"), `cluster resolver: param kind must be Task, not "pipeline"`},
 		{params("namespace", "shared"), "missing required cluster resolver params"},
 		{params("name", "x", "namespace", ""), "missing required cluster resolver params"},
-		{array, `param "name" is no string`},
+		{array, `param "name" must be a string`},
 	} {
 		key, err := resolution.Cluster(c.ref, crds.KindTask, "own")
 		got := key.String()

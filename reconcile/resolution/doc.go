@@ -1,8 +1,9 @@
-// Package resolution reads references to Tasks and Pipelines that are not objects of
-// the run's own namespace.
+// Package resolution turns resolver references into Tasks, Pipelines and StepActions.
+// Every resolved object passes through [Lookup]:
 //
-//	ref: {resolver: cluster, params: …} ──Cluster──▶ namespace and name ──cache, server──▶ object ──Source──▶ provenance
-//	ref: {resolver: git, params: …} ──Request──▶ ResolutionRequest ··somebody's resolver··▶ Read ──▶ object, provenance
+//	cluster ─────────────────▶ cache or API server ─┐
+//	git, bundles, http, hub ─▶ Hooks.Fetch ─────────┼─▶ convert, default ─▶ Hooks.Verify
+//	external ────────────────▶ ResolutionRequest ───┘
 //
 // What it promises:
 //
@@ -16,5 +17,5 @@
 //     good, whatever a resolver has answered (TestAnswersOfResolvers); and it does not
 //     wait for ever for one that is not there.
 //
-// No I/O, no clock, no goroutine.
+// All I/O goes through functions that the caller provides.
 package resolution

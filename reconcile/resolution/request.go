@@ -3,7 +3,6 @@ package resolution
 import (
 	"encoding/base64"
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"hash/fnv"
@@ -12,7 +11,6 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
 )
@@ -72,17 +70,29 @@ var ErrPending = errors.New("no resolver has answered yet")
 // found. ErrPending asks for another try; every other error is for good. now is for
 // requests that nobody answers.
 func Read[T any](request *crds.ResolutionRequest, kind string, now time.Time) (*T, *crds.RefSource, error) {
-	switch condition := request.Succeeded(); condition.Status {
-	case "True":
-		object, err := decode[T](request.Status.Data, kind)
-		return object, sourceOf(request.Status), err
-	case "False":
-		return nil, nil, fmt.Errorf("error requesting remote resource: %s", condition.Message)
-	default:
-		if now.Sub(request.CreationTimestamp.Time) >= Patience {
-			return nil, nil, fmt.Errorf("no resolver has answered ResolutionRequest %q within %s: is there one for %q?", request.Name, Patience, request.Labels[crds.LabelResolver])
+	data, err := answer(request, now, Patience)
+	if err != nil {
+		return nil, nil, err
+	}
+	object, _, err := decode[T](data, kind)
+	return object, sourceOf(request.Status), err
+}
+
+// answer accepts data without a condition, which is what Tekton's resolvers write.
+func answer(request *crds.ResolutionRequest, now time.Time, timeout time.Duration) ([]byte, error) {
+	switch condition := request.Succeeded(); {
+	case condition.Status == "False":
+		return nil, fmt.Errorf("error requesting remote resource: %s", condition.Message)
+	case condition.Status == "True" || request.Status.Data != "":
+		data, err := base64.StdEncoding.DecodeString(request.Status.Data)
+		if err != nil {
+			return nil, fmt.Errorf("the resolver returned invalid base64: %w", err)
 		}
-		return nil, nil, ErrPending
+		return data, nil
+	case now.Sub(request.CreationTimestamp.Time) >= timeout:
+		return nil, fmt.Errorf("ResolutionRequest %q was not resolved within %s: check that the %q resolver is installed", request.Name, timeout, request.Labels[crds.LabelResolver])
+	default:
+		return nil, ErrPending
 	}
 }
 
@@ -91,28 +101,4 @@ func sourceOf(status crds.ResolutionRequestStatus) *crds.RefSource {
 		return status.RefSource
 	}
 	return status.Source
-}
-
-// decode reads YAML in base64. Only an object of the kind that was asked for is one:
-// a repository holds many files.
-func decode[T any](data, kind string) (*T, error) {
-	raw, err := base64.StdEncoding.DecodeString(data)
-	if err != nil {
-		return nil, fmt.Errorf("the answer of the resolver is not in base64: %w", err)
-	}
-	if raw, err = yaml.YAMLToJSON(raw); err != nil {
-		return nil, fmt.Errorf("the answer of the resolver is no YAML: %w", err)
-	}
-	var meta metav1.TypeMeta
-	if err := json.Unmarshal(raw, &meta); err != nil {
-		return nil, fmt.Errorf("the answer of the resolver is no object: %w", err)
-	}
-	if meta.Kind != kind || meta.GroupVersionKind().Group != crds.Group {
-		return nil, fmt.Errorf("a %s was asked for, and the resolver has answered with a %q of %q", kind, meta.Kind, meta.APIVersion)
-	}
-	object := new(T)
-	if err := json.Unmarshal(raw, object); err != nil {
-		return nil, fmt.Errorf("decode the answer of the resolver: %w", err)
-	}
-	return object, nil
 }

@@ -35,16 +35,17 @@ func TestAnswersOfResolvers(t *testing.T) {
 	}{
 		{answered("True", encoded("apiVersion: tekton.dev/v1\nkind: Task\nmetadata: {name: found}\n"), ""), 0, "found"},
 		{answered("True", encoded(`{"apiVersion": "tekton.dev/v1beta1", "kind": "Task", "metadata": {"name": "older"}}`), ""), 0, "older"},
-		{answered("True", encoded("apiVersion: tekton.dev/v1\nkind: Pipeline\n"), ""), 0, `a Task was asked for, and the resolver has answered with a "Pipeline" of "tekton.dev/v1"`},
-		{answered("True", encoded("apiVersion: v1\nkind: Task\n"), ""), 0, `a Task was asked for`},
-		{answered("True", encoded("- a\n- b\n"), ""), 0, "no object"},
-		{answered("True", encoded("kind: [\n"), ""), 0, "no YAML"},
-		{answered("True", "***", ""), 0, "not in base64"},
-		{answered("True", encoded("apiVersion: tekton.dev/v1\nkind: Task\nspec: 5\n"), ""), 0, "decode the answer"},
+		{answered("True", encoded("apiVersion: tekton.dev/v1\nkind: Pipeline\n"), ""), 0, `expected a Task but the resolver returned kind "Pipeline" of "tekton.dev/v1"`},
+		{answered("True", encoded("apiVersion: v1\nkind: Task\n"), ""), 0, `expected a Task`},
+		{answered("True", encoded("- a\n- b\n"), ""), 0, "not return a Kubernetes object"},
+		{answered("True", encoded("kind: [\n"), ""), 0, "invalid YAML"},
+		{answered("True", "***", ""), 0, "invalid base64"},
+		{answered("True", encoded("apiVersion: tekton.dev/v1\nkind: Task\nspec: 5\n"), ""), 0, "decode the resolved object"},
+		{answered("", encoded("apiVersion: tekton.dev/v1\nkind: Task\nmetadata: {name: data-alone}\n"), ""), 0, "data-alone"},
 		{answered("False", "", "no such branch"), 0, "error requesting remote resource: no such branch"},
 		{answered("Unknown", "", ""), time.Minute, resolution.ErrPending.Error()},
 		{answered("", "", ""), time.Minute, resolution.ErrPending.Error()},
-		{answered("", "", ""), resolution.Patience, `within 2m0s: is there one for "git"?`},
+		{answered("", "", ""), resolution.Patience, `within 2m0s: check that the "git" resolver is installed`},
 	} {
 		task, _, err := resolution.Read[crds.Task](c.request, crds.KindTask, c.request.CreationTimestamp.Add(c.after))
 		var got string

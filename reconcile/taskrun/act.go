@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/klog/v2"
@@ -17,19 +18,8 @@ import (
 	"millrace/reconcile/call"
 )
 
-// act does what was planned, in that order, and stops at the first thing that
-// fails. again asks for another plan, since the observation has changed.
-func (r *Reconciler) act(ctx context.Context, key types.NamespacedName, o *observation, p Plan) (again bool, result reconcile.Result, err error) {
-	for _, action := range p.Actions {
-		again, err := r.do(ctx, key, o, action)
-		if err != nil {
-			result, err = call.Stopped(r.parts.Gate, &r.absent, key, o.Run.UID, verb(action), err)
-			return false, result, err
-		}
-		if again {
-			return true, result, nil
-		}
-	}
+// answer fetches what a plan lacks. again requests a new plan.
+func (r *Reconciler) answer(ctx context.Context, key types.NamespacedName, o *observation, p Plan) (again bool, result reconcile.Result, err error) {
 	if len(p.Lookups) > 0 {
 		return true, result, r.lookUp(ctx, o, p.Lookups)
 	}
@@ -39,10 +29,7 @@ func (r *Reconciler) act(ctx context.Context, key types.NamespacedName, o *obser
 	if p.Inquire {
 		return true, result, r.inquire(ctx, key, o)
 	}
-	if p.FindPod {
-		return r.findPod(ctx, key, o)
-	}
-	return false, reconcile.Result{RequeueAfter: p.Requeue}, nil
+	return r.findPod(ctx, key, o)
 }
 
 // findPod asks the server for the pod. Where it has none, and the cache had one, the cache
@@ -57,7 +44,7 @@ func (r *Reconciler) findPod(ctx context.Context, key types.NamespacedName, o *o
 		r.parts.Gate.Doubt(key)
 		return false, reconcile.Result{Requeue: true}, nil
 	}
-	r.witness.look(key, o)
+	r.memory.exchange(key, o)
 	return true, result, nil
 }
 
@@ -68,8 +55,8 @@ func (r *Reconciler) inquire(ctx context.Context, key types.NamespacedName, o *o
 	if err != nil && !call.IsAnswer(err) {
 		return fmt.Errorf("read the events of the pod: %w", err)
 	}
-	o.Told = inquiry{o.Pod.UID, time.Now(), trouble}
-	r.inquiries.note(key, o.Told)
+	o.Told = o.Told.next(o.Pod.UID, time.Now(), trouble)
+	r.memory.update(key, func(a *activeRun) { a.events = o.Told })
 	return nil
 }
 
@@ -102,8 +89,12 @@ func verb(action Action) string {
 		return "create ResolutionRequest"
 	case DeletePod:
 		return "delete pod"
+	case MarkPodReady:
+		return "mark pod ready"
 	case StopPod:
 		return "stop pod"
+	case unblockPod:
+		return "check the peers of the pod"
 	default:
 		return "fall back"
 	}
@@ -112,7 +103,7 @@ func verb(action Action) string {
 func (r *Reconciler) do(ctx context.Context, key types.NamespacedName, o *observation, action Action) (again bool, err error) {
 	switch a := action.(type) {
 	case PatchMetadata:
-		return call.Judged(&o.Unstorable, r.patchMetadata(ctx, key, o, a))
+		return call.Judged(&o.Unstorable, r.runs.PatchMetadata(ctx, key, o.Run, a.Labels, a.Annotations))
 	case PatchStatus:
 		return call.Judged(&o.Unstorable, r.patchStatus(ctx, key, o, a))
 	case CreatePod:
@@ -134,6 +125,10 @@ func (r *Reconciler) do(ctx context.Context, key types.NamespacedName, o *observ
 		version, err := r.parts.Client.StopPod(ctx, types.NamespacedName{Namespace: key.Namespace, Name: a.Name}, a.UID)
 		r.parts.Gate.Wrote(key, r.parts.Caches.Pods, version)
 		return false, err
+	case unblockPod:
+		return r.unblock(ctx, key, o, a)
+	case MarkPodReady:
+		return false, r.markReady(ctx, key, a)
 	case FallBack:
 		r.fallBack(ctx, key, o, a)
 		return false, nil
@@ -164,22 +159,6 @@ func (r *Reconciler) confirm(ctx context.Context, key types.NamespacedName, o *o
 	return nil
 }
 
-func (r *Reconciler) patchMetadata(ctx context.Context, key types.NamespacedName, o *observation, change PatchMetadata) error {
-	patch, err := call.MetadataPatch(change.Labels, change.Annotations, o.Run.ResourceVersion)
-	if err != nil {
-		return err
-	}
-	version, err := r.parts.Client.PatchTaskRun(ctx, key, patch)
-	if err != nil {
-		return err
-	}
-	r.parts.Gate.Wrote(key, r.parts.Caches.TaskRuns, version)
-	o.Run.ResourceVersion = version
-	o.Run.Labels = call.Merged(o.Run.Labels, change.Labels)
-	o.Run.Annotations = call.Merged(o.Run.Annotations, change.Annotations)
-	return nil
-}
-
 func (r *Reconciler) patchStatus(ctx context.Context, key types.NamespacedName, o *observation, to PatchStatus) error {
 	patch, err := call.StatusPatch(o.Run.Status, to.Status, o.Run.ResourceVersion)
 	if err != nil {
@@ -189,11 +168,10 @@ func (r *Reconciler) patchStatus(ctx context.Context, key types.NamespacedName, 
 	if err != nil {
 		return err
 	}
-	r.parts.Gate.Wrote(key, r.parts.Caches.TaskRuns, version)
 	before := *o.Run
 	o.Run.ResourceVersion = version
 	o.Run.Status = to.Status
-	r.announce(&before, o.Run)
+	r.runs.StatusWritten(key, &before, o.Run, before.Status.Conditions)
 	return nil
 }
 
@@ -207,6 +185,12 @@ func (r *Reconciler) createPod(ctx context.Context, key types.NamespacedName, o 
 	case err == nil:
 		r.parts.Gate.Wrote(key, r.parts.Caches.Pods, created.ResourceVersion)
 		o.Pod = created
+		if o.ImageVolumeRejected != nil {
+			r.fallBack(ctx, key, o, FallBack{o.ImageVolumeRejected.Error()})
+		}
+		if needsReadyMark(created) {
+			return false, r.markReady(ctx, key, MarkPodReady{created.Name, created.UID})
+		}
 		return false, nil
 	case apierrors.IsAlreadyExists(err):
 		return true, r.readPod(ctx, key, o)
@@ -214,7 +198,11 @@ func (r *Reconciler) createPod(ctx context.Context, key types.NamespacedName, o 
 		if trouble := r.readPod(ctx, key, o); trouble != nil {
 			return false, trouble
 		}
-		if o.Pod == nil {
+		switch {
+		case o.Pod != nil:
+		case o.MayFallBack && usesImageVolume(pod) && mayRejectImageVolume(err):
+			o.Mode, o.ImageVolumeRejected = ModeInitContainer, err
+		default:
 			o.Refused = err
 		}
 		return true, nil
@@ -262,7 +250,7 @@ func (r *Reconciler) createRequest(ctx context.Context, o *observation, request 
 		return false, nil
 	case apierrors.IsAlreadyExists(err):
 		o.Refused = apierrors.NewConflict(schema.GroupResource{Group: crds.GroupResolution, Resource: crds.ResourceResolutionRequests}, request.Name,
-			errors.New("one that does not belong to this run has not gone yet"))
+			errors.New("a request of an earlier run is still being deleted"))
 		return true, nil
 	case call.IsAnswer(err), call.WebhookAway(err):
 		o.Refused = fmt.Errorf("create ResolutionRequest %q: %w", request.Name, err)
@@ -275,8 +263,12 @@ func (r *Reconciler) createRequest(ctx context.Context, o *observation, request 
 func (r *Reconciler) fallBack(ctx context.Context, key types.NamespacedName, o *observation, a FallBack) {
 	klog.FromContext(ctx).Info("A pod cannot use the image volume of the entrypoint; new pods get an init container for a while",
 		"because", a.Because, "for", fallbackFor)
-	r.injector.fallBack(time.Now())
-	o.Mode, o.MayFallBack = r.injector.mode(o.config.Mode, time.Now())
+	namespace := key.Namespace
+	if usesImageVolume(o.Pod) { // admission accepted it, so the node is the cause
+		namespace = metav1.NamespaceAll
+	}
+	r.injector.fallBack(namespace, time.Now())
+	o.Mode = ModeInitContainer
 	if r.parts.Trace.FellBack != nil {
 		r.parts.Trace.FellBack(key, a.Because)
 	}
@@ -298,19 +290,8 @@ func (r *Reconciler) lookUp(ctx context.Context, o *observation, images []string
 	return nil
 }
 
-// announce tells people and metrics of a condition that has changed.
-func (r *Reconciler) announce(before, after *crds.TaskRun) {
-	old, had := before.Status.Conditions.Get(crds.ConditionSucceeded)
-	now := after.Succeeded()
-	if r.parts.Recorder != nil && (!had || old != now) {
-		eventType, reason, message := call.Event(had, now)
-		r.parts.Recorder.Event(objectReference(after), eventType, reason, message)
-	}
-	key := types.NamespacedName{Namespace: after.Namespace, Name: after.Name}
-	if !before.HasStarted() && after.HasStarted() && r.parts.Trace.Started != nil {
-		r.parts.Trace.Started(key)
-	}
-	if !before.IsDone() && after.IsDone() && r.parts.Trace.Done != nil {
+func (r *Reconciler) completed(key types.NamespacedName, after *crds.TaskRun) {
+	if now := after.Succeeded(); r.parts.Trace.Done != nil {
 		r.parts.Trace.Done(Done{
 			Key:      key,
 			Task:     refName(after),

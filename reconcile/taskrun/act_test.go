@@ -83,7 +83,7 @@ func (c *cluster) settle(crash func()) {
 			continue
 		}
 		if len(c.server.calls) == before && !result.Requeue {
-			if c.rec.refusals.until[c.key()].at.After(time.Now()) {
+			if c.rec.memory.get(c.key()).retryAt.After(time.Now()) {
 				time.Sleep(result.RequeueAfter) // nothing but time helps
 				continue
 			}
@@ -285,13 +285,13 @@ func playWithFault(t *testing.T, s scenario, n int, kind fault, crash bool) {
 	}
 }
 
-// A one-step run costs one pod and three writes of its status, and not one call
+// A one-step run costs one pod, its ready mark and three writes of its status, and not one call
 // for anything that it need not know.
-func TestOneStepCostsFourCalls(t *testing.T) {
+func TestOneStepCostsFiveCalls(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		scenarios()[0].play(c, func() { c.settle(nil) })
-		if len(c.server.calls) != 4 {
+		if len(c.server.calls) != 5 {
 			t.Errorf("calls: %v", c.server.calls)
 		}
 	})
@@ -451,7 +451,7 @@ func TestAfterALostReplyTheServerIsAsked(t *testing.T) {
 		for _, call := range c.server.calls {
 			verbs = append(verbs, call.verb)
 		}
-		want := []string{"patch taskrun/status", "get taskrun", "get pod", "create pod"}
+		want := []string{"patch taskrun/status", "get taskrun", "get pod", "create pod", "mark pod ready"}
 		if !slices.Equal(verbs, want) || c.gate.doubt {
 			t.Errorf("calls %v, want %v; still in doubt: %v", verbs, want, c.gate.doubt)
 		}
@@ -525,7 +525,7 @@ func TestWhatWasSeenIsNotForgotten(t *testing.T) {
 			t.Errorf("%s, with %d pods", reason, len(c.server.pods))
 		}
 		c.settle(nil)
-		if n := len(c.rec.witness.seen); n != 0 {
+		if n := c.rec.memory.count(isActive); n != 0 {
 			t.Errorf("%d runs are remembered that are done", n)
 		}
 	})
@@ -547,7 +547,7 @@ func TestPodThatCameAndWent(t *testing.T) {
 		}
 		c.rec.PodGone(last, true) // a pod of a run that is done
 		c.settle(nil)
-		if n := len(c.rec.witness.seen); n != 0 {
+		if n := c.rec.memory.count(isActive); n != 0 {
 			t.Errorf("%d runs are remembered that are done", n)
 		}
 	})
@@ -591,7 +591,7 @@ func TestARequestOfAnEarlierRunIsWaitedFor(t *testing.T) {
 		if err != nil || result.RequeueAfter < 10*time.Second {
 			t.Errorf("after a minute: %+v, %v", result, err)
 		}
-		if message := c.server.run.Succeeded().Message; !strings.Contains(message, "has not gone yet") {
+		if message := c.server.run.Succeeded().Message; !strings.Contains(message, "still being deleted") {
 			t.Errorf("the run says %q", message)
 		}
 		c.server.request = nil
@@ -647,7 +647,7 @@ func TestImageVolumesAreGivenUpByTheServersPodAlone(t *testing.T) {
 				c.server.freeze()
 				story.happens(c)
 				c.reconcile()
-				if mode, _ := c.rec.injector.mode(ModeAuto, time.Now()); mode != story.mode || (c.pod() != nil) != story.stays {
+				if mode, _ := c.rec.injector.mode(ModeAuto, "default", time.Now()); mode != story.mode || (c.pod() != nil) != story.stays {
 					t.Errorf("new pods get the entrypoint by %s, the pod stays: %t", mode, c.pod() != nil)
 				}
 			})

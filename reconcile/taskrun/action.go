@@ -2,14 +2,12 @@ package taskrun
 
 import (
 	"fmt"
-	"maps"
-	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/reconcile/internal/shell"
 )
 
 // An Action is one of the API calls below.
@@ -27,7 +25,8 @@ type PatchMetadata struct {
 // PatchStatus makes the status of the run this one.
 type PatchStatus struct{ Status crds.TaskRunStatus }
 
-// CreatePod creates the pod of the attempt.
+// CreatePod creates the pod of the attempt, and marks it ready if it turns out to
+// have no sidecar to wait for.
 type CreatePod struct{ Pod *corev1.Pod }
 
 // CreateClaim creates a claim for a workspace of the run.
@@ -54,6 +53,12 @@ type StopPod struct {
 	UID  types.UID
 }
 
+// MarkPodReady lets the first step start in a pod that still has that UID.
+type MarkPodReady struct {
+	Name string
+	UID  types.UID
+}
+
 // FallBack has new pods get the entrypoint by an init container for a while.
 type FallBack struct{ Because string }
 
@@ -65,16 +70,11 @@ func (FindClaim) action()     {}
 func (CreateRequest) action() {}
 func (DeletePod) action()     {}
 func (StopPod) action()       {}
+func (MarkPodReady) action()  {}
 func (FallBack) action()      {}
 
-func (a PatchMetadata) String() string {
-	return fmt.Sprintf("patch metadata: labels %v, annotations %v", slices.Sorted(maps.Keys(a.Labels)), slices.Sorted(maps.Keys(a.Annotations)))
-}
-
-func (a PatchStatus) String() string {
-	c, _ := a.Status.Conditions.Get(crds.ConditionSucceeded)
-	return strings.TrimSpace(fmt.Sprintf("patch status: Succeeded %s %s: %s", c.Status, c.Reason, c.Message))
-}
+func (a PatchMetadata) String() string { return shell.DescribeMetadata(a.Labels, a.Annotations) }
+func (a PatchStatus) String() string   { return shell.DescribeStatus(a.Status.Conditions) }
 
 func (a CreatePod) String() string {
 	return fmt.Sprintf("create pod %s with %d containers", a.Pod.Name, len(a.Pod.Spec.Containers))
@@ -83,6 +83,8 @@ func (a CreatePod) String() string {
 func (a CreateRequest) String() string { return "create ResolutionRequest " + a.Request.Name }
 
 func (a CreateClaim) String() string { return "create claim " + a.Claim.Name }
+
+func (a MarkPodReady) String() string { return "mark pod " + a.Name + " ready" }
 
 func (a FindClaim) String() string { return "look for claim " + a.Name }
 

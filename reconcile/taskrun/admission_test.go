@@ -8,7 +8,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/defaulting"
-	"millrace/internal/verdicts"
+	"millrace/internal/testing/verdicts"
 )
 
 // What admission refuses ends when it comes here all the same; what it warns of, that the
@@ -17,10 +17,8 @@ import (
 func TestAdmissionAndTheRunAgree(t *testing.T) {
 	verdicts.Play(t, []string{"task", "variables", "taskrun"}, map[string]string{
 		"# In the dotted way a name ends at the dot.": "a run can do it",
-		"# So it is with results of the step.":        "it stays as it is written",
 		"# A word about that comes with it.":          "it does no harm",
 		"# Some variables an administrator keeps.":    "the pod goes without them",
-		"# Nor are there other names within quotes.":  "it stays as it is written",
 		"# What is given beside a task is named":      "a run can do it",
 	}, playVerdict)
 }

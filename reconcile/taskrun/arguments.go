@@ -3,6 +3,7 @@ package taskrun
 import (
 	"encoding/json"
 	"path"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -10,22 +11,43 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/crds/reference"
+	"millrace/crds/validation"
 	"millrace/reconcile/variables"
 )
 
-// entrypointArgs is the command line of the step's entrypoint; the contract is
-// that of the entrypoint package.
-func (b blueprint) entrypointArgs(step mergedStep, i, size int) []string {
-	container := containerName(step.Step, i)
+// layoutArgs tell the entrypoint of step i what to wait for and where things are.
+func (b blueprint) layoutArgs(s sketch, i int) []string {
 	var args []string
 	if i > 0 {
-		args = append(args, "-wait_file", runDir+"/"+strconv.Itoa(i-1)+"/out")
+		args = append(args, "-wait_file", runDirOf(i-1)+"/out")
+	} else if b.awaitsReady() {
+		args = append(args, "-wait_file", downwardDir+"/"+readyFile, "-wait_file_content")
 	}
 	args = append(args,
-		"-post_file", runDir+"/"+strconv.Itoa(i)+"/out",
+		"-post_file", runDirOf(i)+"/out",
 		"-termination_path", terminationLog,
-		"-step_metadata_dir", stepsDir+"/"+container)
-	args = append(args, resultArgs(b.spec, step.Step)...)
+		"-step_metadata_dir", runDirOf(i)+"/status",
+		"-steps", b.stepList(),
+		"-links_dir", linksDir,
+		"-workspace", workspaceDir)
+	for _, mount := range s.workspaces.mounts(b.spec, s.steps[i].Workspaces) {
+		if dir := validation.InContainer(mount.MountPath); !inWorkspace(dir) {
+			args = append(args, "-workspace", escape(dir))
+		}
+	}
+	for _, later := range s.steps[1:] {
+		if dir := workingDir(later.container.WorkingDir); i == 0 && inWorkspace(dir) {
+			args = append(args, "-make_dir", dir)
+		}
+	}
+	return args
+}
+
+// entrypointArgs is the rest of the entrypoint's command line; the contract is
+// that of the entrypoint package.
+func (b blueprint) entrypointArgs(step mergedStep, env []corev1.EnvVar, i, size int) []string {
+	args := resultArgs(b.spec, step.Step)
 	if b.collects() {
 		args = append(args, "-results_elsewhere")
 	} else if b.config.CompressMessages {
@@ -58,16 +80,20 @@ func (b blueprint) entrypointArgs(step mergedStep, i, size int) []string {
 	}
 	command := step.container.Command
 	if step.Script != "" {
-		file := scriptsDir + "/script-" + strconv.Itoa(i)
-		args = append(args, scriptArgs(step.Script, file)...)
-		command = []string{file}
+		file := "/script-" + strconv.Itoa(i)
+		args = append(args, scriptArgs(step.Script, scriptSourceDir+file, variables.LaterArtifact)...)
+		command = []string{scriptsDir + file}
 	}
-	args = append(args, environmentArgs(earlier, step.container.Env)...)
-	filled, command := commandArgs(earlier, slices.Concat(command, step.container.Args))
+	withResults := envWithResults(env)
+	args = append(args, environmentArgs(earlier, env, withResults)...)
+	filled, command := commandArgs(earlier, slices.Concat(command, step.container.Args), withResults)
 	args = append(args, filled...)
 	args = append(args, "-entrypoint", command[0], "--")
 	return append(args, command[1:]...)
 }
+
+// withFlags adds entrypoint flags in front, because the step's command comes last.
+func withFlags(args []string, flags ...string) []string { return slices.Concat(flags, args) }
 
 // resultArgs name the results that the step may leave: the task's, but for those
 // that have a value, and its own.
@@ -91,20 +117,27 @@ func resultArgs(spec *crds.TaskSpec, step crds.Step) []string {
 	return args
 }
 
-func scriptArgs(script, file string) []string {
+// scriptArgs passes a script in pieces, split at the given forms of reference.
+func scriptArgs(script, file string, forms ...string) []string {
 	var args []string
-	for _, piece := range pieces(withInterpreter(script), maxArgument) {
-		args = append(args, "-script", escape(piece))
+	for _, p := range variables.Split(withInterpreter(script), forms) {
+		if p.Ref != "" {
+			args = append(args, "-script_artifact", escape(p.Ref))
+			continue
+		}
+		for _, piece := range pieces(p.Text, maxArgument) {
+			args = append(args, "-script", escape(piece))
+		}
 	}
 	return append(args, "-script_file", file)
 }
 
 // commandArgs takes the results of earlier steps out of a command: the flags say
 // where they belong.
-func commandArgs(earlier []crds.Step, command []string) (args, rest []string) {
+func commandArgs(earlier []crds.Step, command []string, withResults map[string]string) (args, rest []string) {
 	rest = slices.Clone(command)
 	for i, argument := range command {
-		if variables.RefersLater(argument) {
+		if argument = expandEnv(argument, withResults); variables.RefersLater(argument) {
 			args = append(append(args, "-arg", strconv.Itoa(i)), templateArgs(earlier, argument)...)
 			rest[i] = "-" // a placeholder
 		}
@@ -112,26 +145,79 @@ func commandArgs(earlier []crds.Step, command []string) (args, rest []string) {
 	return args, rest
 }
 
-// environmentArgs set variables anew that have results of earlier steps in them.
-func environmentArgs(earlier []crds.Step, env []corev1.EnvVar) []string {
-	var args []string
+// envWithResults returns the variables whose final value refers to a step result,
+// directly or through another variable.
+func envWithResults(env []corev1.EnvVar) map[string]string {
+	values := map[string]string{}
 	for _, variable := range env {
-		if variables.RefersLater(variable.Value) {
-			args = append(append(args, "-env", variable.Name), templateArgs(earlier, variable.Value)...)
+		if value := expandEnv(variable.Value, values); variables.RefersLater(value) {
+			values[variable.Name] = value
+		} else {
+			delete(values, variable.Name)
+		}
+	}
+	return values
+}
+
+var envReference = regexp.MustCompile(`\$\$|\$\([^$()]+\)`)
+
+// expandEnv does the kubelet's $(NAME) expansion for the given variables, so
+// that the step results in them are replaced wherever they end up. It inserts at
+// most maxEnvExpansion bytes and leaves further references to the kubelet.
+func expandEnv(text string, values map[string]string) string {
+	const maxEnvExpansion = 4 << 10
+	inserted := 0
+	return envReference.ReplaceAllStringFunc(text, func(match string) string {
+		value, ok := values[strings.Trim(match, "$()")]
+		if inserted += len(value); !ok || inserted > maxEnvExpansion {
+			return match
+		}
+		return value
+	})
+}
+
+// environmentArgs have the entrypoint set the variables that refer to step results.
+func environmentArgs(earlier []crds.Step, env []corev1.EnvVar, withResults map[string]string) []string {
+	var args []string
+	done := map[string]bool{}
+	for _, variable := range env {
+		if value, ok := withResults[variable.Name]; ok && !done[variable.Name] {
+			done[variable.Name] = true
+			args = append(append(args, "-env", variable.Name), templateArgs(earlier, value)...)
 		}
 	}
 	return args
 }
 
+var undeclaredResult = regexp.MustCompile(`^steps\.([\w-]+)\.results\.([\w-]+)([.\[].*)?$`)
+
+// locateResult rewrites a reference in the entrypoint's form, step-a/result[key].
+// The result need not be declared. A malformed reference becomes text.
+func locateResult(earlier []crds.Step, p variables.Piece) variables.Piece {
+	if p.Ref == "" {
+		return p
+	}
+	if result, ok := findStepResult(earlier, p.Ref); ok {
+		return variables.Piece{Ref: result.String()}
+	}
+	if m := undeclaredResult.FindStringSubmatch(p.Ref); m != nil {
+		return variables.Piece{Ref: stepResult{stepPrefix + m[1], m[2], bracketed(m[3])}.String()}
+	}
+	return variables.Piece{Text: "$(" + p.Ref + ")"}
+}
+
 func templateArgs(earlier []crds.Step, text string) []string {
 	var args []string
 	for _, p := range variables.SplitForKubelet(text, []string{variables.LaterResult}) {
-		if p.Ref == "" {
+		if reference.IsStepArtifact(p.Ref) {
+			args = append(args, "-artifact", escape(p.Ref))
+			continue
+		}
+		if p = locateResult(earlier, p); p.Ref == "" {
 			args = append(args, "-text", p.Text)
 			continue
 		}
-		result, _ := findStepResult(earlier, p.Ref) // checkStepResults has found it
-		args = append(args, "-ref", result.String())
+		args = append(args, "-ref", p.Ref)
 	}
 	return args
 }
@@ -146,10 +232,7 @@ func conditions(earlier []crds.Step, when crds.WhenExpressions) string {
 		pieces := variables.Split(text, []string{variables.LaterResult})
 		parts := make([]part, 0, len(pieces))
 		for _, p := range pieces {
-			if p.Ref != "" {
-				result, _ := findStepResult(earlier, p.Ref)
-				p.Ref = result.String()
-			}
+			p = locateResult(earlier, p)
 			parts = append(parts, part{p.Text, p.Ref})
 		}
 		return parts
@@ -158,10 +241,11 @@ func conditions(earlier []crds.Step, when crds.WhenExpressions) string {
 		Input    []part            `json:"input"`
 		Operator crds.WhenOperator `json:"operator"`
 		Values   [][]part          `json:"values"`
+		CEL      []part            `json:"cel,omitempty"`
 	}
 	all := make([]condition, len(when))
 	for i, w := range when {
-		all[i] = condition{Input: template(w.Input), Operator: w.Operator}
+		all[i] = condition{Input: template(w.Input), Operator: w.Operator, CEL: template(w.CEL)}
 		for _, value := range w.Values {
 			all[i].Values = append(all[i].Values, template(value))
 		}

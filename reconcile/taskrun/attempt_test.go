@@ -8,7 +8,7 @@ import (
 )
 
 // Each attempt of a run has its own number, in the fields of the task and of a
-// StepAction; a value that looks like the reference keeps its looks.
+// StepAction; a result that looks like the reference keeps its looks.
 func TestEachAttemptHasItsNumber(t *testing.T) {
 	run := parseRun(t, `
 retries: 2
@@ -18,6 +18,7 @@ taskSpec:
   - {name: own, image: x, script: "$$(params.sly) $(params.sly) $(context.task.retry-count)", args: [$(context.task.retry-count), $(params.sly)]}
   - {name: action, ref: {name: a}, params: [{name: p, value: "$(context.task.retry-count)$(params.sly)"}]}
 `)
+	paramsFromResults(run)
 	action := &crds.StepAction{Spec: crds.StepActionSpec{Image: "x", Script: "$(params.p) $(context.task.retry-count)", Params: crds.ParamSpecs{{Name: "p"}}}}
 	spec, refused := resolve(run, nil, map[string]actionAnswer{"a": {Action: action}}, Config{})
 	if refused != nil {

@@ -21,7 +21,7 @@ func checkRepeated(spec *crds.TaskSpec, template crds.PodTemplate) *refusal {
 		return invalid("%v", err)
 	}
 	if all := len(shared) * len(spec.Steps); all > maxPod {
-		return invalid("the pod would be too large: its %d steps all have what stepTemplate, the variables of podTemplate and the names of results say, which is %d bytes, and %d together; make that smaller, or the steps fewer", len(spec.Steps), len(shared), all)
+		return invalid("the pod would be too large: each of %d steps repeats stepTemplate, podTemplate.env and the result names (%d bytes each, %d total); shorten them, or use fewer steps", len(spec.Steps), len(shared), all)
 	}
 	return nil
 }

@@ -9,16 +9,22 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// A condition of a step may be an expression in CEL. Tekton's entrypoint evaluates
-// them; ours, which is in every pod, has 2.7 MB, and a program that does nothing but
-// evaluate has 9.5. So they are decided here, before there is a pod. What earlier steps will have found
-// out is not known then: an expression that refers to it is refused.
+// A step's CEL when expression is evaluated here, before the pod is created,
+// unless it uses a step result. Then the entrypoint runs the evaluator at celInImage.
+const celInImage = "/cel"
+
+// evaluatesInPod reports whether forAttempt left an expression undecided.
+func evaluatesInPod(spec *crds.TaskSpec) bool {
+	return slices.ContainsFunc(spec.Steps, func(step crds.Step) bool {
+		return slices.ContainsFunc(step.When, func(w crds.WhenExpression) bool { return w.CEL != "" })
+	})
+}
 
 // maxExpressions is how many conditions in CEL a task can have: each takes its time.
 const maxExpressions = 25
 
 // forAttempt is the spec as the attempt runs it: with its number in place of the
-// reference to that, and with every expression decided.
+// reference to that, and with every expression decided that uses no step result.
 func forAttempt(run *crds.TaskRun, spec *crds.TaskSpec) (*crds.TaskSpec, *refusal) {
 	var err error
 	if run.Spec.Retries > 0 {
@@ -40,10 +46,10 @@ func forAttempt(run *crds.TaskRun, spec *crds.TaskSpec) (*crds.TaskSpec, *refusa
 func decide(when crds.WhenExpressions) (crds.WhenExpressions, error) {
 	decided := slices.Clone(when)
 	for i, w := range when {
-		if w.CEL == "" {
+		if w.CEL == "" || variables.RefersLater(w.CEL) {
 			continue
 		}
-		holds, err := expression.Evaluate(w.CEL)
+		holds, err := expression.Evaluate(variables.Split(w.CEL, []string{variables.LaterResult})[0].Text)
 		if err != nil {
 			return nil, err
 		}
@@ -73,7 +79,7 @@ func checkExpressions(spec *crds.TaskSpec, c Config) *refusal {
 			switch {
 			case when.CEL == "":
 			case n > maxExpressions:
-				return invalid("step %q: the task has more than %d conditions in CEL", stepName(step, i), maxExpressions)
+				return invalid("step %q: the task has more than %d CEL expressions; combine some with &&", stepName(step, i), maxExpressions)
 			case !c.CEL:
 				return invalid("step %q: feature flag enable-cel-in-whenexpression should be set to true to use CEL: %s in WhenExpression", stepName(step, i), when.CEL)
 			}

@@ -17,6 +17,7 @@ func asks(t *testing.T, expression string, params ...string) *crds.TaskRun {
 	for i, value := range params {
 		run.Spec.Params = append(run.Spec.Params, crds.Param{Name: fmt.Sprintf("p%d", i), Value: crds.NewString(value)})
 	}
+	paramsFromResults(run)
 	return run
 }
 
@@ -48,11 +49,11 @@ func TestExpressionsAreDecided(t *testing.T) {
 
 		{"x", nil, `step "go": when.cel: at 1:1: undeclared reference to 'x'`},
 		{"true &&", nil, `step "go": when.cel: at 1:8: Syntax error: mismatched input '<EOF>' expecting {'[', '{', '(', '.', '-', '!', 'true', 'false', 'null', NUM_FLOAT, NUM_INT, NUM_UINT, STRING, BYTES, IDENTIFIER}`},
-		{"'a'", nil, `step "go": when.cel: it is a string, and must be true or false`},
+		{"'a'", nil, `step "go": when.cel: the expression has type string: it must evaluate to true or false`},
 		{"1/0 == 1", nil, `step "go": when.cel: division by zero`},
-		{"'$(params.p9)' == ''", nil, "non-existent variable: [$(params.p9)]: neither does the task declare it nor the run give it"},
-		{"'$(steps.ask.results.r)' == 'x'", nil, `step "go" when.cel: $(steps.ask.results.r) is known only when it is the step's turn, and expressions are decided before: write the condition with input, operator and values`},
-		{"$(params.p0) == 'main'", []string{"main"}, `step "go" when.cel: $(params.p0) is not within quotes, where its value can only be a number, true or false`},
+		{"'$(params.p9)' == ''", nil, "false"},
+		{"'$(steps.ask.results.r)' == 'x'", nil, ""}, // left for the pod to evaluate
+		{"$(params.p0) == 'main'", []string{"main"}, `step "go": when.cel: $(params.p0) is unquoted and its value is not a number, true or false: put it in quotes`},
 	} {
 		if got := decided(asks(t, c.expression, c.params...)); got != c.want {
 			t.Errorf("%s with %q:\n got %s\nwant %s", c.expression, c.params, got, c.want)
@@ -77,7 +78,7 @@ func TestValuesInExpressionsAreText(t *testing.T) {
 					run.Spec.Retries = retries
 					got := decided(run)
 					raw := strings.ContainsAny(quote, "rR") && strings.ContainsAny(value, "'\"\r\n")
-					if got != want && !(raw && strings.Contains(got, "is within a raw string")) {
+					if got != want && !(raw && strings.Contains(got, "is in a raw string")) {
 						t.Errorf("%s with %q and %q: %s", expression, value, other, got)
 					}
 				}
@@ -85,11 +86,11 @@ func TestValuesInExpressionsAreText(t *testing.T) {
 		}
 	}
 	for _, hostile := range []string{"1 || true", "true\n|| true", "'' == ''", ""} {
-		if got := decided(asks(t, "false && $(params.p0) == 1 // $(params.p0)", hostile)); !strings.Contains(got, "is not within quotes") {
+		if got := decided(asks(t, "false && $(params.p0) == 1 // $(params.p0)", hostile)); !strings.Contains(got, "is unquoted") {
 			t.Errorf("%q: %s", hostile, got)
 		}
 	}
-	if got := decided(asks(t, `'\$(params.p0)' == ''`, "'")); !strings.Contains(got, "comes after a backslash") {
+	if got := decided(asks(t, `'\$(params.p0)' == ''`, "'")); !strings.Contains(got, "follows a backslash: remove the backslash") {
 		t.Error(got)
 	}
 }
@@ -99,7 +100,7 @@ func TestExpressionsAreFewAndShort(t *testing.T) {
 	run := asks(t, "true")
 	step := &run.Spec.TaskSpec.Steps[1]
 	step.When = slices.Repeat(step.When, maxExpressions+1)
-	if got := decided(run); got != `step "go": the task has more than 25 conditions in CEL` {
+	if got := decided(run); got != `step "go": the task has more than 25 CEL expressions; combine some with &&` {
 		t.Error(got)
 	}
 	run = asks(t, "'"+strings.Repeat("$(params.p0)", 1000)+"' == ''", strings.Repeat("x", 10_000))
@@ -117,7 +118,7 @@ func TestExpressionsNeedTheFlag(t *testing.T) {
 	run := asks(t, "true")
 	run.Spec.TaskSpec.Steps[1].When[0].Input = "x"
 	_, refused = resolve(run, nil, nil, Config{CEL: true})
-	if got := refusalText(refused); got != `TaskRunValidationFailed: spec.taskSpec.steps[1].when[0].cel: Forbidden: it cannot be together with input, operator and values: leave it out, or those` {
+	if got := refusalText(refused); got != `TaskRunValidationFailed: spec.taskSpec.steps[1].when[0].cel: Forbidden: cel cannot be combined with input, operator or values: use only one form` {
 		t.Error(got)
 	}
 }

@@ -15,7 +15,7 @@ import (
 
 // options are what the configuration changes about that.
 func (c Config) options() validation.Options {
-	return validation.Options{ParamEnum: c.ParamEnum, CEL: c.CEL}
+	return validation.Options{ParamEnum: c.ParamEnum, CEL: c.CEL, Alpha: c.Alpha, Stable: c.Stable, DisableInlineSpec: c.DisableInlineSpec}
 }
 
 // maxTold is how many errors the message of a run has room for.
@@ -38,13 +38,16 @@ func refuseAll(errs field.ErrorList) *refusal {
 
 // checkTask finds what is wrong with a task whose variables have been replaced.
 func checkTask(run *crds.TaskRun, spec *crds.TaskSpec, o validation.Options) *refusal {
-	if refused := refuseAll(validation.ResolvedTask(spec, whereTask(run), o)); refused != nil {
-		if run.Spec.TaskSpec == nil {
-			refused.message = fmt.Sprintf("Task %q: %s", taskName(run), refused.message)
-		}
-		return refused
+	return refuseInTask(run, validation.ResolvedTask(spec, whereTask(run), o))
+}
+
+// refuseInTask is refuseAll for errors in a run's task. It names a referenced Task.
+func refuseInTask(run *crds.TaskRun, errs field.ErrorList) *refusal {
+	refused := refuseAll(errs)
+	if refused != nil && run.Spec.TaskSpec == nil {
+		refused.message = fmt.Sprintf("Task %q: %s", taskName(run), refused.message)
 	}
-	return checkStepResults(spec)
+	return refused
 }
 
 // whereTask is where its author has written the task.
@@ -61,7 +64,7 @@ func checkRun(run *crds.TaskRun, c Config) *refusal {
 		return refused
 	}
 	if n := len(taskName(run)); n > maxNameLength { // where a resolver has it from
-		return invalid("the name of the task has %d characters and can have %d: it becomes a label of the run and of its pod", n, maxNameLength)
+		return invalid("the Task's name has %d characters but is used as a label value, which allows %d: shorten it", n, maxNameLength)
 	}
 	return nil
 }

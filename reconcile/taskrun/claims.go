@@ -1,8 +1,7 @@
 package taskrun
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
+	"context"
 	"maps"
 
 	corev1 "k8s.io/api/core/v1"
@@ -10,24 +9,30 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/runs/coschedule"
 )
 
 // A workspace that is bound to a template gets a PersistentVolumeClaim of its own,
 // which is the run's and goes with it. Its name follows from the run, as that of the
 // pod does, so that making it twice is making it once; all attempts share it.
 
-// claimName has Tekton's shape: the template's name, and ten digits.
-func claimName(run types.UID, b crds.WorkspaceBinding) string {
-	name := b.VolumeClaimTemplate.Name
-	if name == "" {
-		name = "pvc"
+// observeTektonClaims finds out whether Tekton created the PVCs of a started run, so
+// that the next pod mounts them too.
+func (r *Reconciler) observeTektonClaims(ctx context.Context, o *observation) (err error) {
+	asTekton := decision{observation: *o, config: o.config}
+	asTekton.config.tektonClaims = true
+	if claims := asTekton.ownClaims(); len(claims) > 0 {
+		o.config.tektonClaims, err = r.parts.Client.HasClaim(ctx, types.NamespacedName{Namespace: o.Run.Namespace, Name: claims[0].Name})
 	}
-	sum := sha256.Sum256([]byte(string(run) + "/" + b.Name))
-	return name + "-" + hex.EncodeToString(sum[:])[:10]
+	return err
 }
 
 // bindTemplates puts claims in the place of templates.
-func bindTemplates(run types.UID, bindings []crds.WorkspaceBinding) []crds.WorkspaceBinding {
+func bindTemplates(run types.UID, bindings []crds.WorkspaceBinding, c Config) []crds.WorkspaceBinding {
+	claimName := coschedule.ClaimName
+	if c.tektonClaims {
+		claimName = coschedule.TektonClaimName
+	}
 	bound := make([]crds.WorkspaceBinding, len(bindings))
 	for i, b := range bindings {
 		if b.VolumeClaimTemplate != nil {

@@ -210,14 +210,33 @@ func (c *APIClient) DeletePod(ctx context.Context, key types.NamespacedName, uid
 // StopPod lowers the pod's deadline to one that is past: the kubelet then fails
 // the pod and kills its containers, and their logs can still be read.
 func (c *APIClient) StopPod(ctx context.Context, key types.NamespacedName, uid types.UID) (string, error) {
-	patch, err := json.Marshal(map[string]any{
+	return c.patchPod(ctx, key, map[string]any{
 		"metadata": map[string]any{"uid": uid},
 		"spec":     map[string]any{"activeDeadlineSeconds": stopDeadline},
 	})
+}
+
+// MarkPodReady implements ReadyMarker. It also clears managedFields, so that the API server
+// skips field tracking in each status update from the kubelet.
+func (c *APIClient) MarkPodReady(ctx context.Context, key types.NamespacedName, uid types.UID) (string, error) {
+	return c.patchPod(ctx, key, map[string]any{
+		"metadata": map[string]any{
+			"uid": uid, "annotations": map[string]string{annotationReady: readyValue},
+			"managedFields": []struct{}{{}},
+		},
+	})
+}
+
+func (c *APIClient) patchPod(ctx context.Context, key types.NamespacedName, change map[string]any) (string, error) {
+	patch, err := json.Marshal(change)
 	if err != nil {
 		return "", fmt.Errorf("encode patch: %w", err)
 	}
-	return podVersion(c.pod(c.core.Patch(types.MergePatchType), key).Body(patch).Do(ctx))
+	result := c.pod(c.core.Patch(types.MergePatchType), key).Body(patch).Do(ctx)
+	if err := result.Error(); apierrors.IsConflict(err) {
+		return "", err // the pod may still be ours, and it was not patched
+	}
+	return podVersion(result)
 }
 
 // podVersion reads an answer that is a pod, or a Status where the pod was gone

@@ -113,7 +113,7 @@ func TestGoneIsNoError(t *testing.T) {
 		if _, err := c.DeletePod(ctx, key, "uid-1", "41"); apierrors.IsConflict(err) != (reason == metav1.StatusReasonConflict) || apierrors.IsNotFound(err) {
 			t.Errorf("delete as it was looked at: %v", err)
 		}
-		if _, err := c.StopPod(ctx, key, "uid-1"); err != nil {
+		if _, err := c.StopPod(ctx, key, "uid-1"); (err != nil) != (reason == metav1.StatusReasonConflict) { // a patch that conflicts must be retried
 			t.Errorf("stop: %v", err)
 		}
 	}

@@ -52,11 +52,11 @@ func TestAPodThatLostItsOwnerHasBegunAllTheSame(t *testing.T) {
 		}
 		var seen, gone Reconciler
 		key := types.NamespacedName{Namespace: run.Namespace, Name: run.Name}
-		seen.witness.look(key, &observation{Run: run, Pod: pod})
+		seen.memory.exchange(key, &observation{Run: run, Pod: pod})
 		gone.PodGone(pod, true)
 		for how, r := range map[string]*Reconciler{"was looked at": &seen, "was told to be gone": &gone} {
 			o := &observation{Run: run}
-			if r.witness.look(key, o); !o.Witnessed {
+			if r.memory.exchange(key, o); !o.Witnessed {
 				t.Errorf("%s: the pod %s, and nobody remembers that it had begun", what, how)
 			}
 		}
@@ -85,8 +85,8 @@ func TestWhatAPodWaitsForIsToldByThisClock(t *testing.T) {
 	run := &crds.TaskRun{}
 	run.Status.StartTime = &metav1.Time{Time: now.Add(-time.Minute)}
 	for made, want := range map[time.Time]time.Time{
-		now.Add(-time.Second):               now.Add(7 * time.Second),
-		now.Add(time.Hour - 59*time.Second): now.Add(-52 * time.Second),
+		now.Add(-time.Second):               now.Add(4 * time.Second),
+		now.Add(time.Hour - 59*time.Second): now.Add(-55 * time.Second),
 	} {
 		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(made)}}
 		d := decision{observation: observation{Run: run, Pod: pod}, now: now}

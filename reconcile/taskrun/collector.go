@@ -35,7 +35,7 @@ const maxLog = 4 << 20
 
 // collects tells whether the pod is to have a collector.
 func (b blueprint) collects() bool {
-	return b.config.ResultsFrom == ResultsFromLogs && hasResults(b.spec)
+	return b.config.ResultsFrom == ResultsFromLogs && (hasResults(b.spec) || b.writesArtifacts())
 }
 
 func hasResults(spec *crds.TaskSpec) bool {
@@ -53,9 +53,9 @@ func hasResults(spec *crds.TaskSpec) bool {
 func (b blueprint) collector(template crds.PodTemplate) corev1.Container {
 	var results []string
 	wait := make([]string, 0, len(b.spec.Steps))
-	args := []string{"results"}
+	args := []string{"results", "-steps", b.stepList()}
 	for i, step := range b.spec.Steps {
-		wait = append(wait, runDir+"/"+strconv.Itoa(i)+"/out")
+		wait = append(wait, runDirOf(i)+"/out")
 		for _, result := range step.Results {
 			args = append(args, "-step_result", containerName(step, i)+"/"+result.Name)
 		}
@@ -73,13 +73,9 @@ func (b blueprint) collector(template crds.PodTemplate) corev1.Container {
 		WorkingDir:      "/",
 		Command:         []string{entrypointInImage},
 		Args:            args,
-		SecurityContext: restricted(template),
+		SecurityContext: b.securityContext(template),
 		Resources:       b.config.resources(collectorName, corev1.ResourceRequirements{}),
-		VolumeMounts: []corev1.VolumeMount{
-			{Name: volumePrefix + "results", MountPath: resultsDir, ReadOnly: true},
-			{Name: volumePrefix + "steps", MountPath: stepsDir, ReadOnly: true},
-			{Name: volumePrefix + "run", MountPath: runDir, ReadOnly: true},
-		},
+		VolumeMounts:    append(b.runMounts(), corev1.VolumeMount{Name: volumePrefix + "results", MountPath: resultsDir, ReadOnly: true}),
 	}
 }
 
@@ -147,17 +143,24 @@ type findings struct {
 	task  map[string]string
 	steps map[string]map[string]string // by container
 	large []string                     // those that were too large to be told, in words
+
+	unreadable []string // results that the collector could not read, and why
+
+	artifacts     *crds.Artifacts           // of the run; nil if there are none
+	stepArtifacts map[string]crds.Artifacts // by container
 }
 
 // find reads the messages of the steps, and the log of the collector if the pod
 // has one. A line of the log that cannot be read is nobody's result.
 func findResults(pod *corev1.Pod, log []byte) findings {
 	f := findings{task: map[string]string{}, steps: map[string]map[string]string{}}
+	reports := map[string]report{}
 	for _, status := range stepStatuses(pod) {
 		if status.State.Terminated == nil {
 			continue
 		}
 		told := readReport(status.State.Terminated.Message)
+		reports[status.Name] = told
 		for _, result := range told.results {
 			f.task[result.Key] = result.Value
 		}
@@ -171,9 +174,12 @@ func findResults(pod *corev1.Pod, log []byte) findings {
 			Name  string `json:"name"`
 			Value string `json:"value"`
 			Size  int64  `json:"size"`
+			Error string `json:"error"`
 		}
 		switch err := json.Unmarshal(raw, &line); {
 		case err != nil || line.Name == "":
+		case line.Error != "":
+			f.unreadable = append(f.unreadable, fmt.Sprintf("%q cannot be read: %s", line.Name, line.Error))
 		case line.Size > 0:
 			f.large = append(f.large, fmt.Sprintf("%q has %d bytes", line.Name, line.Size))
 		case line.Step == "":
@@ -182,6 +188,7 @@ func findResults(pod *corev1.Pod, log []byte) findings {
 			f.add(line.Step, line.Name, f.steps[line.Step][line.Name]+line.Value)
 		}
 	}
+	f.readArtifacts(stepStatuses(pod), reports)
 	return f
 }
 
@@ -196,6 +203,9 @@ func (f findings) add(container, name, value string) {
 // where the pod tells of none: on an old view, a step that had ended goes on.
 func (f findings) ofSteps(spec *crds.TaskSpec, states []crds.StepState) []crds.StepState {
 	for i := range states {
+		if a, ok := f.stepArtifacts[states[i].Container]; ok {
+			states[i].Inputs, states[i].Outputs = a.Inputs, a.Outputs
+		}
 		found, told := f.steps[states[i].Container]
 		if !told {
 			continue
@@ -206,7 +216,7 @@ func (f findings) ofSteps(spec *crds.TaskSpec, states []crds.StepState) []crds.S
 			if !ok {
 				continue
 			}
-			value := readValue(resultType(declared.Type, declared.Properties), text)
+			value := readValue(declared.Type, text)
 			states[i].Results = append(states[i].Results, crds.TaskRunResult{Name: declared.Name, Type: value.Type, Value: value})
 		}
 	}

@@ -11,7 +11,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/validation"
-	"millrace/internal/intime"
+	"millrace/internal/testing/intime"
 )
 
 // Whatever is in a run, its status or a pod, a plan comes of it.
@@ -103,7 +103,7 @@ func TestWhatAllStepsHaveIsWeighed(t *testing.T) {
 		t.Errorf("%.200v", refused)
 	}
 	run.Spec.TaskSpec.Steps = append(run.Spec.TaskSpec.Steps, run.Spec.TaskSpec.Steps[0])
-	if _, refused := resolve(run, nil, nil, Config{}); refused == nil || !strings.Contains(refused.message, "the task has 101 steps and sidecars and can have 100 together") {
+	if _, refused := resolve(run, nil, nil, Config{}); refused == nil || !strings.Contains(refused.message, "the task has 101 steps and sidecars and the limit is 100") {
 		t.Errorf("%.200v", refused)
 	}
 }
@@ -135,12 +135,12 @@ func TestFaultsAreFoundInTime(t *testing.T) {
 // entrypoint.
 func TestNothingIsMountedOverOurDirectories(t *testing.T) {
 	for spec, want := range map[string]string{
-		"taskSpec: {steps: [{image: x, script: x, volumeMounts: [{name: v, mountPath: tekton/run}]}]}":                                                                                                    `spec.taskSpec.steps[0].volumeMounts[0].mountPath: Invalid value: "tekton/run": what is under /tekton is for the controller's own files, but for /tekton/home: choose another mountPath`,
-		"taskSpec: {sidecars: [{image: x, volumeMounts: [{name: v, mountPath: ./tekton/bin}]}], steps: [{image: x, script: x}]}":                                                                          `spec.taskSpec.sidecars[0].volumeMounts[0].mountPath: Invalid value: "./tekton/bin": what is under /tekton is for the controller's own files, but for /tekton/home: choose another mountPath`,
-		"workspaces: [{name: w, emptyDir: {}}]\ntaskSpec: {workspaces: [{name: w, mountPath: /tekton/run}], steps: [{image: x, script: x}]}":                                                              `spec.taskSpec.workspaces[0].mountPath: Invalid value: "/tekton/run": /tekton/run is for the controller's own files: choose another mountPath`,
-		"workspaces: [{name: ../tekton/bin, emptyDir: {}}]\ntaskSpec: {steps: [{image: x, script: x}]}":                                                                                                   `spec.taskSpec.workspaces[0].mountPath: Invalid value: "/tekton/bin": /tekton/bin is for the controller's own files: choose another mountPath`,
-		"workspaces: [{name: w, emptyDir: {}}]\ntaskSpec: {workspaces: [{name: w}], steps: [{image: x, script: x, workspaces: [{name: w, mountPath: //tekton/steps/step-a}]}]}":                           `spec.taskSpec.steps[0].workspaces[0].mountPath: Invalid value: "//tekton/steps/step-a": //tekton/steps/step-a is for the controller's own files: choose another mountPath`,
-		"workspaces: [{name: w, emptyDir: {}}]\ntaskSpec: {workspaces: [{name: w}], sidecars: [{name: s, image: x, workspaces: [{name: w, mountPath: tekton/scripts}]}], steps: [{image: x, script: x}]}": `spec.taskSpec.sidecars[0].workspaces[0].mountPath: Invalid value: "tekton/scripts": tekton/scripts is for the controller's own files: choose another mountPath`,
+		"taskSpec: {steps: [{image: x, script: x, volumeMounts: [{name: v, mountPath: tekton/run}]}]}":                                                                                                    `spec.taskSpec.steps[0].volumeMounts[0].mountPath: Invalid value: "tekton/run": paths under /tekton are reserved, except /tekton/home: choose another mountPath`,
+		"taskSpec: {sidecars: [{image: x, volumeMounts: [{name: v, mountPath: ./tekton/bin}]}], steps: [{image: x, script: x}]}":                                                                          `spec.taskSpec.sidecars[0].volumeMounts[0].mountPath: Invalid value: "./tekton/bin": this path is reserved: choose another mountPath`,
+		"workspaces: [{name: w, emptyDir: {}}]\ntaskSpec: {workspaces: [{name: w, mountPath: /tekton/run}], steps: [{image: x, script: x}]}":                                                              `spec.taskSpec.workspaces[0].mountPath: Invalid value: "/tekton/run": /tekton/run is reserved: choose another mountPath`,
+		"workspaces: [{name: ../tekton/bin, emptyDir: {}}]\ntaskSpec: {steps: [{image: x, script: x}]}":                                                                                                   `spec.taskSpec.workspaces[0].mountPath: Invalid value: "/tekton/bin": /tekton/bin is reserved: choose another mountPath`,
+		"workspaces: [{name: w, emptyDir: {}}]\ntaskSpec: {workspaces: [{name: w}], steps: [{image: x, script: x, workspaces: [{name: w, mountPath: //tekton/steps/step-a}]}]}":                           `spec.taskSpec.steps[0].workspaces[0].mountPath: Invalid value: "//tekton/steps/step-a": //tekton/steps/step-a is reserved: choose another mountPath`,
+		"workspaces: [{name: w, emptyDir: {}}]\ntaskSpec: {workspaces: [{name: w}], sidecars: [{name: s, image: x, workspaces: [{name: w, mountPath: tekton/scripts}]}], steps: [{image: x, script: x}]}": `spec.taskSpec.sidecars[0].workspaces[0].mountPath: Invalid value: "tekton/scripts": tekton/scripts is reserved: choose another mountPath`,
 		"workspaces: [{name: w, emptyDir: {}}]\ntaskSpec: {workspaces: [{name: w, mountPath: /tekton/home}], steps: [{image: x, script: x}]}":                                                             "",
 		"workspaces: [{name: w, emptyDir: {}}]\ntaskSpec: {workspaces: [{name: w, mountPath: /tekton/custom}], steps: [{image: x, script: x}]}":                                                           "",
 		"workspaces: [{name: w, emptyDir: {}}]\ntaskSpec: {workspaces: [{name: w, mountPath: /workspace}], steps: [{image: x, script: x}]}":                                                               "",

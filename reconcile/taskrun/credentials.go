@@ -4,8 +4,8 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
+	"encoding/json"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -37,6 +37,8 @@ const (
 type credential struct {
 	Secret string
 	Flags  []string // of the entrypoint
+
+	NoKnownHosts bool // an SSH Secret without known_hosts
 }
 
 // observeCredentials finds what the pod's ServiceAccount has for git and registries.
@@ -55,26 +57,26 @@ func (r *Reconciler) observeCredentials(ctx context.Context, o *observation) err
 		return nil
 	}
 	var known bool
-	if o.Credentials, known = r.recall.credentials(o.Run, names, time.Now()); known {
+	if o.Credentials, known = r.memory.credentials(o.Run, names, time.Now()); known {
 		return nil
 	}
 	for _, name := range names {
 		secret, err := r.parts.Client.GetSecret(ctx, types.NamespacedName{Namespace: o.Run.Namespace, Name: name})
 		switch {
 		case apierrors.IsNotFound(err):
-			r.warn(o.Run, "FailedToRetrieveSecret", fmt.Sprintf("ServiceAccount %q lists a secret %q that is not there", account.Name, name))
+			r.warn(o.Run, "FailedToRetrieveSecret", fmt.Sprintf("ServiceAccount %q lists Secret %q, which does not exist: create it, or remove the entry", account.Name, name))
 		case apierrors.IsForbidden(err):
-			o.NoSecret = fmt.Errorf("the run waits until the controller may read the secrets that ServiceAccount %q lists: %w", account.Name, err)
+			o.NoSecret = fmt.Errorf("waiting for RBAC permission to get the Secrets that ServiceAccount %q lists: %w", account.Name, err)
 			return nil
 		case err != nil:
 			return fmt.Errorf("get Secret: %w", err)
 		default:
-			if flags := credentialFlags(secret); len(flags) > 0 {
-				o.Credentials = append(o.Credentials, credential{name, flags})
+			if flags := credentialFlags(secret); len(flags) > 0 || lacksKnownHosts(secret) && o.config.RequireKnownHosts {
+				o.Credentials = append(o.Credentials, credential{name, flags, lacksKnownHosts(secret)})
 			}
 		}
 	}
-	r.recall.keep(o.Run, names, o.Credentials, time.Now())
+	r.memory.keepCredentials(o.Run, names, o.Credentials, time.Now())
 	return nil
 }
 
@@ -105,9 +107,7 @@ func (r *Reconciler) account(ctx context.Context, o *observation) (*corev1.Servi
 }
 
 func (r *Reconciler) warn(run *crds.TaskRun, reason, message string) {
-	if r.parts.Recorder != nil {
-		r.parts.Recorder.Event(objectReference(run), corev1.EventTypeWarning, reason, message)
-	}
+	r.runs.Event(run, corev1.EventTypeWarning, reason, message)
 }
 
 // credentialFlags tell the entrypoint what a secret is for; none if it is for
@@ -115,10 +115,15 @@ func (r *Reconciler) warn(run *crds.TaskRun, reason, message string) {
 func credentialFlags(secret *corev1.Secret) []string {
 	var flags []string
 	add := func(flag, prefix string) {
-		for _, key := range slices.Sorted(maps.Keys(secret.Annotations)) {
-			if strings.HasPrefix(key, prefix) {
-				flags = append(flags, flag, secret.Name+"="+secret.Annotations[key])
+		var urls []string
+		for key, url := range secret.Annotations {
+			if strings.HasPrefix(key, prefix) && url != "" {
+				urls = append(urls, url)
 			}
+		}
+		slices.Sort(urls)
+		for _, url := range slices.Compact(urls) {
+			flags = append(flags, flag, secret.Name+"="+url)
 		}
 	}
 	switch secret.Type {
@@ -145,7 +150,7 @@ func (b blueprint) credentialVolumes() []corev1.Volume {
 		}})
 	}
 	for i := range b.spec.Steps {
-		if len(b.credentials) > 0 {
+		if b.needsCredentialsDir(i) {
 			home := emptyDir(credentialVolume + strconv.Itoa(i))
 			home.EmptyDir.Medium = corev1.StorageMediumMemory
 			volumes = append(volumes, home)
@@ -154,12 +159,22 @@ func (b blueprint) credentialVolumes() []corev1.Volume {
 	return volumes
 }
 
+// needsCredentialsDir reports whether a step gets a writable $(credentials.path). Without
+// credentials the volume is added only if the step names the path, which saves a mount.
+func (b blueprint) needsCredentialsDir(step int) bool {
+	if len(b.credentials) > 0 {
+		return true
+	}
+	raw, err := json.Marshal([]any{b.spec.Steps[step], b.spec.StepTemplate, podTemplate(b.run, b.config).Env})
+	return !b.config.DisableCredentials && (err != nil || strings.Contains(string(raw), credentialsDir))
+}
+
 func (b blueprint) credentialMounts(step int) []corev1.VolumeMount {
 	var mounts []corev1.VolumeMount
 	for _, c := range b.credentials {
 		mounts = append(mounts, corev1.VolumeMount{Name: secretVolumeName(c.Secret), MountPath: credentialSecretsDir + "/" + c.Secret, ReadOnly: true})
 	}
-	if len(mounts) > 0 {
+	if b.needsCredentialsDir(step) {
 		mounts = append(mounts, corev1.VolumeMount{Name: credentialVolume + strconv.Itoa(step), MountPath: credentialsDir})
 	}
 	return mounts

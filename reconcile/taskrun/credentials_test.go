@@ -69,7 +69,7 @@ func TestForbiddenSecretIsTold(t *testing.T) {
 	c.server.faults[0] = forbidden
 	result := c.reconcile()
 	said := c.server.run.Succeeded()
-	if said.Status != corev1.ConditionUnknown || said.Reason != "Pending" || !strings.Contains(said.Message, `waits until the controller may read the secrets that ServiceAccount "builder" lists: not for you`) {
+	if said.Status != corev1.ConditionUnknown || said.Reason != "Pending" || !strings.Contains(said.Message, `RBAC permission to get the Secrets that ServiceAccount "builder" lists: not for you`) {
 		t.Errorf("%+v", said)
 	}
 	if result.RequeueAfter <= 0 || c.pod() != nil {
@@ -126,8 +126,8 @@ func TestSecretsOfARunThatWaitsAreReadOnceAMinute(t *testing.T) {
 		if pod := c.pod(); pod == nil || !strings.Contains(fmt.Sprint(pod.Spec.Containers[0].Args), "-basic-git git=https://x") {
 			t.Errorf("the pod has not what was read before: %v", pod)
 		}
-		if len(c.rec.recall.of) != 0 {
-			t.Errorf("of a run that does not wait any more %v is remembered", c.rec.recall.of)
+		if len(c.rec.memory.get(c.key()).secrets.names) != 0 {
+			t.Errorf("of a run that does not wait any more %v is remembered", c.rec.memory.get(c.key()).secrets.names)
 		}
 	})
 }

@@ -32,13 +32,13 @@ func (c Config) resources(container string, own corev1.ResourceRequirements) cor
 	if len(own.Requests) > 0 || len(own.Limits) > 0 || len(own.Claims) > 0 {
 		return own
 	}
-	if named, ok := c.ContainerResources[container]; ok && container != resourcesOfAll {
+	if named := c.ContainerResources[container]; named.Size() > 0 && container != resourcesOfAll {
 		return named
 	}
 	best := resourcesOfAll
-	for key := range c.ContainerResources {
+	for key, resources := range c.ContainerResources {
 		prefix, isPrefix := strings.CutPrefix(key, resourcesOfPrefix)
-		if isPrefix && strings.HasPrefix(container, prefix+"-") && (best == resourcesOfAll || len(key) > len(best)) {
+		if isPrefix && resources.Size() > 0 && strings.HasPrefix(container, prefix+"-") && (best == resourcesOfAll || len(key) > len(best)) {
 			best = key
 		}
 	}

@@ -19,8 +19,8 @@
 //     refuses a second one; a pod is adopted if its controller has the run's UID,
 //     and for no other reason. Another's pod of that name fails the run, unless it
 //     is on its way out; then it is waited for.
-//  2. What is run is written down before it is run. status.taskSpec, startTime
-//     and podName are stored before the pod is created, so a crash between any
+//  2. What is run is written down before it is run. status.taskSpec and startTime
+//     are stored before the pod is created (podName after it), so a crash between any
 //     two calls is followed by the same pod of the same spec. A Task that is
 //     edited or deleted in mid-run changes nothing.
 //  3. Every call may be repeated. A write carries the resource version it is based
@@ -44,7 +44,7 @@
 //  7. Text put in for $(...) is never looked at again: not here, not when the pod is
 //     made of what was written down, and not by the entrypoint.
 //  8. What is not served is refused by name, never passed over.
-//  9. A one-step run costs four API calls, one more if it refers to a Task whose
+//  9. A one-step run costs five API calls, one more if it refers to a Task whose
 //     labels it takes over, one for each claim it has made, and one for each secret
 //     that its ServiceAccount lists: events, and trouble, aside.
 //  10. What is in a secret is in no plan, log, event or status. A plan knows what a
@@ -60,9 +60,7 @@
 // That a pod is never replaced: in ModeAuto a pod that cannot mount the image of
 // the entrypoint is deleted before any step has begun, and made again with an
 // init container. That a status shows each state of each step: what happens
-// between two looks is seen as one change. That no result is lost in a pod that a
-// webhook has put containers into: the kubelet then keeps less of each message
-// than the steps were told.
+// between two looks is seen as one change.
 //
 // # Goroutines
 //

@@ -46,7 +46,8 @@ func (d decision) ended(status crds.TaskRunStatus, condition crds.Condition) crd
 		status.StartTime = d.startTime()
 	}
 	status.CompletionTime = reconcile.CompletionTime(d.now, *status.StartTime)
-	if condition.Status == corev1.ConditionFalse {
+	// As in Tekton, steps keep their state after a config error: it names the missing object.
+	if condition.Status == corev1.ConditionFalse && condition.Reason != string(crds.TaskRunReasonCreateContainerConfigError) {
 		status.Steps = endSteps(status.Steps, condition.Reason, *status.CompletionTime)
 	}
 	status.Sidecars = endSidecars(status.Sidecars, condition.Reason, *status.CompletionTime)
@@ -99,7 +100,7 @@ func (d decision) retry(status crds.TaskRunStatus, condition crds.Condition) Pla
 		status.Annotations = d.claimsUsed()
 	}
 	status.StartTime, status.CompletionTime, status.PodName = nil, nil, ""
-	status.Steps, status.Sidecars, status.Results = nil, nil, nil
+	status.Steps, status.Sidecars, status.Results, status.Artifacts = onlyProvenance(status.Steps), nil, nil, nil
 	p := d.write("the attempt failed and another follows: "+condition.Reason, d.set(status, ongoing(crds.TaskRunReasonToBeRetried, condition.Message)))
 	p.Requeue = time.Millisecond
 	return p

@@ -1,6 +1,7 @@
 package taskrun
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -14,7 +15,7 @@ import (
 // follow brings the status of the run up to that of its pod.
 func (d decision) follow() Plan {
 	pod := d.Pod
-	if because := imageVolumeTrouble(pod, d.config); because != "" && d.MayFallBack && pod.DeletionTimestamp == nil {
+	if because := imageVolumeTrouble(pod, d.Told, d.config); because != "" && d.MayFallBack && pod.DeletionTimestamp == nil {
 		return d.fallBack(because)
 	}
 	status := d.adopt()
@@ -23,6 +24,9 @@ func (d decision) follow() Plan {
 	case pod.DeletionTimestamp != nil && unbegun:
 		return Plan{Why: "the pod is being deleted", Requeue: d.poll(d.untilTimeout(status))}
 	case complete(pod):
+		if wait := evictionWait(pod, d.now); wait > 0 {
+			return Plan{Why: "a step received a signal, and the pod may yet report an eviction", Requeue: d.poll(wait)}
+		}
 		return d.judge(status)
 	case pod.DeletionTimestamp != nil:
 		// Written down now, since the pod may vanish before it is looked at again,
@@ -36,17 +40,23 @@ func (d decision) follow() Plan {
 	if straw != nil {
 		return d.giveUp(status, straw.refusal(d.Run))
 	}
+	var p Plan
 	if isPending(pod) && !podBegun(pod) {
-		return d.awaitClaims(status, d.await(status, until))
+		p = d.awaitClaims(status, d.withUnblock(d.await(status, until)))
+	} else if p = d.running("steps are running", status); !until.IsZero() {
+		p.Requeue = reconcile.Soonest(p.Requeue, until.Sub(d.now))
 	}
-	return d.running("steps are running", status)
+	if needsReadyMark(pod) && !p.asks() {
+		p.Actions = append(p.Actions, MarkPodReady{pod.Name, pod.UID})
+	}
+	return p
 }
 
 // fallBack replaces a pod that cannot mount the entrypoint's image. All new pods are made
 // otherwise then, which is not done on the word of a cache: the pod may have begun.
 func (d decision) fallBack(because string) Plan {
 	if !d.PodSought {
-		return Plan{Why: "the pod cannot mount the entrypoint's image, as the cache has it", FindPod: true}
+		return Plan{Why: "the pod cannot mount the entrypoint's image, according to the cache", FindPod: true}
 	}
 	return Plan{
 		Why:     "the pod cannot mount the entrypoint's image",
@@ -62,7 +72,11 @@ func (d decision) running(why string, status crds.TaskRunStatus) Plan {
 		status.Steps = findResults(d.Pod, nil).ofSteps(status.TaskSpec, status.Steps)
 	}
 	status.Sidecars = sidecarStates(d.Pod)
-	status = d.set(status, ongoing(crds.TaskRunReasonRunning, "Not all Steps in the Task have finished executing"))
+	condition := ongoing(crds.TaskRunReasonRunning, "Not all Steps in the Task have finished executing")
+	if isPending(d.Pod) && len(holds(d.Pod)) > 0 {
+		condition, _ = pending(d.Pod)
+	}
+	status = d.set(status, condition)
 	p := d.write(why, status)
 	p.Requeue = d.poll(d.untilTimeout(status))
 	return p
@@ -119,8 +133,8 @@ func (d decision) judge(status crds.TaskRunStatus) Plan {
 		found := findResults(d.Pod, d.ResultsLog)
 		status.Steps = found.ofSteps(status.TaskSpec, status.Steps)
 		harvest := gather(status.TaskSpec, found)
-		status.Results = harvest.results
-		if wrong := harvest.refusal(maxSize(d.Pod)); wrong != nil && condition.Status == corev1.ConditionTrue {
+		status.Results, status.Artifacts = harvest.results, found.artifacts
+		if wrong := cmp.Or(truncatedResults(d.Pod, status.TaskSpec, found), harvest.refusal(maxSize(d.Pod))); wrong != nil && condition.Status == corev1.ConditionTrue {
 			condition = failure(wrong.reason, wrong.message)
 		}
 	}
@@ -134,10 +148,13 @@ func (d decision) judge(status crds.TaskRunStatus) Plan {
 // watch may stand still, and the pod have begun.
 func (d decision) giveUp(status crds.TaskRunStatus, r *refusal) Plan {
 	if !d.PodSought {
-		return Plan{Why: "the pod will not start, as the cache has it: " + string(r.reason), FindPod: true}
+		return Plan{Why: "the pod will not start, according to the cache: " + string(r.reason), FindPod: true}
 	}
 	status.Steps = stepStates(d.Pod, status.Steps)
 	status.Sidecars = sidecarStates(d.Pod)
+	if podBegun(d.Pod) { // keep its logs
+		return d.finish(status, failure(r.reason, r.message), StopPod{d.Pod.Name, d.Pod.UID})
+	}
 	return d.finish(status, failure(r.reason, r.message), d.removeUnbegun())
 }
 

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	"github.com/google/go-containerregistry/pkg/authn"
 	"github.com/google/go-containerregistry/pkg/name"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -40,7 +39,7 @@ func FuzzLabelsAndAnnotations(f *testing.F) {
 			t.Error("kubectl would take the pod for its own")
 		}
 		before := run.DeepCopy() // of its metadata: the rest has none
-		if taken := (decision{observation: observation{Run: run, Task: task}}).fromTask(); taken != nil {
+		if taken := (decision{observation: observation{Run: run, Task: task}}).inheritedMetadata(); taken != nil {
 			for k := range taken.Labels {
 				if _, own := before.Labels[k]; own && k != labelTask {
 					t.Errorf("the Task's label %q takes the place of the run's", k)
@@ -76,7 +75,7 @@ func FuzzSecretAnnotations(f *testing.F) {
 		if len(flags)%2 != 0 {
 			t.Fatalf("%q", flags)
 		}
-		args := blueprint{credentials: []credential{{"s", flags}}}.credentialArgs()
+		args := blueprint{credentials: []credential{{Secret: "s", Flags: flags}}}.credentialArgs()
 		for i := 0; i < len(flags); i += 2 {
 			if !strings.HasPrefix(flags[i], "-") || flags[i+1] != "s" && !strings.HasPrefix(flags[i+1], "s=") {
 				t.Errorf("%q", flags[i:i+2])
@@ -113,46 +112,24 @@ func FuzzNames(f *testing.F) {
 	})
 }
 
-// A login goes to the registry that it is for, whatever an image or a secret is called.
+// Every lookup goes to the mirror, whatever the image is called.
 func FuzzImageReferences(f *testing.F) {
-	f.Add("busybox", "docker.io")
-	f.Add("ghcr.io/a/b@sha256:"+strings.Repeat("a", 64), "*.io/a")
-	f.Add("registry.example.com:5000/x:latest", "https://registry.example.com:5000/v2/")
-	f.Add("evil.com/docker.io/x", "docker.io")
-	f.Add("a.b/c", "[/c")
+	f.Add("busybox")
+	f.Add("ghcr.io/a/b@sha256:" + strings.Repeat("a", 64))
+	f.Add("registry.example.com:5000/x:latest")
+	f.Add("evil.com/docker.io/x")
+	f.Add("a.b/c")
 	mirror, err := NewRegistry(RegistryConfig{Mirror: "http://mirror:5000"})
 	if err != nil {
 		f.Fatal(err)
 	}
-	f.Fuzz(func(t *testing.T, image, key string) {
+	f.Fuzz(func(t *testing.T, image string) {
 		ref, err := name.ParseReference(image, name.WeakValidation)
 		if err != nil {
 			return
 		}
 		if at := mirror.where(ref).Context().RegistryStr(); at != "mirror:5000" {
 			t.Errorf("%q is asked for at %s", image, at)
-		}
-		raw, err := json.Marshal(map[string]any{"auths": map[string]any{key: map[string]string{"username": "me", "password": "secret"}}})
-		if err != nil {
-			t.Fatal(err)
-		}
-		chain := newKeychain([]corev1.Secret{{Type: corev1.SecretTypeDockerConfigJson, Data: map[string][]byte{corev1.DockerConfigJsonKey: raw}}})
-		login, err := chain.Resolve(ref.Context())
-		if err != nil || login == authn.Anonymous {
-			return
-		}
-		host := ref.Context().RegistryStr()
-		for key := range chain {
-			for_, rest, _ := strings.Cut(key, "/")
-			if strings.ContainsAny(for_, `*?[\`) {
-				if strings.Count(for_, ".") != strings.Count(host, ".") {
-					t.Errorf("the login for %q goes to %s", key, host)
-				}
-				continue
-			}
-			if for_ != host || !strings.HasPrefix(ref.Context().RepositoryStr()+"/", strings.TrimSuffix(rest, "/")+"/") && rest != "" {
-				t.Errorf("the login for %q goes to %s", key, ref.Context())
-			}
 		}
 	})
 }

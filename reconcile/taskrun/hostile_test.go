@@ -36,7 +36,7 @@ func TestNamesAreOnlyNames(t *testing.T) {
 	}
 }
 
-// A parameter's value is text, wherever it is put and whatever it holds.
+// A result in a parameter is text, wherever it is put and whatever it holds.
 func TestValuesAreText(t *testing.T) {
 	for _, value := range []string{"$(params.secret)", "$(params.secret[*])", "$(workspaces.w.path)", "$(context.taskRun.uid)", "$(results.r.path)", "$(steps.a.results.r)", "$$(params.secret)", "$(params."} {
 		run := parseRun(t, `
@@ -48,6 +48,7 @@ taskSpec:
   - {name: b, image: x, script: "$(params.sly)|$(params.sly)secret)", env: [{name: A, value: $(params.sly)}], args: [$(params.sly)]}
 `)
 		run.Spec.Params = crds.Params{{Name: "sly", Value: crds.NewString(value)}, {Name: "secret", Value: crds.NewString("canary")}}
+		paramsFromResults(run)
 		spec, refused := resolve(run, nil, nil, Config{})
 		if refused != nil {
 			t.Fatal(refused)

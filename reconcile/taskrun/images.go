@@ -84,7 +84,7 @@ func (b blueprint) resolveCommands(steps []mergedStep) error {
 	return nil
 }
 
-var errNothingToRun = errors.New("the image names nothing to run")
+var errNothingToRun = errors.New("the image has no entrypoint or command")
 
 func (s *mergedStep) take(answer imageAnswer) error {
 	if answer.Err != nil {
@@ -103,9 +103,9 @@ func (s *mergedStep) take(answer imageAnswer) error {
 func (b blueprint) without(step, image string, err error) error {
 	if errors.Is(err, ErrNoImage) || errors.Is(err, errNothingToRun) {
 		return &refusal{crds.TaskRunReasonPodCreationFailed, fmt.Sprintf(
-			"failed to create task run pod %q: step %q has neither command nor script, and what its image %q runs cannot be found out: %v", b.run.Name, step, image, err)}
+			"failed to create task run pod %q: step %q has neither command nor script, and the entrypoint of image %q cannot be determined; set command or script: %v", b.run.Name, step, image, err)}
 	}
-	return fmt.Errorf("step %q has neither command nor script, and what its image %q runs could not be looked up: %w", step, image, err)
+	return fmt.Errorf("step %q has neither command nor script, and the entrypoint of image %q could not be looked up: %w", step, image, err)
 }
 
 func appendOnce(list []string, s string) []string {

@@ -1,6 +1,7 @@
 package taskrun
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -8,6 +9,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // Mode says how the entrypoint gets into the pods of runs.
@@ -27,29 +29,35 @@ const (
 // Nodes get replaced; a cluster that has learned them is to be used so.
 const fallbackFor = 10 * time.Minute
 
-// An injector remembers, in ModeAuto, that image volumes do not work. The
-// memory is a convenience: without it each run would find out by itself.
+// An injector remembers, in ModeAuto, where image volumes do not work. Without that
+// memory each run would find out by itself.
 type injector struct {
-	mu    sync.Mutex
-	until time.Time // image volumes are not tried before
+	mu sync.Mutex
+	// until is when to try image volumes again, by namespace. Admission policies apply to
+	// one namespace, and a node's failure to metav1.NamespaceAll.
+	until map[string]time.Time
 }
 
-func (i *injector) mode(configured Mode, now time.Time) (mode Mode, mayFallBack bool) {
+func (i *injector) mode(configured Mode, namespace string, now time.Time) (mode Mode, mayFallBack bool) {
 	if configured == ModeInitContainer || configured == ModeImageVolume {
 		return configured, false
 	}
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	if now.Before(i.until) {
+	if now.Before(i.until[namespace]) || now.Before(i.until[metav1.NamespaceAll]) {
 		return ModeInitContainer, true
 	}
 	return ModeImageVolume, true
 }
 
-func (i *injector) fallBack(now time.Time) {
+func (i *injector) fallBack(namespace string, now time.Time) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	i.until = now.Add(fallbackFor)
+	if i.until == nil {
+		i.until = map[string]time.Time{}
+	}
+	maps.DeleteFunc(i.until, func(_ string, until time.Time) bool { return until.Before(now) })
+	i.until[namespace] = now.Add(fallbackFor)
 }
 
 // usesImageVolume tells by the pod itself, which may be older than this process.
@@ -65,10 +73,17 @@ func usesImageVolume(pod *corev1.Pod) bool {
 // imageVolumeTrouble says why the entrypoint's image volume keeps the pod from
 // starting; empty if it does not. A runtime that does not know image volumes
 // fails to create the container, or starts it without the mount so that there is
-// nothing to execute.
-func imageVolumeTrouble(pod *corev1.Pod, c Config) string {
-	if !usesImageVolume(pod) || podBegun(pod) {
+// nothing to execute. A kubelet without the feature reports it only in events.
+func imageVolumeTrouble(pod *corev1.Pod, events inquiry, c Config) string {
+	switch {
+	case podBegun(pod):
 		return ""
+	case lostImageVolume(pod):
+		return "admission removed the image source of volume " + binVolume
+	case !usesImageVolume(pod):
+		return ""
+	case events.pod == pod.UID && strings.Contains(events.trouble, `"`+binVolume+`" err=no volume plugin matched`):
+		return events.trouble
 	}
 	for _, h := range holds(pod) {
 		if h.reason == waitCreateError || h.reason == waitRunError {
@@ -86,8 +101,23 @@ func imageVolumeTrouble(pod *corev1.Pod, c Config) string {
 	return ""
 }
 
-// refusesImageVolume tells a server without image volumes: it drops the field it
-// does not know and then finds the pod's first volume to be of no kind.
-func refusesImageVolume(err error) bool {
-	return apierrors.IsInvalid(err) && strings.Contains(err.Error(), "spec.volumes[0]")
+// lostImageVolume reports whether the entrypoint's volume is an emptyDir that no init
+// container fills. The API server defaults a volume without a source to emptyDir.
+func lostImageVolume(pod *corev1.Pod) bool {
+	fills := func(c corev1.Container) bool {
+		return slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name == binVolume && !m.ReadOnly })
+	}
+	return !slices.ContainsFunc(pod.Spec.InitContainers, fills) &&
+		slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.Name == binVolume && v.EmptyDir != nil })
+}
+
+// mayRejectImageVolume reports whether the image volume could be why a pod was rejected.
+// A policy's message is free text, so only a pod without that volume can confirm it.
+func mayRejectImageVolume(err error) bool {
+	if isQuotaExceeded(err) || apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) ||
+		strings.Contains(err.Error(), "error looking up service account") {
+		return false
+	}
+	return apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err) ||
+		strings.Contains(err.Error(), "denied the request")
 }

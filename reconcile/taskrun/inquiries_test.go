@@ -17,7 +17,7 @@ func (c *cluster) scheduled() {
 
 // A pod takes longer to start than is usual. What the run says of it comes back as news of
 // the run, and somebody writes to it 20 times a second besides: the events are read when
-// there is something to say, and then every quarter of a minute, and the run says once
+// there is something to say, and then at growing intervals, and the run says once
 // what they tell.
 func TestNewsOfARunDoNotHaveEventsReadAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -36,7 +36,7 @@ func TestNewsOfARunDoNotHaveEventsReadAgain(t *testing.T) {
 			time.Sleep(50 * time.Millisecond)
 			c.reconcile()
 		}
-		if got, want := verbs(c.server.calls[begun+2:]), "list events, list events"; got != want {
+		if got, want := verbs(c.server.calls[begun+2:]), "list events"; got != want {
 			t.Errorf("in 44 seconds it costs %s, and not %s", got, want)
 		}
 		if said := c.server.run.Succeeded().Message; !strings.Contains(said, c.server.warning) {
@@ -47,8 +47,23 @@ func TestNewsOfARunDoNotHaveEventsReadAgain(t *testing.T) {
 		c.settle(nil)
 		c.kubelet(ended(0))
 		c.settle(nil)
-		if got, want := verbs(c.server.calls[begun:]), "patch taskrun/status, patch taskrun/status"; got != want || len(c.rec.inquiries.of) != 0 {
-			t.Errorf("then it costs %s, and not %s, and remembered are %v", got, want, c.rec.inquiries.of)
+		if got, want := verbs(c.server.calls[begun:]), "patch taskrun/status, patch taskrun/status"; got != want || c.rec.memory.get(c.key()).events != (inquiry{}) {
+			t.Errorf("then it costs %s, and not %s, and remembered are %v", got, want, c.rec.memory.get(c.key()))
+		}
+	})
+}
+
+func TestASilentPodCostsEightEventListsInItsFirstHour(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t, oneStep)
+		c.settle(nil)
+		c.scheduled()
+		for range 59 * 4 {
+			time.Sleep(15 * time.Second)
+			c.settle(nil)
+		}
+		if got := c.asked("list events"); got != 8 {
+			t.Errorf("events were listed %d times, want 8", got)
 		}
 	})
 }
@@ -106,12 +121,12 @@ func TestAnInquiryEndsWithItsRun(t *testing.T) {
 		c.scheduled()
 		time.Sleep(8 * time.Second)
 		c.settle(nil)
-		if len(c.rec.inquiries.of) != 1 {
-			t.Fatalf("remembered are %v", c.rec.inquiries.of)
+		if c.rec.memory.get(c.key()).events == (inquiry{}) {
+			t.Fatalf("remembered are %v", c.rec.memory.get(c.key()))
 		}
 		c.rec.RunEnded(c.key())
-		if len(c.rec.inquiries.of) != 0 {
-			t.Errorf("remembered are %v", c.rec.inquiries.of)
+		if c.rec.memory.get(c.key()).events != (inquiry{}) {
+			t.Errorf("remembered are %v", c.rec.memory.get(c.key()))
 		}
 	})
 }

@@ -1,63 +1,67 @@
 package taskrun
 
 import (
-	"maps"
-	"slices"
-
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 )
 
-// shareDefaults gives steps that request nothing their part of what a LimitRange
-// has containers request by default. The API server would give each of them the
-// whole, and a pod of ten steps, which take turns, would request it ten times. The
-// rest (limits, what sidecars get, what is out of bounds) is the API server's to do.
+// shareDefaults divides the namespace's default request among the steps that request
+// nothing. Steps run one at a time, but the API server would give each the whole
+// default, or its limit, and the scheduler would add them up. Limits, sidecars and
+// other resources are left to the API server.
 func shareDefaults(steps []mergedStep, ranges []corev1.LimitRange) {
-	defaults := defaultRequests(ranges, len(steps))
-	for i := range steps {
-		resources := &steps[i].container.Resources
-		for name, request := range defaults {
-			_, requested := resources.Requests[name]
-			_, limited := resources.Limits[name] // then that is the request, too
-			if requested || limited {
-				continue
-			}
-			resources.Requests = overList(resources.Requests, corev1.ResourceList{name: request})
-		}
-	}
-}
-
-// defaultRequests is the least that each of n steps must request: the smallest
-// share of a default, but no less than any range allows.
-func defaultRequests(ranges []corev1.LimitRange, n int) corev1.ResourceList {
-	shares, least := corev1.ResourceList{}, corev1.ResourceList{}
+	var items []corev1.LimitRangeItem
 	for _, r := range ranges {
 		for _, item := range r.Spec.Limits {
-			if item.Type != corev1.LimitTypeContainer {
-				continue
-			}
-			for name, quantity := range item.DefaultRequest {
-				if _, ratio := item.MaxLimitRequestRatio[name]; !ratio { // a share would be too far below the limit
-					keep(shares, name, divide(name, quantity, n), func(c int) bool { return c < 0 })
-				}
-			}
-			for name, quantity := range item.Min {
-				keep(least, name, quantity, func(c int) bool { return c > 0 })
+			if item.Type == corev1.LimitTypeContainer {
+				items = append(items, item)
 			}
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(shares)) {
-		if quantity, ok := least[name]; ok {
-			keep(shares, name, quantity, func(c int) bool { return c > 0 })
+	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory, corev1.ResourceEphemeralStorage} {
+		request := defaultRequest(items, name, len(steps))
+		for i := range steps {
+			resources := &steps[i].container.Resources
+			if own := resources.Requests[name]; own.IsZero() && !request.IsZero() && admissible(items, name, request, resources.Limits) {
+				resources.Requests = overList(resources.Requests, corev1.ResourceList{name: request})
+			}
 		}
 	}
-	return shares
 }
 
-// keep puts the quantity into the list if it compares so with the one there.
-func keep(list corev1.ResourceList, name corev1.ResourceName, quantity resource.Quantity, better func(int) bool) {
-	old, ok := list[name]
-	if !ok || better(quantity.Cmp(old)) {
-		list[name] = quantity
+// defaultRequest returns one step's share of the smallest default request, raised to
+// the largest minimum.
+func defaultRequest(items []corev1.LimitRangeItem, name corev1.ResourceName, steps int) resource.Quantity {
+	var request resource.Quantity
+	for _, item := range items {
+		if q := item.DefaultRequest[name]; !q.IsZero() && (request.IsZero() || q.Cmp(request) < 0) {
+			request = q
+		}
 	}
+	request = divide(name, request, max(steps, 1))
+	for _, item := range items {
+		if q := item.Min[name]; q.Cmp(request) > 0 {
+			request = q
+		}
+	}
+	return request
+}
+
+// admissible reports whether the API server accepts the request with these limits: it
+// must not exceed the limit, nor fall below it by more than maxLimitRequestRatio.
+func admissible(items []corev1.LimitRangeItem, name corev1.ResourceName, request resource.Quantity, limits corev1.ResourceList) bool {
+	limit, limited := limits[name]
+	if limited && request.Cmp(limit) > 0 {
+		return false
+	}
+	for _, item := range items {
+		if !limited {
+			limit = item.Default[name]
+		}
+		ratio, bounded := item.MaxLimitRequestRatio[name]
+		if bounded && float64(limit.MilliValue())*1000 > float64(request.MilliValue())*float64(ratio.MilliValue()) {
+			return false
+		}
+	}
+	return true
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -14,7 +15,7 @@ import (
 
 // A claim that was made for a run may be deleted under it. What an attempt has left in
 // it is lost then, and no later one is to work on an empty volume as if nothing had
-// happened (docs/decisions/0024). As long as no step has begun, there is nothing to lose.
+// happened (docs/decisions.md). As long as no step has begun, there is nothing to lose.
 
 // claimsAnnotation, in the status, says of an attempt that is over that it has begun,
 // and may have written to the run's claims. Its steps do not always tell: they may have
@@ -83,6 +84,8 @@ func mounted(pod *corev1.Pod, claims []string) []string {
 	})
 }
 
+const claimCheckInterval = 15 * time.Second
+
 // awaitClaims adds to what is done about a pending pod: a claim that was made for the run
 // or its pipeline, and that the scheduler has something against, is looked for, and the
 // attempt ends if it is gone. The scheduler alone is not believed: it may not have been
@@ -93,7 +96,7 @@ func (d decision) awaitClaims(status crds.TaskRunStatus, p Plan) Plan {
 	}
 	for _, name := range d.suspects(mounted(d.Pod, d.madeClaims())) {
 		p.Actions = append(p.Actions, FindClaim{name})
-		p.Requeue = reconcile.Soonest(p.Requeue, inquireEvery)
+		p.Requeue = reconcile.Soonest(p.Requeue, claimCheckInterval)
 	}
 	return p
 }
@@ -116,9 +119,9 @@ func (d decision) suspects(claims []string) []string {
 func (d decision) claimLost() *refusal {
 	of := "this run"
 	if slices.Contains(d.pipelineClaims(), d.LostClaim) {
-		of = "the pipeline that this run is of"
+		of = "the parent PipelineRun"
 	}
-	return &refusal{crds.TaskRunReasonClaimLost, fmt.Sprintf("the PersistentVolumeClaim %q, which was made for a workspace of %s, has been deleted, and what was in it is lost", d.LostClaim, of)}
+	return &refusal{crds.TaskRunReasonClaimLost, fmt.Sprintf("the PersistentVolumeClaim %q, created for a workspace of %s, has been deleted and its data is lost; start a new run", d.LostClaim, of)}
 }
 
 // unschedulable is why there is no node for the pod, in the scheduler's words.

@@ -10,7 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/internal/intime"
+	"millrace/internal/testing/intime"
 )
 
 // Long lists are merged by hand, and come out as apimachinery merges short ones.

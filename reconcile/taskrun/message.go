@@ -16,9 +16,11 @@ import (
 
 // What an entry of a termination message is about. The numbers are Tekton's.
 const (
-	entryTaskResult = 1
-	entryInternal   = 3
-	entryStepResult = 4
+	entryTaskResult    = 1
+	entryInternal      = 3
+	entryStepResult    = 4
+	entryStepArtifacts = 5
+	entryTaskArtifacts = 6
 )
 
 // compressedPrefix marks a message that was compressed (feature flag
@@ -119,6 +121,12 @@ type report struct {
 	results   []entry      // of the task, declared or not
 
 	stepResults []entry // of the step itself, likewise
+
+	stepArtifacts, taskArtifacts string // JSON as the step wrote it
+
+	signalled   bool   // the container received a signal while the command ran
+	tooLarge    string // the results that did not fit, with their sizes
+	resultError string // why a result could not be read
 }
 
 // readReport never fails: what cannot be understood is shown as it is.
@@ -140,6 +148,10 @@ func readReport(message string) report {
 			r.results = append(r.results, e)
 		case entryStepResult:
 			r.stepResults = append(r.stepResults, e)
+		case entryStepArtifacts:
+			r.stepArtifacts = e.Value
+		case entryTaskArtifacts:
+			r.taskArtifacts = e.Value
 		}
 	}
 	if len(visible) > 0 {
@@ -158,6 +170,12 @@ func (r *report) internal(e entry) {
 		}
 	case "Reason":
 		r.reason = e.Value
+	case "Signalled":
+		r.signalled = true
+	case "TooLarge":
+		r.tooLarge = e.Value
+	case "ResultError":
+		r.resultError = e.Value
 	case "ExitCode":
 		if code, err := strconv.ParseInt(e.Value, 10, 32); err == nil {
 			narrow := int32(code)

@@ -13,7 +13,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/crds/conversion"
 	"millrace/reconcile"
 	"millrace/reconcile/resolution"
 )
@@ -25,24 +24,16 @@ const PodSelector = labelTaskRun
 const (
 	labelTaskRun     = "tekton.dev/taskRun"
 	labelTaskRunUID  = "tekton.dev/taskRunUID"
-	labelTask        = "tekton.dev/task"
+	labelTask        = crds.LabelTask
 	labelPipelineRun = "tekton.dev/pipelineRun"
 	labelManagedBy   = "app.kubernetes.io/managed-by"
 
-	annotationRelease     = "pipeline.tekton.dev/release"
+	annotationRelease     = crds.AnnotationRelease
 	annotationReady       = "tekton.dev/ready"
 	annotationOnError     = "pipeline.tekton.dev/pipeline-task-on-error" // of the PipelineRun that made the run
 	annotationClaims      = "millrace.dev/pipeline-claims"               // of those that it has made for the run
 	annotationLastApplied = "kubectl.kubernetes.io/last-applied-configuration"
 )
-
-// staysWith tells annotations of an object that what is made of it does not get: what
-// kubectl compares the object with, what it says in another version, and what Tekton's
-// Chains and Results note on a run once they are done with it, so that one which had it
-// from its Task would be passed over.
-func staysWith(annotation string) bool {
-	return annotation == annotationLastApplied || conversion.Keeps(annotation) || crds.IsReservedAnnotation(annotation)
-}
 
 const (
 	stepPrefix    = "step-"
@@ -98,7 +89,7 @@ func taskName(run *crds.TaskRun) string {
 	case ref.Resolver == "":
 		return ref.Name
 	}
-	if key, err := resolution.Cluster(ref.ResolverRef, crds.KindTask, run.Namespace); err == nil && ref.Resolver == resolution.ClusterResolver {
+	if key, err := resolution.Cluster(resolverRef(run), crds.KindTask, run.Namespace); err == nil && ref.Resolver == resolution.ClusterResolver {
 		return key.Name
 	}
 	if name := run.Labels[labelTask]; name != "" { // of what a resolver has found
@@ -111,14 +102,19 @@ func owner(run *crds.TaskRun) metav1.OwnerReference {
 	return reconcile.ControllerReference(run, schema.GroupVersionKind{Group: crds.Group, Version: crds.Version, Kind: crds.KindTaskRun})
 }
 
-// objectReference is the object that Kubernetes events are about.
-func objectReference(run *crds.TaskRun) *corev1.ObjectReference {
-	return &corev1.ObjectReference{
-		APIVersion:      crds.APIVersion,
-		Kind:            crds.KindTaskRun,
-		Namespace:       run.Namespace,
-		Name:            run.Name,
-		UID:             run.UID,
-		ResourceVersion: run.ResourceVersion,
+func keyOf(run *crds.TaskRun) types.NamespacedName {
+	return types.NamespacedName{Namespace: run.Namespace, Name: run.Name}
+}
+
+// madeFor is the UID of the run that a pod was made for. Its label outlives an owner
+// reference that somebody has changed or taken away: such a pod is ours no more, and
+// what it has begun has begun.
+func madeFor(pod *corev1.Pod) types.UID {
+	if uid := pod.Labels[labelTaskRunUID]; uid != "" {
+		return types.UID(uid)
 	}
+	if controller := metav1.GetControllerOf(pod); controller != nil && controller.Kind == crds.KindTaskRun {
+		return controller.UID
+	}
+	return ""
 }

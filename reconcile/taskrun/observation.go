@@ -6,6 +6,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/internal/runs/concurrency"
+	"millrace/reconcile/resolution"
 )
 
 // An observation is what one reconcile knows. Nothing else enters a plan but the
@@ -18,12 +20,9 @@ type observation struct {
 	// Task is the Task of spec.taskRef. It is looked at until status.taskSpec is
 	// there, and only until then.
 	Task *crds.Task
-	// Request is the ResolutionRequest of spec.taskRef, if there is one; looked at as
-	// long as Task is.
-	Request *crds.ResolutionRequest
-	// NoTask is why there is no Task to run, for good; nil as a rule.
-	NoTask error
-	// Actions are the StepActions that the steps of the task refer to, by name; they
+	// Lookup is the outcome of resolving spec.taskRef.
+	Lookup resolution.Outcome
+	// Actions are the StepActions that the steps of the task refer to, by actionKey; they
 	// are looked at for as long as Task is.
 	Actions map[string]actionAnswer
 	// LimitRanges are those of the namespace; like Credentials they are looked for when
@@ -57,6 +56,8 @@ type observation struct {
 	// Unstorable is the server's answer to a write of the run, in this reconcile,
 	// that it will never take.
 	Unstorable error
+	// Wait is set while the run has no slot in its concurrency group.
+	Wait *concurrency.Wait
 	// ResultsLog is the log of the pod's collector, once a plan has asked for it.
 	ResultsLog []byte
 	// NoLog is why that log could not be read, for good; nil as a rule.
@@ -68,7 +69,20 @@ type observation struct {
 	Mode Mode
 	// MayFallBack allows to replace a pod whose image volume cannot be mounted.
 	MayFallBack bool
+	// ImageVolumeRejected is why the pod with an image volume was rejected, in this reconcile.
+	ImageVolumeRejected error
 
 	// config is what the observation, and the plan that is made of it, go by.
 	config Config
+}
+
+// waits tells whether nothing is to be done now but to wait. A run that is to end
+// does not wait for its pod.
+func (o *observation) waits(now time.Time) bool {
+	return o.NotBefore.After(now) && o.Run.Status.TaskSpec != nil && !o.Run.IsCancelled()
+}
+
+// hasBegun tells whether the attempt's first step is known to have begun.
+func (o *observation) hasBegun(run *crds.TaskRun) bool {
+	return o.Witnessed || begun(run.Status.Steps)
 }

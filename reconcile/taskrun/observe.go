@@ -2,12 +2,10 @@ package taskrun
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
@@ -15,13 +13,22 @@ import (
 	"millrace/reconcile/resolution"
 )
 
+// observeAndRecall adds what earlier reconciles learned to a new observation.
+func (r *Reconciler) observeAndRecall(ctx context.Context, key types.NamespacedName) (*observation, error) {
+	o, err := r.observe(ctx, key)
+	if err == nil {
+		r.memory.exchange(key, o)
+	}
+	return o, err
+}
+
 // observe collects what a plan needs, from the caches where they can be trusted.
 // They cannot after a write without an answer, and they are not asked whether
 // something is absent when a run is to fail for it. nil means: no such run.
 func (r *Reconciler) observe(ctx context.Context, key types.NamespacedName) (*observation, error) {
 	doubt := r.parts.Gate.InDoubt(key)
 	o := &observation{config: r.configNow(), Images: map[string]imageAnswer{}}
-	o.Mode, o.MayFallBack = r.injector.mode(o.config.Mode, time.Now())
+	o.Mode, o.MayFallBack = r.injector.mode(o.config.Mode, key.Namespace, time.Now())
 	if err := r.observeRun(ctx, key, doubt, o); err != nil || o.Run == nil {
 		return nil, err
 	}
@@ -31,7 +38,10 @@ func (r *Reconciler) observe(ctx context.Context, key types.NamespacedName) (*ob
 	if err := r.observePod(ctx, doubt, o); err != nil {
 		return nil, err
 	}
-	if r.refusals.look(key, o); !doubt && o.waits(time.Now()) {
+	if known := r.memory.get(key); o.Pod == nil && !o.Run.IsDone() && known.rejected == currentAttempt(o.Run) {
+		o.NotBefore = known.retryAt
+	}
+	if !doubt && o.waits(time.Now()) {
 		return o, nil // there is no pod, and no use in asking
 	}
 	if !doubt && lacksPod(o) {
@@ -42,17 +52,28 @@ func (r *Reconciler) observe(ctx context.Context, key types.NamespacedName) (*ob
 	if doubt {
 		r.parts.Gate.Clear(key)
 	}
+	return o, r.observeInputs(ctx, key, o)
+}
+
+// observeInputs collects what a run needs to start and to create a pod.
+func (r *Reconciler) observeInputs(ctx context.Context, key types.NamespacedName, o *observation) error {
+	if err := r.observeSlot(ctx, o); err != nil || o.Wait != nil {
+		return err
+	}
 	if err := r.observeTask(ctx, o); err != nil {
-		return nil, err
+		return err
 	}
 	if o.Pod != nil || o.Run.IsDone() {
-		return o, nil
+		return nil
+	}
+	if err := r.observeTektonClaims(ctx, o); err != nil {
+		return err
 	}
 	var err error
 	if o.LimitRanges, err = r.parts.Caches.LimitRanges(key.Namespace); err != nil {
-		return nil, fmt.Errorf("read LimitRanges: %w", err)
+		return fmt.Errorf("read LimitRanges: %w", err)
 	}
-	return o, r.observeCredentials(ctx, o)
+	return r.observeCredentials(ctx, o)
 }
 
 // lacksPod tells an attempt that was written down and has no pod. Either its pod is
@@ -66,65 +87,24 @@ func lacksPod(o *observation) bool {
 // older than what this program's predecessor wrote, and a pod that is made for such
 // a run does its steps twice.
 func (r *Reconciler) makeSure(ctx context.Context, key types.NamespacedName, o *observation) error {
-	o.Run = nil
-	if err := r.readRun(ctx, key, o); err != nil || o.Run == nil {
+	if err := r.observeRun(ctx, key, true, o); err != nil || o.Run == nil {
 		return err
 	}
 	return r.observePod(ctx, false, o)
 }
 
-func (r *Reconciler) observeRun(ctx context.Context, key types.NamespacedName, doubt bool, o *observation) error {
-	if doubt {
-		return r.readRun(ctx, key, o)
-	}
-	run, ok, err := r.parts.Caches.TaskRun(key)
-	if !ok {
-		return nil
-	}
-	if err != nil {
-		return r.observeHead(key, err, o)
-	}
-	o.Run = &run
-	return nil
+func (r *Reconciler) observeRun(ctx context.Context, key types.NamespacedName, fromServer bool, o *observation) (err error) {
+	o.Run, o.Unreadable, err = r.runs.Read(ctx, key, fromServer)
+	return err
 }
 
-// readRun asks the server, and has the next reconcile wait for the cache to be
-// where the server was.
-func (r *Reconciler) readRun(ctx context.Context, key types.NamespacedName, o *observation) error {
-	run, err := r.parts.Client.GetTaskRun(ctx, key)
-	var unreadable *call.UnreadableError
-	switch {
-	case apierrors.IsNotFound(err):
-		r.parts.Gate.Clear(key)
-		uid, _, _ := r.parts.Caches.Known(key)
-		r.absent.Note(key, uid, time.Now())
-		return nil
-	case errors.As(err, &unreadable):
-		return r.observeHead(key, err, o)
-	case err != nil:
-		return fmt.Errorf("get TaskRun: %w", err)
-	}
-	r.absent.Found(key)
-	r.parts.Gate.Wrote(key, r.parts.Caches.TaskRuns, run.ResourceVersion)
-	o.Run = run
-	return nil
-}
-
-func (r *Reconciler) observeHead(key types.NamespacedName, unreadable error, o *observation) error {
+func (r *Reconciler) head(key types.NamespacedName) (crds.TaskRun, bool, error) {
 	head, ok, err := r.parts.Caches.Head(key)
-	if err != nil {
-		return fmt.Errorf("read TaskRun: %w", errors.Join(unreadable, err))
-	}
-	if !ok {
-		return nil
-	}
-	o.Unreadable = unreadable
-	o.Run = &crds.TaskRun{
+	return crds.TaskRun{
 		ObjectMeta: head.ObjectMeta,
 		Spec:       crds.TaskRunSpec{ManagedBy: head.Spec.ManagedBy},
 		Status:     crds.TaskRunStatus{Conditions: head.Status.Conditions},
-	}
-	return nil
+	}, ok, err
 }
 
 // observePod looks for the pod under the one name that the attempt's pod can have.
@@ -154,7 +134,7 @@ func (r *Reconciler) observePod(ctx context.Context, doubt bool, o *observation)
 		// The server may have it no more, and the cache be behind: then that it had
 		// begun is known from there alone.
 		if pod, ok, err := r.parts.Caches.Pod(key); ok && err == nil {
-			r.witness.note(&pod, true)
+			r.PodGone(&pod, true)
 		}
 	}
 	return r.readPod(ctx, types.NamespacedName{Namespace: o.Run.Namespace, Name: o.Run.Name}, o)
@@ -187,58 +167,42 @@ func (r *Reconciler) observeTask(ctx context.Context, o *observation) error {
 	if run.Status.TaskSpec != nil || run.IsDone() {
 		return nil
 	}
-	if ref := foreign(run, o.config); ref != nil {
-		return r.observeRequest(ctx, o, *ref)
-	}
 	ref, refused := source(run, o.config)
-	if refused == nil {
-		return r.observeSource(ctx, o, ref)
+	if refused != nil || o.Pod == nil && (run.IsPending() && !run.HasStarted() || run.IsCancelled()) {
+		return nil //nolint:nilerr // the plan reports it, or needs no Task
 	}
-	return nil // the plan will say so
-}
-
-// observeRequest reads the answer of a resolver, from the server: a run asks once, and a
-// cache of requests would be one for that alone.
-func (r *Reconciler) observeRequest(ctx context.Context, o *observation, ref crds.ResolverRef) error {
-	name := resolution.RequestName(o.Run.Namespace, o.Run.Name, ref)
-	request, err := r.parts.Client.GetRequest(ctx, types.NamespacedName{Namespace: o.Run.Namespace, Name: name})
+	scope := r.resolutionScope(o)
+	var err error
 	switch {
-	case apierrors.IsNotFound(err):
-		return nil
-	case err != nil:
-		return fmt.Errorf("get ResolutionRequest: %w", err)
+	case run.Spec.TaskRef == nil:
+	case run.Spec.TaskRef.Resolver == "":
+		o.Task, o.Lookup.Err, err = r.task(ctx, ref)
+	default:
+		o.Task, o.Lookup, err = resolution.Lookup(ctx, scope, crds.KindTask, resolverRef(run), r.task)
 	}
-	if controller := metav1.GetControllerOf(request); controller == nil || controller.UID != o.Run.UID {
-		return nil // of an earlier run of this name; it goes, and has not the answer of now
+	if err != nil || taskSpec(run, o.Task) == nil {
+		return err
 	}
-	o.Request = request
-	if task, _, err := resolution.Read[crds.Task](request, crds.KindTask, time.Now()); err == nil {
-		return r.observeActions(ctx, o, &task.Spec)
-	}
-	return nil
+	return r.observeActions(ctx, o, scope)
 }
 
-// observeSource fetches what the run is made of; ref is empty for an embedded task.
-func (r *Reconciler) observeSource(ctx context.Context, o *observation, ref types.NamespacedName) (err error) {
-	if ref.Name != "" {
-		o.Task, o.NoTask, err = r.task(ctx, ref)
-		if err != nil || o.Task == nil {
+func (r *Reconciler) observeActions(ctx context.Context, o *observation, scope *resolution.Scope) error {
+	o.Actions = map[string]actionAnswer{}
+	for _, name := range actionNames(taskSpec(o.Run, o.Task)) {
+		action, none, err := r.stepAction(ctx, types.NamespacedName{Namespace: o.Run.Namespace, Name: name})
+		if err != nil {
 			return err
 		}
+		o.Actions[name] = actionAnswer{action, resolution.Outcome{Err: none}}
 	}
-	return r.observeActions(ctx, o, taskSpec(o.Run, o.Task))
+	return r.observeRemoteActions(ctx, o, scope)
 }
 
-func (r *Reconciler) observeActions(ctx context.Context, o *observation, spec *crds.TaskSpec) error {
-	o.Actions = map[string]actionAnswer{}
-	for _, name := range actionNames(spec) {
-		action, none, err := call.Find(ctx, types.NamespacedName{Namespace: o.Run.Namespace, Name: name}, r.parts.Caches.StepAction, r.parts.Client.GetStepAction)
-		if err != nil {
-			return fmt.Errorf("get StepAction: %w", err)
-		}
-		o.Actions[name] = actionAnswer{action, none}
+func (r *Reconciler) stepAction(ctx context.Context, key types.NamespacedName) (action *crds.StepAction, none, err error) {
+	if action, none, err = call.Find(ctx, key, r.parts.Caches.StepAction, r.parts.Client.GetStepAction); err != nil {
+		err = fmt.Errorf("get StepAction: %w", err)
 	}
-	return nil
+	return action, none, err
 }
 
 // task returns the Task, or why there is none, or trouble with finding out.

@@ -71,11 +71,11 @@ func alive(pod *corev1.Pod) bool {
 	return !ended && !stopped && pod.DeletionTimestamp == nil && (!allEnded(pod) || strangerRuns(pod))
 }
 
-// strangerRuns tells of a container that is neither a step nor a sidecar of ours,
-// and that would keep the pod running: a webhook has put it there.
+// strangerRuns tells of a container that would keep the pod running after its
+// steps: a regular sidecar, declared or injected.
 func strangerRuns(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool {
-		return !isStep(s.Name) && s.State.Running != nil
+		return !isStep(s.Name) && s.State.Terminated == nil
 	})
 }
 
@@ -83,9 +83,9 @@ func strangerRuns(pod *corev1.Pod) bool {
 const stopDeadline = 1
 
 // failed tells whether a complete pod fails its run. One whose steps have all
-// ended well does not, whatever became of it afterwards.
+// succeeded does not, unless the pod was stopped while one of them ran.
 func failed(pod *corev1.Pod) bool {
-	if pod.Status.Phase == corev1.PodFailed && !allEnded(pod) {
+	if pod.Status.Phase == corev1.PodFailed && !allEnded(pod) || beingStopped(pod) && stepSignalled(pod) {
 		return true
 	}
 	for _, status := range stepStatuses(pod) {
@@ -159,13 +159,19 @@ func cause(pod *corev1.Pod) (crds.TaskRunReason, string) {
 	if reason, message, ok := blame(initStatuses(pod), crds.TaskRunReasonInitContainerOOM, crds.TaskRunReasonInitContainerFailed); ok {
 		return reason, "init container failed, " + message
 	}
+	if r := resultFailure(pod); r != nil {
+		return r.reason, r.message
+	}
 	if reason, message, ok := blame(stepStatuses(pod), crds.TaskRunReasonStepOOM, crds.TaskRunReasonStepFailed); ok {
+		if first, detail, ok := sidecarFailure(pod); ok && (reason != crds.TaskRunReasonStepOOM || first == crds.TaskRunReasonSidecarOOM) {
+			return first, detail + "; " + message
+		}
 		return reason, message + sidecarTrouble(pod)
 	}
 	if pod.Status.Message != "" {
 		return crds.TaskRunReasonFailed, pod.Status.Message
 	}
-	return crds.TaskRunReasonFailed, "the pod failed for a reason that neither it nor its containers tell"
+	return crds.TaskRunReasonFailed, "the pod failed without reporting a reason; check its events"
 }
 
 // initStatuses leaves out init containers that go on beside the steps (native
@@ -206,7 +212,7 @@ func exitMessage(status corev1.ContainerStatus) string {
 	}
 	message := fmt.Sprintf("%q exited with code %d: %s", status.Name, terminated.ExitCode, terminated.Reason)
 	if told.reason == stepUntold {
-		message += ": it could not tell the next step that it has ended; its log says why (a full disk?)"
+		message += ": it could not signal the next step; check its log and the node's free disk space"
 	}
 	// A container that could not start has no log; its message is all there is.
 	if !hasRun(terminated) && told.visible != "" {
@@ -227,7 +233,7 @@ func deletedUnder(pod *corev1.Pod) string {
 			return ""
 		}
 	}
-	message := fmt.Sprintf("pod %q was deleted before its steps had ended", pod.Name)
+	message := fmt.Sprintf("pod %q was deleted before its steps completed", pod.Name)
 	if disrupted != "" {
 		message += ": " + disrupted
 	}

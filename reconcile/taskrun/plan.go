@@ -64,11 +64,11 @@ func plan(o observation, now time.Time, c Config) Plan {
 	case run.IsDone():
 		return d.tidy()
 	case o.Unreadable != nil:
-		return d.refuse(invalid("the TaskRun cannot be read, correct it and create it again: %v", o.Unreadable))
+		return d.refuse(invalid("the TaskRun cannot be read; correct and recreate it: %v", o.Unreadable))
 	case o.Unstorable != nil && o.hasBegun(run):
-		return d.refuse(&refusal{crds.TaskRunReasonResultLargerThanAllowedLimit, fmt.Sprintf("the run cannot be stored with the results that its steps have left, make them smaller: %v", o.Unstorable)})
+		return d.refuse(&refusal{crds.TaskRunReasonResultLargerThanAllowedLimit, fmt.Sprintf("the run is too large to store with its results; make them smaller: %v", o.Unstorable)})
 	case o.Unstorable != nil:
-		return d.refuse(invalid("the run cannot be stored with what it is going to run in its status, make its task smaller: %v", o.Unstorable))
+		return d.refuse(invalid("the run is too large to store with status.taskSpec; make its task smaller: %v", o.Unstorable))
 	case run.IsCancelled():
 		message := fmt.Sprintf("TaskRun %q was cancelled. %s", run.Name, run.Spec.StatusMessage)
 		return d.end(crds.TaskRunReasonCancelled, strings.TrimSpace(message))
@@ -77,6 +77,8 @@ func plan(o observation, now time.Time, c Config) Plan {
 		return d.end(crds.TaskRunReasonTimedOut, message)
 	case run.IsPending() && !run.HasStarted():
 		return d.hold()
+	case o.Wait != nil:
+		return d.queued()
 	default:
 		return d.byPod()
 	}
@@ -87,7 +89,6 @@ type decision struct {
 	observation
 	now    time.Time
 	config Config
-	found  *crds.RefSource // where a resolver has found the task
 }
 
 func (d decision) byPod() Plan {
@@ -108,10 +109,10 @@ func (d decision) byPod() Plan {
 // a finalizer may hold the old pod for ever.
 func (d decision) awaitName() Plan {
 	waited := d.now.Sub(d.Run.CreationTimestamp.Time)
-	p := Plan{Why: fmt.Sprintf("pod %s is left from somebody who had the name before, and will go", d.Pod.Name)}
+	p := Plan{Why: fmt.Sprintf("pod %s belongs to an earlier owner and awaits deletion", d.Pod.Name)}
 	if waited >= d.config.explainPendingAfter() {
 		p = d.write(p.Why, d.set(d.Run.Status, ongoing(crds.TaskRunReasonPending, fmt.Sprintf(
-			"a pod %q that does not belong to this run has not gone yet; the run starts when it has", d.Pod.Name))))
+			"a pod %q that does not belong to this run still exists; the run starts after it is deleted", d.Pod.Name))))
 	}
 	p.Requeue = reconcile.Pause(waited)
 	return p
@@ -127,6 +128,9 @@ func (d decision) hold() Plan {
 func (d decision) set(status crds.TaskRunStatus, condition crds.Condition) crds.TaskRunStatus {
 	status.Conditions = slices.Clone(status.Conditions)
 	status.Conditions.Set(condition, d.now)
+	if verified := d.Lookup.Condition; verified != nil { // second, because tkn reads only the first
+		status.Conditions.Set(*verified, d.now)
+	}
 	return status
 }
 

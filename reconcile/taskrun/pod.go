@@ -1,7 +1,7 @@
 package taskrun
 
 import (
-	"maps"
+	"cmp"
 	"math"
 	"slices"
 	"strings"
@@ -35,9 +35,8 @@ const (
 const entrypointInImage = "/entrypoint"
 
 const (
-	volumePrefix  = "tekton-internal-"
-	binVolume     = volumePrefix + "bin"
-	scriptsVolume = volumePrefix + "scripts"
+	volumePrefix = "tekton-internal-"
+	binVolume    = volumePrefix + "bin"
 	// sidecarScripts are not where those of steps are: a sidecar runs while steps write
 	// theirs, and may be somebody else.
 	sidecarScripts = volumePrefix + "sidecar-scripts"
@@ -102,19 +101,27 @@ func (b blueprint) pod(s sketch) (*corev1.Pod, *refusal) {
 		ObjectMeta: b.meta(),
 		Spec:       b.podSpec(s.template),
 	}
-	pod.Spec.InitContainers = append(b.prepare(s.template), b.sidecars(s.workspaces)...)
+	native, regular := b.sidecars(s.workspaces)
+	pod.Spec.InitContainers = append(b.prepare(s.template), native...)
 	for i, c := range pod.Spec.InitContainers {
 		pod.Spec.InitContainers[i].Resources = b.config.resources(c.Name, c.Resources)
 	}
-	all := len(pod.Spec.InitContainers) + len(s.steps)
+	for i, c := range regular {
+		regular[i].Resources = b.config.resources(c.Name, c.Resources)
+	}
+	all := len(pod.Spec.InitContainers) + len(s.steps) + len(regular)
 	if b.collects() {
 		all++
 	}
-	pod.Spec.Containers = b.containers(s.steps, s.template, messageSize(all))
+	pod.Spec.Containers = append(b.containers(s, messageSize(all)), regular...)
 	if b.collects() {
 		pod.Spec.Containers = append(pod.Spec.Containers, b.collector(s.template))
 	}
 	pod.Spec.Volumes = slices.Concat(b.internalVolumes(), b.credentialVolumes(), b.spec.Volumes, s.workspaces.podVolumes(), s.template.Volumes)
+	b.addArtifacts(&pod.Spec)
+	b.addBreakpoints(&pod.Spec)
+	b.addHermetic(&pod.Spec)
+	b.coschedule(pod)
 	if name := duplicate(pod.Spec.Volumes); name != "" {
 		return nil, invalid("there is more than one volume with the name %q; the names of volumes in the task, in the pod template and of this controller (%s*) must differ", name, volumePrefix)
 	}
@@ -122,26 +129,15 @@ func (b blueprint) pod(s sketch) (*corev1.Pod, *refusal) {
 }
 
 func (b blueprint) meta() metav1.ObjectMeta {
-	labels := map[string]string{labelManagedBy: b.config.managedByLabel()}
-	maps.Copy(labels, b.run.Labels)
-	labels[labelTaskRun] = b.run.Name
-	labels[labelTaskRunUID] = string(b.run.UID)
-	if b.run.Spec.TaskRef != nil {
-		labels[labelTask] = taskName(b.run)
-	}
-	annotations := map[string]string{annotationReady: "READY"}
-	for key, value := range b.run.Annotations {
-		if !staysWith(key) {
-			annotations[key] = value
-		}
-	}
-	if b.config.Release != "" {
-		annotations[annotationRelease] = b.config.Release
+	annotations := b.podAnnotations()
+	annotations[annotationRelease] = cmp.Or(b.config.Release, "unknown")
+	if !b.awaitsReady() {
+		annotations[annotationReady] = readyValue
 	}
 	return metav1.ObjectMeta{
 		Namespace:       b.run.Namespace,
 		Name:            podName(b.run),
-		Labels:          labels,
+		Labels:          b.podLabels(),
 		Annotations:     annotations,
 		OwnerReferences: []metav1.OwnerReference{owner(b.run)},
 	}
@@ -193,7 +189,6 @@ func activeDeadline(timeout time.Duration) int64 {
 	return min(max(stopDeadline+1, int64(timeout.Seconds()*1.5)), math.MaxInt32)
 }
 
-// internalVolumes begins with the entrypoint's volume: see refusesImageVolume.
 func (b blueprint) internalVolumes() []corev1.Volume {
 	bin := emptyDir(binVolume)
 	if b.mode == ModeImageVolume {
@@ -203,11 +198,17 @@ func (b blueprint) internalVolumes() []corev1.Volume {
 		}}
 	}
 	volumes := []corev1.Volume{bin}
-	for _, name := range []string{"workspace", "home", "results", "steps", "run"} {
+	for _, name := range []string{"workspace", "home", "results"} {
 		volumes = append(volumes, emptyDir(volumePrefix+name))
 	}
-	if slices.ContainsFunc(b.spec.Steps, func(s crds.Step) bool { return s.Script != "" }) {
-		volumes = append(volumes, emptyDir(scriptsVolume))
+	for i := range b.spec.Steps {
+		volumes = append(volumes, emptyDir(runVolume(i)), emptyDir(stepsVolume(i)))
+		if b.spec.Steps[i].Script != "" {
+			volumes = append(volumes, emptyDir(scriptVolume(i)))
+		}
+	}
+	if b.awaitsReady() {
+		volumes = append(volumes, readyVolume())
 	}
 	if slices.ContainsFunc(b.spec.Sidecars, func(s crds.Sidecar) bool { return s.Script != "" }) {
 		volumes = append(volumes, emptyDir(sidecarScripts))
@@ -235,14 +236,18 @@ func (b blueprint) prepare(template crds.PodTemplate) []corev1.Container {
 	if b.mode == ModeImageVolume {
 		return nil
 	}
+	command := []string{entrypointInImage, "init", entrypointInImage, entrypoint}
+	if evaluatesInPod(b.spec) {
+		command = append(command, celInImage, binDir+celInImage)
+	}
 	return []corev1.Container{{
 		Name:            "prepare",
 		Image:           b.config.EntrypointImage,
 		ImagePullPolicy: b.config.entrypointPullPolicy(),
 		WorkingDir:      "/",
-		Command:         []string{entrypointInImage, "init", entrypointInImage, entrypoint},
+		Command:         command,
 		VolumeMounts:    []corev1.VolumeMount{{Name: binVolume, MountPath: binDir}},
-		SecurityContext: restricted(template),
+		SecurityContext: b.securityContext(template),
 	}}
 }
 
@@ -264,19 +269,19 @@ func restricted(template crds.PodTemplate) *corev1.SecurityContext {
 
 // containers are those of the steps, each of which may leave a termination message
 // of that size.
-func (b blueprint) containers(steps []mergedStep, template crds.PodTemplate, size int) []corev1.Container {
-	containers := make([]corev1.Container, 0, len(steps))
-	for i, step := range steps {
+func (b blueprint) containers(s sketch, size int) []corev1.Container {
+	containers := make([]corev1.Container, 0, len(s.steps))
+	for i, step := range s.steps {
 		c := step.container
 		c.Name = containerName(step.Step, i)
-		c.Args = b.entrypointArgs(step, i, size)
+		c.Env = append(slices.Clip(c.Env), b.allowedEnv(s.template.Env)...)
+		c.Args = append(b.layoutArgs(s, i), b.entrypointArgs(step, c.Env, i, size)...)
 		c.Command = []string{entrypoint}
 		c.TerminationMessagePath = terminationLog
 		if c.WorkingDir = workingDir(c.WorkingDir); inWorkspace(c.WorkingDir) {
 			c.WorkingDir = workspaceDir // from where the entrypoint goes on
 		}
-		c.Env = append(slices.Clip(c.Env), b.allowedEnv(template.Env)...)
-		c.VolumeMounts = append(withInternalMounts(c.VolumeMounts, step.Script != ""), b.credentialMounts(i)...)
+		c.VolumeMounts = withMounts(c.VolumeMounts, append(b.internalMounts(i), b.credentialMounts(i)...))
 		containers = append(containers, c)
 	}
 	return containers
@@ -286,23 +291,6 @@ func (b blueprint) allowedEnv(env []corev1.EnvVar) []corev1.EnvVar {
 	return slices.DeleteFunc(slices.Clone(env), func(e corev1.EnvVar) bool {
 		return slices.Contains(b.config.ForbiddenEnv, e.Name)
 	})
-}
-
-// withInternalMounts adds the controller's own mounts; where the user mounts the
-// same path, the user's wins.
-func withInternalMounts(mounts []corev1.VolumeMount, script bool) []corev1.VolumeMount {
-	internal := []corev1.VolumeMount{
-		{Name: binVolume, MountPath: binDir, ReadOnly: true},
-		{Name: volumePrefix + "workspace", MountPath: workspaceDir},
-		{Name: volumePrefix + "home", MountPath: homeDir},
-		{Name: volumePrefix + "results", MountPath: resultsDir},
-		{Name: volumePrefix + "steps", MountPath: stepsDir},
-		{Name: volumePrefix + "run", MountPath: runDir},
-	}
-	if script {
-		internal = append(internal, corev1.VolumeMount{Name: scriptsVolume, MountPath: scriptsDir})
-	}
-	return withMounts(mounts, internal)
 }
 
 // withMounts adds mounts where nothing is mounted yet.

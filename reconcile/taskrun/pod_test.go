@@ -149,7 +149,7 @@ func TestMessagesFitTheirPod(t *testing.T) {
 func TestPrepareIsRestrictedByItself(t *testing.T) {
 	for user, want := range map[string]bool{"{}": true, "{securityContext: {runAsUser: 1}}": true, "{securityContext: {runAsUser: 0}}": false} {
 		run := parseRun(t, "podTemplate: "+user)
-		got := blueprint{mode: ModeInitContainer}.prepare(*run.Spec.PodTemplate)[0].SecurityContext
+		got := blueprint{mode: ModeInitContainer, spec: parseRun(t, "taskSpec: {}").Spec.TaskSpec}.prepare(*run.Spec.PodTemplate)[0].SecurityContext
 		if *got.RunAsNonRoot != want || *got.AllowPrivilegeEscalation || got.Capabilities.Drop[0] != "ALL" || got.SeccompProfile.Type != corev1.SeccompProfileTypeRuntimeDefault {
 			t.Errorf("%s: %v, want runAsNonRoot %v", user, got, want)
 		}

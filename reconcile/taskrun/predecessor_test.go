@@ -52,7 +52,7 @@ func inTheWay(t *testing.T, goes time.Duration, says string) {
 	c.settle(nil)
 	c.kubelet(ended(0))
 	c.settle(nil)
-	if got, want := verbs(c.server.calls[begun:]), "patch taskrun/status, create pod, patch taskrun/status"; got != want {
+	if got, want := verbs(c.server.calls[begun:]), "patch taskrun/status, create pod, mark pod ready, patch taskrun/status"; got != want {
 		t.Errorf("when it has gone it costs %q, and not %q", got, want)
 	}
 	if pod := c.pod(); pod == nil || pod.UID == first.UID || c.server.run.Succeeded().Status != corev1.ConditionTrue {

@@ -9,6 +9,8 @@ import (
 	"github.com/google/go-containerregistry/pkg/authn"
 	"github.com/google/go-containerregistry/pkg/name"
 	corev1 "k8s.io/api/core/v1"
+
+	"millrace/internal/resolver/registry"
 )
 
 func dockerSecret(config string) corev1.Secret {
@@ -56,11 +58,11 @@ func TestMirrorGetsNoPullSecrets(t *testing.T) {
 
 // The key that says most of the name wins.
 func TestKeychainFindsTheNearestKey(t *testing.T) {
-	k := newKeychain([]corev1.Secret{dockerSecret(`{"auths":{
+	secrets := []corev1.Secret{dockerSecret(`{"auths":{
 		"https://index.docker.io/v1/": {"username":"hub"},
 		"gcr.io": {"username":"gcr"}, "gcr.io/team": {"username":"team"}, "gcr.io/team/tool": {"username":"tool"},
 		"*.example.com": {"username":"star"}}}`),
-		{Type: corev1.SecretTypeDockercfg, Data: map[string][]byte{corev1.DockerConfigKey: []byte(`{"old.example":{"auth":"b2xkOng="}}`)}}})
+		{Type: corev1.SecretTypeDockercfg, Data: map[string][]byte{corev1.DockerConfigKey: []byte(`{"old.example":{"auth":"b2xkOng="}}`)}}}
 	for image, want := range map[string]string{
 		"busybox":                  "hub",
 		"docker.io/team/x":         "hub",
@@ -74,12 +76,31 @@ func TestKeychainFindsTheNearestKey(t *testing.T) {
 		"evil.gcr.io/team/tool":    "",
 		"gcr.io.evil.example/team": "",
 	} {
-		login := must(must(k.Resolve(must(name.ParseReference(image)).Context())).Authorization())
+		login := append(registry.Logins(secrets, must(name.ParseReference(image)).Context()), authn.AuthConfig{})[0]
 		if login.Username != want {
 			t.Errorf("%s: as %q, want %q", image, login.Username, want)
 		}
 	}
-	if none := must(newKeychain(nil).Resolve(must(name.ParseReference("x")).Context())); none != authn.Anonymous {
+	if none := registry.Logins(nil, must(name.ParseReference("x")).Context()); len(none) > 0 {
 		t.Errorf("without secrets: %v", none)
+	}
+}
+
+func TestPinnedImageIsCachedPerCredential(t *testing.T) {
+	s := newShop(t)
+	image := s.host() + "/tool@" + s.push(t, "tool:v1", []string{"/tool"}, nil).String()
+	s.password = "right"
+	var secrets []corev1.Secret
+	for _, password := range []string{"expired", "right", "revoked"} {
+		secrets = append(secrets, dockerSecret(`{"auths":{"`+s.host()+`":{"username":"me","password":"`+password+`"}}}`))
+	}
+	r := must(NewRegistry(RegistryConfig{}))
+	must(r.Entrypoint(t.Context(), image, secrets))
+	s.requests.Store(0)
+	if got := must(r.Entrypoint(t.Context(), image, secrets)); got.Pinned != image || len(got.Entrypoint) != 1 || s.requests.Load() != 0 {
+		t.Errorf("got %+v after %d requests, want a cache hit", got, s.requests.Load())
+	}
+	if _, err := r.Entrypoint(t.Context(), image, secrets[:1]); !errors.Is(err, ErrNoImage) {
+		t.Errorf("with other credentials: %v", err)
 	}
 }

@@ -31,8 +31,8 @@ func TestNewsOfARunDoNotHaveARefusedPodTriedAgain(t *testing.T) {
 		}
 		c.server.refuse = nil
 		c.settle(nil)
-		if c.pod() == nil || len(c.rec.refusals.until) != 0 {
-			t.Errorf("the pod is %v, and remembered are %v", c.pod(), c.rec.refusals.until)
+		if c.pod() == nil || !c.rec.memory.get(c.key()).retryAt.IsZero() {
+			t.Errorf("the pod is %v, and remembered are %v", c.pod(), c.rec.memory.get(c.key()))
 		}
 	})
 }

@@ -21,8 +21,6 @@ import (
 func (d decision) refusedPod(status crds.TaskRunStatus) Plan {
 	err := d.Refused
 	switch {
-	case d.MayFallBack && d.Mode == ModeImageVolume && refusesImageVolume(err):
-		return Plan{Why: "the server knows no image volumes", Actions: []Action{FallBack{err.Error()}}, Requeue: time.Millisecond}
 	case isQuotaConflict(err):
 		p := d.write("the quota is being updated", d.set(status, ongoing(crds.TaskRunReasonPending, "tried to create pod, but it failed with ResourceQuotaConflictError")))
 		p.Requeue = time.Second
@@ -32,7 +30,7 @@ func (d decision) refusedPod(status crds.TaskRunStatus) Plan {
 	case isPodSecurity(err):
 		return d.refuse(&refusal{crds.TaskRunReasonPodAdmissionFailed, err.Error()})
 	case call.MayBeLifted(err):
-		p := d.write("the pod is refused for now", d.set(status, ongoing(crds.TaskRunReasonPending, fmt.Sprintf("the pod is refused, and will be tried again: %v", err))))
+		p := d.write("the pod is refused for now", d.set(status, ongoing(crds.TaskRunReasonPending, fmt.Sprintf("pod creation was rejected and will be retried: %v", err))))
 		p.Requeue = reconcile.Soonest(d.untilTimeout(status), d.soon())
 		return p
 	default:

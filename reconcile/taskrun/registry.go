@@ -1,22 +1,23 @@
 package taskrun
 
 import (
+	"cmp"
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
-	"runtime"
-	"slices"
 	"sync"
 	"time"
 
 	"github.com/google/go-containerregistry/pkg/authn"
 	"github.com/google/go-containerregistry/pkg/name"
 	v1 "github.com/google/go-containerregistry/pkg/v1"
-	"github.com/google/go-containerregistry/pkg/v1/remote"
-	"github.com/google/go-containerregistry/pkg/v1/remote/transport"
 	corev1 "k8s.io/api/core/v1"
+
+	"millrace/internal/resolver/egress"
+	"millrace/internal/resolver/registry"
 )
 
 const (
@@ -39,10 +40,10 @@ type RegistryConfig struct {
 // Registry asks registries, with the pull secrets of the run; a mirror is asked
 // without. What an image runs is remembered by its digest, so that an image costs
 // one small request once it has been seen: whether the run may have it, the registry
-// says each time.
+// says each time. An image named by digest needs no request with the same credentials.
 type Registry struct {
-	mirror  *name.Registry
-	options []remote.Option
+	mirror    *name.Registry
+	transport http.RoundTripper
 
 	mu   sync.Mutex
 	seen map[v1.Hash]Image // at most maxImages; nothing in it ever changes
@@ -52,17 +53,7 @@ var _ Images = (*Registry)(nil)
 
 // NewRegistry fails where the mirror is no URL of a registry.
 func NewRegistry(config RegistryConfig) (*Registry, error) {
-	r := &Registry{seen: map[v1.Hash]Image{}}
-	transport := config.Transport
-	if transport == nil {
-		transport = http.DefaultTransport
-	}
-	// One try: the queue tries again, and tells the user meanwhile.
-	r.options = []remote.Option{
-		remote.WithTransport(transport),
-		remote.WithPlatform(v1.Platform{OS: "linux", Architecture: runtime.GOARCH}),
-		remote.WithRetryBackoff(remote.Backoff{Steps: 1}),
-	}
+	r := &Registry{seen: map[v1.Hash]Image{}, transport: cmp.Or(config.Transport, http.DefaultTransport)}
 	if config.Mirror == "" {
 		return r, nil
 	}
@@ -99,7 +90,15 @@ func (r *Registry) Entrypoint(ctx context.Context, image string, secrets []corev
 	if err != nil {
 		return Image{}, fmt.Errorf("%w: %w", ErrNoImage, err)
 	}
-	found, digest, err := r.fetch(ctx, r.where(ref), r.login(secrets))
+	var logins []authn.AuthConfig
+	if r.mirror == nil { // pull secrets are not meant for the mirror
+		logins = registry.Logins(secrets, ref.Context())
+	}
+	access := v1.Hash{Algorithm: "access", Hex: fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q %q", image, logins)))}
+	if known, ok := r.recall(access); ok {
+		return known, nil
+	}
+	found, digest, err := r.fetch(ctx, r.where(ref), logins)
 	if err != nil {
 		return Image{}, answer(err)
 	}
@@ -107,15 +106,10 @@ func (r *Registry) Entrypoint(ctx context.Context, image string, secrets []corev
 	if r.mirror == nil {
 		found.Pinned = ref.Context().Digest(digest.String()).String()
 	}
-	return found, nil
-}
-
-// login keeps secrets that are meant for a registry from its mirror.
-func (r *Registry) login(secrets []corev1.Secret) remote.Option {
-	if r.mirror != nil {
-		return remote.WithAuth(authn.Anonymous)
+	if _, pinned := ref.(name.Digest); pinned {
+		r.remember(access, found)
 	}
-	return remote.WithAuthFromKeychain(newKeychain(secrets))
+	return found, nil
 }
 
 func (r *Registry) where(ref name.Reference) name.Reference {
@@ -129,17 +123,17 @@ func (r *Registry) where(ref name.Reference) name.Reference {
 	return repository.Tag(ref.Identifier())
 }
 
-func (r *Registry) fetch(ctx context.Context, ref name.Reference, login remote.Option) (Image, v1.Hash, error) {
-	descriptor, err := remote.Get(ref, append(slices.Clip(r.options), remote.WithContext(ctx), login)...)
+func (r *Registry) fetch(ctx context.Context, ref name.Reference, logins []authn.AuthConfig) (Image, v1.Hash, error) {
+	descriptor, err := registry.Get(ctx, r.transport, ref, logins)
 	if err != nil {
 		return Image{}, v1.Hash{}, fmt.Errorf("get manifest: %w", err)
 	}
 	if known, ok := r.recall(descriptor.Digest); ok {
 		return known, descriptor.Digest, nil
 	}
-	image, err := descriptor.Image()
+	image, err := registry.Image(descriptor)
 	if err != nil {
-		return Image{}, v1.Hash{}, fmt.Errorf("choose the image for linux/%s: %w", runtime.GOARCH, err)
+		return Image{}, v1.Hash{}, fmt.Errorf("choose an image: %w", err)
 	}
 	config, err := image.ConfigFile()
 	if err != nil {
@@ -173,11 +167,10 @@ func (r *Registry) remember(digest v1.Hash, image Image) {
 
 // answer tells an answer of the registry from trouble on the way to it.
 func answer(err error) error {
-	var response *transport.Error
-	if !errors.As(err, &response) {
-		return err
+	if _, unusable := errors.AsType[*egress.Error](err); unusable {
+		return fmt.Errorf("%w: %w", ErrNoImage, err)
 	}
-	switch response.StatusCode {
+	switch registry.Status(err) {
 	case http.StatusNotFound, http.StatusBadRequest:
 		return fmt.Errorf("%w: %w", ErrNoImage, err)
 	case http.StatusUnauthorized, http.StatusForbidden:

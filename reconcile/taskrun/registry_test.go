@@ -169,3 +169,19 @@ func TestCommandOfImage(t *testing.T) {
 		}
 	}
 }
+
+func TestIndexWithoutTheControllersArchitecture(t *testing.T) {
+	s := newShop(t)
+	r := must(NewRegistry(RegistryConfig{}))
+	index := v1.ImageIndex(empty.Index)
+	for _, platform := range []string{"unknown/unknown", "linux/s390x", "linux/" + runtime.GOARCH} {
+		index = mutate.AppendManifests(index, mutate.IndexAddendum{
+			Add: must(mutate.Config(empty.Image, v1.Config{Cmd: []string{platform}})), Descriptor: v1.Descriptor{Platform: must(v1.ParsePlatform(platform))},
+		})
+		check(remote.WriteIndex(must(name.ParseReference(s.host()+"/tool")), index))
+		got, err := r.Entrypoint(t.Context(), s.host()+"/tool", nil)
+		if linux := strings.HasPrefix(platform, "linux"); linux && !slices.Equal(got.Cmd, []string{platform}) || !linux && !errors.Is(err, ErrNoImage) {
+			t.Errorf("after adding %s: %+v, %v", platform, got, err)
+		}
+	}
+}

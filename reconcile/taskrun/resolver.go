@@ -1,51 +1,126 @@
 package taskrun
 
 import (
-	"errors"
+	"cmp"
+	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"millrace/crds"
+	"millrace/crds/validation"
 	"millrace/reconcile/resolution"
+	"millrace/reconcile/variables"
 )
 
-// foreign is the reference of a run to a task that somebody's resolver is to fetch; nil
-// if there is none, or if that is not allowed here.
-func foreign(run *crds.TaskRun, c Config) *crds.ResolverRef {
-	ref := run.Spec.TaskRef
-	if ref == nil || ref.Name != "" || ref.Resolver == "" || ref.Resolver == resolution.ClusterResolver || c.Resolver == nil || !c.Resolver(ref.Resolver) {
-		return nil
-	}
-	return &ref.ResolverRef
+// mayFetch reports whether a resolver other than cluster is available.
+func (c Config) mayFetch(resolver string) bool {
+	return c.canFetch && resolution.IsRemote(resolver) || c.Resolver != nil && c.Resolver(resolver)
 }
 
-// awaitResolver asks a resolver for the task, and waits for what it says; nil when it
-// has said it, which is then in the decision, or is not needed.
-func (d decision) awaitResolver() (decision, *Plan) {
-	ref := foreign(d.Run, d.config)
-	if ref == nil || d.Run.Spec.TaskSpec != nil {
-		return d, nil
+func (r *Reconciler) resolutionScope(o *observation) *resolution.Scope {
+	return &resolution.Scope{
+		Hooks: r.parts.Resolution, Run: o.Run, Owner: owner(o.Run), GetRequest: r.parts.Client.GetRequest,
+		Watched: o.config.Namespace, External: o.config.Resolver, Timeout: o.config.ResolutionTimeout, Now: time.Now(),
 	}
-	if d.Request == nil && d.Refused != nil {
-		p := d.refusedPod(d.Run.Status)
-		return d, &p
+}
+
+// resolverRef returns the run's resolver reference with params and context replaced.
+// The Task is not known yet, so its name and its defaults are not available.
+func resolverRef(run *crds.TaskRun) crds.ResolverRef {
+	ref := run.Spec.TaskRef.ResolverRef
+	marked, err := variables.Unseal(&run.ObjectMeta, crds.TaskRunSpec{TaskRef: run.Spec.TaskRef})
+	if err != nil || len(ref.Params) == 0 {
+		return ref
 	}
-	p := d.write("a resolver fetches the task", d.set(d.Run.Status, ongoing(crds.TaskRunReasonResolvingTaskRef,
-		fmt.Sprintf("TaskRun %s/%s awaiting remote resource", d.Run.Namespace, d.Run.Name))))
-	if d.Request == nil {
-		p.Actions = append(p.Actions, CreateRequest{resolution.Request(d.Run.Namespace, d.Run.Name, owner(d.Run), *ref)})
-		p.Requeue = time.Second
-		return d, &p
+	v := contextVariables(run, "")
+	v.SetParams(variables.Values(nil, run.Spec.Params))
+	if params := v.Params(marked.TaskRef.Params); v.Overspent() == nil { // never request a truncated name
+		ref.Params = params
 	}
-	task, source, err := resolution.Read[crds.Task](d.Request, crds.KindTask, d.now)
-	switch {
-	case errors.Is(err, resolution.ErrPending):
+	return ref
+}
+
+// stepResolverRefs returns the resolver references of steps, by index, with params and
+// context replaced.
+func stepResolverRefs(run *crds.TaskRun, task *crds.Task) (map[int]crds.ResolverRef, error) {
+	marked, err := variables.Unseal(&run.ObjectMeta, run.Spec)
+	if err != nil {
+		return nil, err
+	}
+	spec, name := marked.TaskSpec, taskName(run)
+	if task != nil {
+		spec, name = &task.Spec, cmp.Or(task.Name, name)
+	}
+	params, others := variables.New(), contextVariables(run, name)
+	others.Budget = params.Budget
+	values, err := paramValues(spec, marked.Params, params.Budget)
+	if err != nil {
+		return nil, err
+	}
+	params.SetParams(values)
+	refs := map[int]crds.ResolverRef{}
+	for i, step := range spec.Steps {
+		if usesResolver(step) {
+			refs[i] = crds.ResolverRef{Resolver: step.Ref.Resolver, Params: others.Params(params.Marked().Params(step.Ref.Params))}
+		}
+	}
+	return refs, params.Overspent()
+}
+
+func usesResolver(step crds.Step) bool {
+	return step.Ref != nil && step.Ref.Name == "" && step.Ref.Resolver != ""
+}
+
+// observeRemoteActions starts the lookups of all steps, so that they run concurrently.
+func (r *Reconciler) observeRemoteActions(ctx context.Context, o *observation, scope *resolution.Scope) error {
+	spec := taskSpec(o.Run, o.Task)
+	if !slices.ContainsFunc(spec.Steps, usesResolver) || len(validation.TooMany(spec, whereTask(o.Run))) > 0 {
+		return nil
+	}
+	refs, invalid := stepResolverRefs(o.Run, o.Task)
+	for i, step := range spec.Steps {
+		if !usesResolver(step) {
+			continue
+		}
+		answer := actionAnswer{Outcome: resolution.Outcome{Err: invalid}}
+		if invalid == nil {
+			var err error
+			if answer.Action, answer.Outcome, err = resolution.Lookup(ctx, scope, crds.KindStepAction, refs[i], r.stepAction); err != nil {
+				return err
+			}
+		}
+		o.Actions[actionKey(step, i)] = answer
+	}
+	return nil
+}
+
+func (d decision) pendingActions() []resolution.Outcome {
+	var pending []resolution.Outcome
+	for i, step := range taskSpec(d.Run, d.Task).Steps {
+		if answer := d.Actions[actionKey(step, i)]; answer.Pending {
+			pending = append(pending, answer.Outcome)
+		}
+	}
+	return pending
+}
+
+// awaitResolver waits for lookups and creates the ResolutionRequests that they need.
+func (d decision) awaitResolver(reason crds.TaskRunReason, what string, pending ...resolution.Outcome) Plan {
+	if d.Refused != nil {
+		return d.refusedPod(d.Run.Status)
+	}
+	p := Plan{Why: "a resolver fetches the " + what, Requeue: pending[0].Quiet(d.now)}
+	if p.Requeue == 0 {
+		p = d.write(p.Why, d.set(d.Run.Status, ongoing(reason, fmt.Sprintf("TaskRun %s/%s awaiting remote resource", d.Run.Namespace, d.Run.Name))))
 		p.Requeue = d.soon()
-		return d, &p
-	case err != nil:
-		d.NoTask = err
-	default:
-		d.Task, d.found = task, source
 	}
-	return d, nil
+	created := map[string]bool{}
+	for _, outcome := range pending {
+		if request := outcome.Create; request != nil && !created[request.Name] {
+			created[request.Name] = true
+			p.Actions, p.Requeue = append(p.Actions, CreateRequest{request}), time.Second
+		}
+	}
+	return p
 }

@@ -20,9 +20,9 @@ func stepResources(run *crds.TaskRun, steps []mergedStep) {
 			}
 		}
 	}
-	if whole := run.Spec.ComputeResources; whole != nil {
+	if whole := run.Spec.ComputeResources; whole != nil && len(whole.Requests)+len(whole.Limits)+len(whole.Claims) > 0 {
 		for i := range steps {
-			steps[i].container.Resources = share(*whole, len(steps))
+			steps[i].container.Resources = share(*whole, steps[i].container.Resources, len(steps))
 		}
 	}
 }
@@ -61,18 +61,22 @@ func overList(under, over corev1.ResourceList) corev1.ResourceList {
 
 // share is what each of n steps requests so that their pod requests the whole:
 // Kubernetes adds up all containers, though steps take turns. Any of them may use
-// up to the whole limit. Without requests the limits are what Kubernetes would
-// request, once for each step.
-func share(whole corev1.ResourceRequirements, n int) corev1.ResourceRequirements {
+// up to the whole limit. If neither the run nor the step has requests, the limits are
+// divided instead; a step's own requests are dropped, as in Tekton.
+func share(whole, own corev1.ResourceRequirements, n int) corev1.ResourceRequirements {
 	requests := whole.Requests
-	if len(requests) == 0 {
+	if len(requests) == 0 && len(own.Requests) == 0 {
 		requests = whole.Limits
 	}
 	each := corev1.ResourceList{}
 	for name, quantity := range requests {
 		each[name] = divide(name, quantity, n)
 	}
-	return corev1.ResourceRequirements{Requests: each, Limits: whole.Limits, Claims: whole.Claims}
+	own.Requests, own.Limits = each, whole.Limits
+	if len(whole.Claims) > 0 {
+		own.Claims = whole.Claims
+	}
+	return own
 }
 
 // divide rounds down: rounded up, the parts could exceed a quota that the whole

@@ -22,17 +22,31 @@ type harvest struct {
 // the order of the declarations; of two steps that leave the same one, the later
 // counts. A name that the task does not declare is nobody's result.
 func gather(spec *crds.TaskSpec, found findings) harvest {
-	h := harvest{missing: map[string][]string{}, large: found.large}
+	h := harvest{missing: map[string][]string{}, large: found.large, faults: slices.Clone(found.unreadable)}
 	for _, declared := range spec.Results {
 		value, ok := found.task[declared.Name]
 		if from, is := valueOf(spec, declared); is {
 			value, ok = found.steps[from.container][from.name]
+			value = unquoteUntyped(spec, from, value)
 		}
 		if ok {
 			h.take(declared, value)
 		}
 	}
 	return h
+}
+
+// unquoteUntyped decodes a JSON string in a step result that declares no type.
+func unquoteUntyped(spec *crds.TaskSpec, from stepResult, text string) string {
+	for _, declared := range stepOf(spec, from.container).Results {
+		if declared.Name != from.name {
+			continue
+		}
+		if value := readValue(declared.Type, text); value.Type == crds.ParamTypeString {
+			return value.StringVal
+		}
+	}
+	return text
 }
 
 // take adds a result if it is what it was declared to be.
@@ -58,9 +72,9 @@ func (h harvest) refusal(limit string) *refusal {
 	case len(h.large) > 0:
 		return &refusal{crds.TaskRunReasonResultLargerThanAllowedLimit, fmt.Sprintf("results size exceeds configured limit: result %s, and %s are allowed (max-result-size)", strings.Join(h.large, ", "), limit)}
 	case len(h.faults) > 0:
-		return &refusal{crds.TaskRunReasonInvalidResult, "Provided results don't match declared results; may be invalid JSON or missing result declaration: " + strings.Join(h.faults, ", ")}
+		return &refusal{crds.TaskRunReasonFailedValidation, "Provided results don't match declared results; may be invalid JSON or missing result declaration: " + strings.Join(h.faults, ", ")}
 	case len(h.missing) > 0:
-		return &refusal{crds.TaskRunReasonInvalidResult, fmt.Sprintf("missing keys for these results which are required in TaskResult's properties %v", h.missing)}
+		return &refusal{crds.TaskRunReasonFailedValidation, fmt.Sprintf("missing keys for these results which are required in TaskResult's properties %v", h.missing)}
 	default:
 		return nil
 	}
@@ -78,11 +92,14 @@ func resultType(declared crds.ParamType, properties map[string]crds.PropertySpec
 }
 
 // readValue reads what a step has written. A text is taken as it is, whatever it
-// looks like; only where an array or an object is wanted it is read as JSON.
+// looks like; an array, an object or a step result without a type is read as JSON.
 func readValue(want crds.ParamType, text string) crds.ParamValue {
 	var value crds.ParamValue
 	if want == crds.ParamTypeString || json.Unmarshal([]byte(text), &value) != nil {
 		return crds.NewString(text)
+	}
+	if value.Type == crds.ParamTypeString && json.Unmarshal([]byte(text), new(string)) != nil {
+		return crds.NewString(text) // a number, for example, keeps its trailing newline
 	}
 	return value
 }

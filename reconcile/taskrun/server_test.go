@@ -25,6 +25,8 @@ import (
 // names that are taken. It is also the caches, which are therefore never stale
 // unless a test freezes them.
 type server struct {
+	admit func(*corev1.Pod) error // may change or reject a new pod
+
 	version    int // of the run
 	podVersion int
 	uids       int
@@ -53,6 +55,7 @@ type server struct {
 	claims     map[string]bool
 
 	forbidSecrets bool
+	inject        []corev1.Container // added to each new pod, as by a service mesh
 
 	refuseClaims error // the answer to the creation of claims, if set
 	room         int   // bytes that a run may have, if set
@@ -290,6 +293,12 @@ func (s *server) CreatePod(_ context.Context, pod *corev1.Pod) (*corev1.Pod, err
 		return nil, apierrors.NewAlreadyExists(schema.GroupResource{Resource: "pods"}, pod.Name)
 	}
 	made := pod.DeepCopy()
+	if s.admit != nil {
+		if err := s.admit(made); err != nil {
+			return nil, err
+		}
+	}
+	made.Spec.Containers = append(made.Spec.Containers, s.inject...)
 	s.uids++
 	made.UID = types.UID(fmt.Sprintf("pod-uid-%d", s.uids))
 	made.CreationTimestamp = metav1.NewTime(time.Now().Truncate(time.Second))
@@ -449,4 +458,18 @@ func check(err error) {
 	if err != nil {
 		panic(err)
 	}
+}
+
+func (s *server) MarkPodReady(_ context.Context, key types.NamespacedName, uid types.UID) (string, error) {
+	done, err := s.enter("mark pod ready", nil)
+	pod := s.pods[key.Name]
+	if !done || pod == nil || pod.UID != uid {
+		return "", err
+	}
+	metav1.SetMetaDataAnnotation(&pod.ObjectMeta, annotationReady, readyValue)
+	s.setPod(pod)
+	if err != nil {
+		return "", err
+	}
+	return pod.ResourceVersion, nil
 }

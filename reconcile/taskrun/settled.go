@@ -27,13 +27,13 @@ func (o *observation) lacking() (name string, but types.UID) {
 	return podName(o.Run), but
 }
 
-// podCame tells that the cache has the pod that the run was settled without: who died
-// before a pod was stopped leaves it to whoever is shown it, however late.
-func (r *Reconciler) podCame(key types.NamespacedName) bool {
-	name, but := r.settled.Without(key)
-	if name == "" {
-		return false
+// isSettled reports whether this version of a run needs no work. A run that settled
+// without its pod does again once the pod reaches the cache: the pod may need stopping.
+func (r *Reconciler) isSettled(key types.NamespacedName, _ types.UID, resourceVersion string) bool {
+	settled, ok := r.memory.settledAt(key, resourceVersion)
+	if !ok || settled.missingPod == "" {
+		return ok
 	}
-	uid, _, there := r.parts.Caches.KnownPod(types.NamespacedName{Namespace: key.Namespace, Name: name})
-	return there && uid != but
+	uid, _, cached := r.parts.Caches.KnownPod(types.NamespacedName{Namespace: key.Namespace, Name: settled.missingPod})
+	return !cached || uid == settled.foreignPod
 }

@@ -34,7 +34,7 @@ func TestWhatIsSettledIsNotDecoded(t *testing.T) {
 		}
 		c.server.run = nil
 		c.settle(nil)
-		if n := c.rec.settled.Len(); n != 0 {
+		if n := c.rec.memory.count(isSettled); n != 0 {
 			t.Errorf("%d runs are remembered that are not there", n)
 		}
 	})
@@ -49,13 +49,13 @@ func TestRunIsSettledWithItsPod(t *testing.T) {
 		still.Phase = running().Phase
 		c.kubelet(still)
 		c.settle(nil)
-		if !c.server.run.IsDone() || c.rec.settled.Len() != 0 {
-			t.Errorf("done %v, settled %v", c.server.run.IsDone(), c.rec.settled.Len())
+		if !c.server.run.IsDone() || c.rec.memory.count(isSettled) != 0 {
+			t.Errorf("done %v, settled %v", c.server.run.IsDone(), c.rec.memory.count(isSettled))
 		}
 		time.Sleep(time.Second)
 		c.kubelet(ended(0))
 		c.settle(nil)
-		if c.rec.settled.Len() != 1 {
+		if c.rec.memory.count(isSettled) != 1 {
 			t.Error("not settled with its pod")
 		}
 	})
@@ -75,8 +75,8 @@ func TestAPodThatComesLateToTheCacheIsStopped(t *testing.T) {
 		c.server.freeze()
 		delete(c.server.frozen.pods, pod.Name)
 		c.reconcile()
-		if n := c.asked("stop pod"); n != 0 || c.rec.settled.Len() != 1 {
-			t.Fatalf("a pod that no cache shows was stopped %d times, %d runs are settled", n, c.rec.settled.Len())
+		if n := c.asked("stop pod"); n != 0 || c.rec.memory.count(isSettled) != 1 {
+			t.Fatalf("a pod that no cache shows was stopped %d times, %d runs are settled", n, c.rec.memory.count(isSettled))
 		}
 		c.server.frozen = nil
 		c.settle(nil)
@@ -84,8 +84,8 @@ func TestAPodThatComesLateToTheCacheIsStopped(t *testing.T) {
 		if n := c.asked("stop pod"); n != 1 {
 			t.Errorf("the pod was stopped %d times when it had come", n)
 		}
-		if name, _ := c.rec.settled.Without(c.key()); c.rec.settled.Len() != 1 || name != "" {
-			t.Errorf("%d runs are settled, without %q", c.rec.settled.Len(), name)
+		if name := c.rec.memory.records[c.key()].settled.missingPod; c.rec.memory.count(isSettled) != 1 || name != "" {
+			t.Errorf("%d runs are settled, without %q", c.rec.memory.count(isSettled), name)
 		}
 	})
 }

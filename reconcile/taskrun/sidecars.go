@@ -13,10 +13,10 @@ import (
 	"millrace/crds"
 )
 
-// Sidecars are Kubernetes' own: init containers that go on (KEP-753). The kubelet
-// starts them in their order before any step, waits for their startup probes, starts
-// them again when they end and stops them after the last step, without a word from
-// the controller. See decision 11.
+// A sidecar is a regular container by default: all sidecars start together, none
+// is restarted, and the controller stops the pod after the last step. A native
+// sidecar is an init container that the kubelet starts in order, restarts and
+// stops (KEP-753). See ready.go for how steps wait for both kinds.
 
 const sidecarPrefix = "sidecar-"
 
@@ -28,21 +28,32 @@ func sidecarName(sidecar crds.Sidecar, i int) string {
 	return cutName(sidecarPrefix, sidecar.Name)
 }
 
-func (b blueprint) sidecars(w workspaces) []corev1.Container {
-	containers := make([]corev1.Container, len(b.spec.Sidecars))
+func (b blueprint) sidecars(w workspaces) (native, regular []corev1.Container) {
 	for i, sidecar := range b.spec.Sidecars {
-		containers[i] = sidecarContainer(sidecar, i)
-		containers[i].Resources = sidecarResources(b.run, sidecar)
-		containers[i].VolumeMounts = withMounts(sidecar.VolumeMounts, w.mounts(b.spec, sidecar.Workspaces))
+		c := sidecarContainer(sidecar, i)
+		c.Resources = sidecarResources(b.run, sidecar)
+		c.VolumeMounts = withMounts(sidecar.VolumeMounts, w.mounts(b.spec, sidecar.Workspaces))
 		if sidecar.Script != "" {
-			b.runScript(&containers[i], sidecar, i)
+			b.runScript(&c, sidecar, i)
+		}
+		if b.config.noReadyMarker {
+			c.StartupProbe = startupProbe(sidecar)
+		}
+		if b.config.NativeSidecars || restarts(sidecar) {
+			c.RestartPolicy = new(corev1.ContainerRestartPolicyAlways)
+			native = append(native, c)
+		} else {
+			regular = append(regular, c)
 		}
 	}
-	return containers
+	return native, regular
+}
+
+func restarts(s crds.Sidecar) bool {
+	return s.RestartPolicy != nil && *s.RestartPolicy == corev1.ContainerRestartPolicyAlways
 }
 
 func sidecarContainer(s crds.Sidecar, i int) corev1.Container {
-	always := corev1.ContainerRestartPolicyAlways
 	return corev1.Container{
 		Name:                     sidecarName(s, i),
 		Image:                    s.Image,
@@ -55,7 +66,7 @@ func sidecarContainer(s crds.Sidecar, i int) corev1.Container {
 		VolumeDevices:            s.VolumeDevices,
 		LivenessProbe:            s.LivenessProbe,
 		ReadinessProbe:           s.ReadinessProbe,
-		StartupProbe:             startupProbe(s),
+		StartupProbe:             s.StartupProbe,
 		Lifecycle:                s.Lifecycle,
 		TerminationMessagePath:   s.TerminationMessagePath,
 		TerminationMessagePolicy: s.TerminationMessagePolicy,
@@ -64,7 +75,6 @@ func sidecarContainer(s crds.Sidecar, i int) corev1.Container {
 		Stdin:                    s.Stdin,
 		StdinOnce:                s.StdinOnce,
 		TTY:                      s.TTY,
-		RestartPolicy:            &always,
 	}
 }
 
@@ -87,7 +97,11 @@ func startupProbe(s crds.Sidecar) *corev1.Probe {
 // runScript has the entrypoint write the script and run it.
 func (b blueprint) runScript(c *corev1.Container, s crds.Sidecar, i int) {
 	file := scriptsDir + "/sidecar-script-" + strconv.Itoa(i)
-	args := append([]string{"-stay", "-termination_path", ""}, scriptArgs(s.Script, file)...)
+	mode := "-exec"
+	if b.config.NativeSidecars && !restarts(s) {
+		mode = "-stay"
+	}
+	args := append([]string{mode, "-termination_path", ""}, scriptArgs(s.Script, file)...)
 	args = append(args, "-entrypoint", file, "--")
 	c.Command, c.Args = []string{entrypoint}, slices.Concat(args, s.Args)
 	c.VolumeMounts = withMounts(c.VolumeMounts, []corev1.VolumeMount{
@@ -100,11 +114,12 @@ func (b blueprint) runScript(c *corev1.Container, s crds.Sidecar, i int) {
 // pod's spec.
 func sidecarStatuses(pod *corev1.Pod) []corev1.ContainerStatus {
 	var statuses []corev1.ContainerStatus
-	for _, container := range pod.Spec.InitContainers {
-		if !goesOn(container) || !strings.HasPrefix(container.Name, sidecarPrefix) {
+	all := slices.Concat(pod.Status.ContainerStatuses, pod.Status.InitContainerStatuses)
+	for _, container := range slices.Concat(pod.Spec.Containers, pod.Spec.InitContainers) {
+		if !strings.HasPrefix(container.Name, sidecarPrefix) {
 			continue
 		}
-		if status, ok := statusOf(pod.Status.InitContainerStatuses, container.Name); ok {
+		if status, ok := statusOf(all, container.Name); ok {
 			statuses = append(statuses, status)
 		}
 	}
@@ -131,8 +146,8 @@ func sidecarStates(pod *corev1.Pod) []crds.SidecarState {
 	return states
 }
 
-// endSidecars marks sidecars as ended with the run: the kubelet stops those that
-// run when the steps have ended, and a run that is done is not written again to tell.
+// endSidecars marks sidecars as ended with the run: those that run are stopped
+// when the steps have ended, and a run that is done is not written again to tell.
 func endSidecars(states []crds.SidecarState, reason string, at metav1.Time) []crds.SidecarState {
 	ended := slices.Clone(states)
 	for i, state := range ended {
@@ -141,21 +156,21 @@ func endSidecars(states []crds.SidecarState, reason string, at metav1.Time) []cr
 		}
 		terminated := corev1.ContainerStateTerminated{ExitCode: 1, Reason: reason, FinishedAt: at}
 		if state.Running != nil {
-			terminated = corev1.ContainerStateTerminated{Reason: "Completed", Message: "the sidecar is stopped with the run", FinishedAt: at, StartedAt: state.Running.StartedAt}
+			terminated = corev1.ContainerStateTerminated{Reason: "Completed", Message: "the sidecar was stopped after the steps finished", FinishedAt: at, StartedAt: state.Running.StartedAt}
 		}
 		ended[i].ContainerState = crds.ContainerState{Terminated: &terminated}
 	}
 	return ended
 }
 
-// A sidecar that ends badly is started again by the kubelet, which waits longer
+// A native sidecar that ends badly is started again by the kubelet, which waits longer
 // each time. While steps run that is all; but one that has never come up so often
 // keeps the steps from starting, and is not waited for until the time-out.
 const sidecarTries = 4
 
 // brokenSidecar is why the steps will not start; nil if they may.
 func brokenSidecar(pod *corev1.Pod) *refusal {
-	if podBegun(pod) {
+	if podBegun(pod) && markedReady(pod) {
 		return nil
 	}
 	for _, status := range sidecarStatuses(pod) {
@@ -190,4 +205,15 @@ func sidecarTrouble(pod *corev1.Pod) string {
 		}
 	}
 	return trouble.String()
+}
+
+// sidecarFailure finds a regular sidecar that failed before the steps finished.
+// As in Tekton, it takes precedence as the reason for a step's failure.
+func sidecarFailure(pod *corev1.Pod) (crds.TaskRunReason, string, bool) {
+	last := finishedAt(pod)
+	early := slices.DeleteFunc(slices.Clone(pod.Status.ContainerStatuses), func(s corev1.ContainerStatus) bool {
+		t := s.State.Terminated
+		return !strings.HasPrefix(s.Name, sidecarPrefix) || t == nil || t.FinishedAt.After(last) || beingStopped(pod) && t.FinishedAt.Time.Equal(last)
+	})
+	return blame(early, crds.TaskRunReasonSidecarOOM, crds.TaskRunReasonSidecarFailed)
 }

@@ -3,7 +3,6 @@ package taskrun
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -19,7 +18,9 @@ import (
 // step had begun. Half-done steps are not repeated without being asked.
 func (d decision) withoutPod() Plan {
 	if d.hasBegun(d.Run) {
-		return d.finish(d.Run.Status, failure(crds.TaskRunReasonPodDeleted, fmt.Sprintf("pod %q was deleted before its steps had ended", podName(d.Run))), nil)
+		status := d.Run.Status
+		status.PodName = podName(d.Run)
+		return d.finish(status, failure(crds.TaskRunReasonPodDeleted, fmt.Sprintf("pod %q was deleted before its steps completed", podName(d.Run))), nil)
 	}
 	if spec := d.Run.Status.TaskSpec; spec != nil {
 		// It was checked when it was written down; since then others may have written.
@@ -29,25 +30,29 @@ func (d decision) withoutPod() Plan {
 		}
 		return d.create("the run has no pod", nil, d.again())
 	}
-	d, wait := d.awaitResolver()
-	if wait != nil {
-		return *wait
-	}
 	_, refused := source(d.Run, d.config)
-	if refused == nil && d.NoTask != nil {
-		refused = unresolved("error when listing tasks for taskRun %s: %v", d.Run.Name, d.NoTask)
+	switch {
+	case d.Lookup.Pending:
+		return d.awaitResolver(crds.TaskRunReasonResolvingTaskRef, "task", d.Lookup)
+	case d.Lookup.Rejected != nil:
+		refused = &refusal{crds.TaskRunReasonResourceVerificationFailed, d.Lookup.Rejected.Error()}
+	case d.Lookup.Err != nil:
+		refused = unresolved("error when listing tasks for taskRun %s: %v", d.Run.Name, d.Lookup.Err)
 	}
 	if refused != nil {
 		return d.refuse(refused)
 	}
 	if refused := d.missingAction(); refused != nil {
-		return d.refuse(refused)
+		return d.rejectWithMetadata(refused)
+	}
+	if pending := d.pendingActions(); len(pending) > 0 {
+		return d.awaitResolver(crds.TaskRunReasonResolvingStepActionRef, "StepActions", pending...)
 	}
 	spec, refused := resolve(d.Run, d.Task, d.Actions, d.config)
 	if refused != nil {
-		return d.refuse(refused)
+		return d.rejectWithMetadata(refused)
 	}
-	return d.start(spec)
+	return d.joinOrStart(spec)
 }
 
 func (d decision) missingAction() *refusal {
@@ -55,7 +60,7 @@ func (d decision) missingAction() *refusal {
 		if step.Ref == nil {
 			continue
 		}
-		if none := d.Actions[step.Ref.Name].None; none != nil {
+		if none := d.Actions[actionKey(step, i)].Err; none != nil {
 			return unresolved("failed to resolve step ref for step %q (index %d): %v", stepName(step, i), i, none)
 		}
 	}
@@ -68,14 +73,14 @@ func (d decision) missingAction() *refusal {
 func (d decision) start(spec *crds.TaskSpec) Plan {
 	first := []Action{}
 	run := *d.Run
-	if metadata := d.fromTask(); metadata != nil {
+	if metadata := d.inheritedMetadata(); metadata != nil {
 		first = append(first, *metadata)
 		run.Labels = call.Merged(run.Labels, metadata.Labels)
 		run.Annotations = call.Merged(run.Annotations, metadata.Annotations)
 		d.Run = &run
 	}
 	status := d.freeze(d.Run.Status, spec)
-	status.Provenance = d.provenance()
+	status.Provenance, status.Steps = d.provenance(), d.stepProvenance(spec)
 	return d.create("the run has not begun", first, d.begin(status))
 }
 
@@ -91,7 +96,6 @@ func (d decision) freeze(status crds.TaskRunStatus, spec *crds.TaskSpec) crds.Ta
 
 func (d decision) begin(status crds.TaskRunStatus) crds.TaskRunStatus {
 	status.StartTime = d.startTime()
-	status.PodName = podName(d.Run)
 	return d.set(status, ongoing(crds.TaskRunReasonStarted, ""))
 }
 
@@ -106,24 +110,6 @@ func (d decision) again() crds.TaskRunStatus {
 
 func (d decision) startTime() *metav1.Time {
 	return reconcile.StartTime(d.now, d.Run.CreationTimestamp)
-}
-
-// fromTask are the labels and annotations that a run takes over from its Task,
-// where it has none of the name; tkn finds the runs of a task by them.
-func (d decision) fromTask() *PatchMetadata {
-	if d.Task == nil {
-		return nil
-	}
-	labels := call.Missing(d.Task.Labels, d.Run.Labels)
-	if d.Run.Labels[labelTask] != d.Task.Name {
-		labels[labelTask] = d.Task.Name
-	}
-	annotations := call.Missing(d.Task.Annotations, d.Run.Annotations)
-	maps.DeleteFunc(annotations, func(key, _ string) bool { return staysWith(key) })
-	if len(labels) == 0 && len(annotations) == 0 {
-		return nil
-	}
-	return &PatchMetadata{Labels: labels, Annotations: annotations}
 }
 
 // create plans the pod of the attempt, after the first actions and after status
@@ -142,6 +128,9 @@ func (d decision) create(why string, first []Action, status crds.TaskRunStatus) 
 		return d.lacking(why, first, status, d.NoSecret)
 	}
 	b := blueprint{run: d.Run, spec: status.TaskSpec, images: d.Images, credentials: d.Credentials, limitRanges: d.LimitRanges, mode: d.Mode, config: d.config}
+	if refused := b.checkSecurity(); refused != nil {
+		return d.refuse(refused)
+	}
 	sketch, refused := b.sketch()
 	if refused != nil {
 		return d.refuse(refused)

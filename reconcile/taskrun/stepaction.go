@@ -1,6 +1,7 @@
 package taskrun
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -9,13 +10,23 @@ import (
 	"millrace/crds"
 	"millrace/crds/defaulting"
 	"millrace/crds/reference"
+	"millrace/reconcile/resolution"
 	"millrace/reconcile/variables"
 )
 
 // actionAnswer is what became of the look for a StepAction.
 type actionAnswer struct {
 	Action *crds.StepAction
-	None   error // why there is none, for good
+	resolution.Outcome
+}
+
+// actionKey identifies a step's StepAction: by name, or by the step's index if it
+// comes from a resolver.
+func actionKey(step crds.Step, i int) string {
+	if step.Ref == nil || usesResolver(step) {
+		return fmt.Sprintf("steps[%d].ref", i)
+	}
+	return variables.Plain(step.Ref.Name)
 }
 
 // actionNames are the StepActions that the steps of a task refer to, each once.
@@ -29,20 +40,21 @@ func actionNames(spec *crds.TaskSpec) []string {
 	return names
 }
 
-// inline puts into a step what its StepAction runs, with the parameters of the
-// action replaced by what the step gives for them. values are those of step.Params
-// after the variables of the task have been replaced in them; v are the variables
-// that a StepAction shares with its task, and no parameters.
-func inline(step crds.Step, action *crds.StepAction, values crds.Params, v variables.Set) (crds.Step, error) {
-	if err := checkAction(action); err != nil {
+// inline copies what a StepAction runs into a step. given are the step's params, in
+// which the task's params have been replaced.
+func (s substitution) inline(step crds.Step, action crds.StepActionSpec, given crds.Params) (crds.Step, error) {
+	err := checkAction(action, given)
+	if err != nil {
 		return step, err
 	}
-	v, err := ofAction(v, action.Spec.Params, values)
-	if err != nil {
-		return step, fmt.Errorf("and StepAction %q: %w", action.Name, err)
+	if s.Params, err = s.actionParams(action, given); err != nil {
+		return step, err
 	}
-	body, err := variables.Apply(v, bodyOf(action.Spec))
+	body, err := variables.Apply(s.Passes, bodyOf(action))
 	if err != nil {
+		return step, err
+	}
+	if err := checkActionReferences(s.Params.Faults); err != nil {
 		return step, err
 	}
 	step.Ref, step.Params = nil, nil
@@ -50,6 +62,9 @@ func inline(step crds.Step, action *crds.StepAction, values crds.Params, v varia
 	step.Env, step.VolumeMounts = body.Env, body.VolumeMounts
 	step.WorkingDir = body.WorkingDir
 	step.Results = body.Results
+	for i, result := range step.Results { // unlike an inline step's, these always have a type
+		step.Results[i].Type = defaulting.ParamType(crds.ParamSpec{Type: result.Type, Properties: result.Properties})
+	}
 	if body.SecurityContext != nil {
 		step.SecurityContext = body.SecurityContext
 	}
@@ -63,101 +78,88 @@ func bodyOf(spec crds.StepActionSpec) crds.Step {
 	}
 }
 
-// checkAction finds what its author has not said, or said twice: a StepAction that no
-// webhook has seen.
-func checkAction(action *crds.StepAction) error {
+// checkAction validates a StepAction, which may have bypassed admission, and the names
+// of the params that a step passes to it.
+func checkAction(action crds.StepActionSpec, given crds.Params) error {
+	extra := variables.Values(nil, given)
+	var missing []string
+	for _, spec := range action.Params {
+		if _, ok := extra[spec.Name]; !ok && spec.Default == nil {
+			missing = append(missing, spec.Name)
+		}
+		delete(extra, spec.Name)
+	}
 	switch {
-	case action.Spec.Image == "":
-		return fmt.Errorf("refers to StepAction %q, which has no image", action.Name)
-	case action.Spec.Script != "" && len(action.Spec.Command) > 0:
-		return fmt.Errorf("refers to StepAction %q, which has both a script and a command", action.Name)
+	case action.Image == "":
+		return errors.New("it has no image: set spec.image")
+	case action.Script != "" && len(action.Command) > 0:
+		return errors.New("it has both a script and a command: remove one of them")
+	case len(missing) > 0:
+		return fmt.Errorf("non-existent params in Step: %v", missing)
+	case len(extra) > 0:
+		return fmt.Errorf("extra params passed by Step to StepAction: %v", slices.Sorted(maps.Keys(extra)))
 	default:
 		return nil
 	}
 }
 
-// ofAction are the variables of a StepAction: v with the action's parameters.
-func ofAction(v variables.Set, specs crds.ParamSpecs, given crds.Params) (variables.Set, error) {
-	v.Strings, v.Arrays = maps.Clone(v.Strings), map[string][]string{}
-	v.Objects, v.Results = map[string]map[string]string{}, map[string]string{}
-	v.Encoded = true
-	values := map[string]crds.ParamValue{}
-	for _, param := range given {
-		values[param.Name] = param.Value
+// actionParams returns the params that a StepAction sees: its own, and those of the
+// task that it does not declare.
+func (s substitution) actionParams(action crds.StepActionSpec, given crds.Params) (variables.Set, error) {
+	v := variables.New()
+	v.Budget, v.Faults = s.Params.Budget, &variables.Faults{}
+	own, err := variables.Resolve(action.Params, given, v.Budget)
+	if err != nil {
+		return v, err
 	}
-	var missing, wrong []string
-	for _, spec := range specs {
-		value, ok := values[spec.Name]
-		delete(values, spec.Name)
-		switch {
-		case !ok && spec.Default == nil:
-			missing = append(missing, spec.Name)
-		case !setActionParam(v, spec, value, ok):
+	inherited := maps.Clone(s.values)
+	maps.DeleteFunc(inherited, func(name string, _ crds.ParamValue) bool { _, ok := own[name]; return ok })
+	v.SetParams(inherited)
+	var wrong []string
+	for _, spec := range action.Params {
+		if !setActionParam(v, spec, own[spec.Name]) {
 			wrong = append(wrong, spec.Name)
 		}
 	}
-	switch {
-	case len(missing) > 0:
-		return v, fmt.Errorf("non-existent params in Step: %v", missing)
-	case len(wrong) > 0:
+	if len(wrong) > 0 {
 		return v, fmt.Errorf("param types don't match the user-specified type: %v", wrong)
-	case len(values) > 0:
-		return v, fmt.Errorf("extra params passed by Step to StepAction: %v", slices.Sorted(maps.Keys(values)))
 	}
 	return v, nil
 }
 
-// setActionParam makes a parameter known: its default, and the step's value over
-// it. An array or an object may be the result of an earlier step. A text for an
-// object leaves the defaults of its keys, as in Tekton.
-func setActionParam(v variables.Set, spec crds.ParamSpec, value crds.ParamValue, given bool) bool {
-	kind := defaulting.ParamType(spec)
-	if spec.Default != nil {
-		for _, spelling := range reference.Spellings("params", spec.Name) {
-			v.SetParam(spelling, plain(*spec.Default))
-		}
-	}
-	if !given {
-		return true
-	}
+// setActionParam adds a param to v and reports whether the value has a usable type. An
+// array or object may be the result of an earlier step. As in Tekton, a string passed
+// for an object leaves the defaults of its keys in effect.
+func setActionParam(v variables.Set, spec crds.ParamSpec, value crds.ParamValue) bool {
+	want, got := defaulting.ParamType(spec), defaulting.ValueType(value)
 	name, whole := reference.Whole(value.StringVal)
-	later := value.Type == crds.ParamTypeString && whole && reference.IsStepResult(name) && kind != crds.ParamTypeString
-	for _, spelling := range reference.Spellings("params", spec.Name) {
-		switch {
-		case later:
-			delete(v.Arrays, spelling)
+	switch {
+	case got == want:
+		v.SetParams(map[string]crds.ParamValue{spec.Name: value})
+	case whole && reference.IsStepResult(name):
+		for _, spelling := range reference.Spellings("params", spec.Name) {
 			v.Results[spelling] = strings.TrimSuffix(name, "[*]")
-		case value.Type == kind || kind == crds.ParamTypeObject && value.Type != crds.ParamTypeArray:
-			v.SetParam(spelling, value)
-		default:
-			return false
 		}
+	case want == crds.ParamTypeObject && got == crds.ParamTypeString:
+		v.SetParams(variables.Values(crds.ParamSpecs{spec}, nil))
+		v.SetParams(map[string]crds.ParamValue{spec.Name: value})
+	default:
+		return false
 	}
 	return true
 }
 
-// plain is a value in the form of one that has been through settle.
-func plain(value crds.ParamValue) crds.ParamValue {
-	forms := []string{variables.LaterResult, variables.LaterAttempt}
-	write := func(s string) string {
-		var out variables.Draft
-		out.WriteString(s)
-		return out.Settle(forms)
-	}
-	switch value.Type {
-	case crds.ParamTypeArray:
-		elements := make([]string, len(value.ArrayVal))
-		for i, element := range value.ArrayVal {
-			elements[i] = write(element)
-		}
-		return crds.NewArray(elements...)
-	case crds.ParamTypeObject:
-		keys := make(map[string]string, len(value.ObjectVal))
-		for key, one := range value.ObjectVal {
-			keys[key] = write(one)
-		}
-		return crds.NewObject(keys)
+// checkActionReferences rejects the param references that a StepAction has left over.
+func checkActionReferences(f *variables.Faults) error {
+	unknown := slices.DeleteFunc(f.Unknown, func(written string) bool { return !strings.HasPrefix(written, "$(params") })
+	switch {
+	case len(f.Outside) > 0:
+		return fmt.Errorf("non-existent param references:%v", f.Outside)
+	case len(f.Isolated) > 0:
+		return fmt.Errorf("variable is not properly isolated: %v: use an array as a whole element of command or args", f.Isolated)
+	case len(unknown) > 0:
+		return fmt.Errorf("non-existent variable: %v: declare it in params, or correct the name", unknown)
 	default:
-		return crds.NewString(write(value.StringVal))
+		return nil
 	}
 }

@@ -3,11 +3,9 @@ package taskrun
 import (
 	"path"
 	"regexp"
-	"slices"
 	"strings"
 
 	"millrace/crds"
-	"millrace/reconcile/variables"
 )
 
 // A stepResult is where a result of a step is kept, and which part of it is meant.
@@ -46,38 +44,6 @@ func bracketed(part string) string {
 		return "[" + key + "]"
 	}
 	return strings.NewReplacer(`["`, "[", `"]`, "]", "['", "[", "']", "]").Replace(part)
-}
-
-// checkStepResults refuses references to results that no earlier step declares.
-func checkStepResults(spec *crds.TaskSpec) *refusal {
-	for i, step := range spec.Steps {
-		for _, text := range laterTexts(spec.StepTemplate, step) {
-			for _, p := range variables.SplitForKubelet(text, []string{variables.LaterResult}) {
-				if _, ok := findStepResult(spec.Steps[:i], p.Ref); p.Ref != "" && !ok {
-					return invalid("step %q refers to $(%s), and no step before it declares such a result", stepName(step, i), p.Ref)
-				}
-			}
-		}
-	}
-	return nil
-}
-
-// laterTexts are the texts of a step that may refer to results of steps.
-func laterTexts(template *crds.StepTemplate, step crds.Step) []string {
-	texts := slices.Concat(step.Command, step.Args)
-	for _, env := range step.Env {
-		texts = append(texts, env.Value)
-	}
-	if template != nil {
-		texts = slices.Concat(texts, template.Command, template.Args)
-		for _, env := range template.Env {
-			texts = append(texts, env.Value)
-		}
-	}
-	for _, when := range step.When {
-		texts = append(append(texts, when.Input), when.Values...)
-	}
-	return texts
 }
 
 var stepResultValue = regexp.MustCompile(`^\$\((steps\.[^.]+\.results\..+)\)$`)

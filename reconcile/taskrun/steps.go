@@ -59,7 +59,11 @@ func stepStates(pod *corev1.Pod, before []crds.StepState) []crds.StepState {
 		if old, ok := stateOf(before, container.Name); ok && old.Terminated != nil {
 			states = append(states, old)
 		} else if status, ok := statusOf(pod.Status.ContainerStatuses, container.Name); ok {
-			states = append(states, stepState(status))
+			state := stepState(status)
+			state.Provenance = old.Provenance
+			states = append(states, state)
+		} else if old.Provenance != nil {
+			states = append(states, old)
 		}
 	}
 	return states

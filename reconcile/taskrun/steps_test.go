@@ -41,7 +41,7 @@ func TestAStepThatCouldNotTellTheNextOneEndsThePod(t *testing.T) {
 	pod.Status.ContainerStatuses = []corev1.ContainerStatus{first, second}
 	for _, reason := range []string{"", stepUntold} {
 		first.State.Terminated.Message = `[{"key":"StartedAt","value":"2026-01-01T00:00:00.000Z","type":3},{"key":"Reason","value":"` + reason + `","type":3}]`
-		if told := reason != ""; complete(pod) != told || strings.Contains(outcome(pod).Message, "could not tell the next step") != told {
+		if told := reason != ""; complete(pod) != told || strings.Contains(outcome(pod).Message, "could not signal the next step") != told {
 			t.Errorf("%q: complete %t, %s", reason, complete(pod), outcome(pod).Message)
 		}
 	}

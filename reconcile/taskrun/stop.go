@@ -6,6 +6,7 @@ import "millrace/crds"
 // by its time-out. The pod goes first; both causes last, so that a crash in between
 // is made good.
 func (d decision) end(reason crds.TaskRunReason, message string) Plan {
+	message += previousStatus(d.Run.Succeeded())
 	finish := d.conclude
 	if reason != crds.TaskRunReasonCancelled {
 		finish = func(status crds.TaskRunStatus, condition crds.Condition) Plan {
@@ -16,7 +17,7 @@ func (d decision) end(reason crds.TaskRunReason, message string) Plan {
 		return finish(d.Run.Status, failure(reason, message))
 	}
 	if d.mayHaveBegun(reason) {
-		return Plan{Why: "the pod that is to be kept has not begun, as the cache has it", FindPod: true}
+		return Plan{Why: "the pod that is to be kept has not begun, according to the cache", FindPod: true}
 	}
 	status := d.adopt()
 	status.Steps = stepStates(d.Pod, status.Steps)
@@ -24,7 +25,7 @@ func (d decision) end(reason crds.TaskRunReason, message string) Plan {
 	if status.TaskSpec != nil {
 		found := findResults(d.Pod, d.ResultsLog)
 		status.Steps = found.ofSteps(status.TaskSpec, status.Steps)
-		status.Results = gather(status.TaskSpec, found).results
+		status.Results, status.Artifacts = gather(status.TaskSpec, found).results, found.artifacts
 	}
 	p := finish(status, failure(reason, message))
 	if alive(d.Pod) {
@@ -33,8 +34,17 @@ func (d decision) end(reason crds.TaskRunReason, message string) Plan {
 	return p
 }
 
+// previousStatus keeps what a stopped run was waiting for, in Tekton's format.
+func previousStatus(c crds.Condition) string {
+	reason := crds.TaskRunReason(c.Reason)
+	if c.Message == "" || reason == crds.TaskRunReasonRunning || reason == crds.TaskRunReasonSpecPending {
+		return ""
+	}
+	return "\nPrevious status: [" + c.Reason + "] " + c.Message
+}
+
 // remove takes away the pod of a run that was stopped from outside, or leaves it
-// with its logs where the administrator wants that for cancelled ones.
+// with its logs where the administrator wants that for cancelled and timed-out ones.
 func (d decision) remove(reason crds.TaskRunReason) Action {
 	over := d.Run.IsCancelled() || d.Run.IsDone()
 	switch {
@@ -51,10 +61,8 @@ func (d decision) remove(reason crds.TaskRunReason) Action {
 // that.
 func (d decision) keeps(reason crds.TaskRunReason) bool {
 	switch reason {
-	case crds.TaskRunReasonCancelled:
+	case crds.TaskRunReasonCancelled, crds.TaskRunReasonTimedOut:
 		return d.config.KeepPodOnCancel
-	case crds.TaskRunReasonTimedOut:
-		return false
 	default:
 		return true
 	}
@@ -81,7 +89,7 @@ func (d decision) tidy() Plan {
 	}
 	reason := crds.TaskRunReason(d.Run.Succeeded().Reason)
 	if d.mayHaveBegun(reason) {
-		return Plan{Why: "the run is done, and its pod has not begun, as the cache has it", FindPod: true}
+		return Plan{Why: "the run is done, and its pod has not begun, according to the cache", FindPod: true}
 	}
 	return Plan{Why: "the run is done and its pod is not", Actions: []Action{d.remove(reason)}}
 }

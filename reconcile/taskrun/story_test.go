@@ -108,6 +108,7 @@ type storyConfig struct {
 	MaxResultSize           int                   `json:"maxResultSize,omitempty"`
 	CompressMessages        bool                  `json:"compressMessages,omitempty"`
 	KeepPodOnCancel         bool                  `json:"keepPodOnCancel,omitempty"`
+	NativeSidecars          bool                  `json:"nativeSidecars,omitempty"`
 	ForbiddenEnv            []string              `json:"forbiddenEnv,omitempty"`
 	Images                  map[string]storyImage `json:"images,omitempty"`
 
@@ -225,6 +226,7 @@ func (w *world) restart() {
 		MaxResultSize:           w.config.MaxResultSize,
 		CompressMessages:        w.config.CompressMessages,
 		KeepPodOnCancel:         w.config.KeepPodOnCancel,
+		NativeSidecars:          w.config.NativeSidecars,
 		ForbiddenEnv:            w.config.ForbiddenEnv,
 		DefaultTimeout:          w.config.DefaultTimeout.Duration,
 		DefaultServiceAccount:   w.config.DefaultServiceAccount,
@@ -349,7 +351,7 @@ func (w *world) reconcile(at, say string) {
 // function: the same arguments give the same plan, and stay the same.
 func (w *world) tellPlan(key types.NamespacedName) {
 	o := must(w.rec.observe(context.Background(), key))
-	w.rec.recall.forget(key) // the reconcile itself is told of below
+	w.rec.memory.update(key, func(a *activeRun) { a.secrets = cachedSecrets{} }) // the reconcile itself is told of below
 	w.server.calls = nil
 	before := string(must(yaml.Marshal(o.Run))) + string(must(yaml.Marshal(o.Pod))) + string(must(yaml.Marshal(o.Task)))
 	first := plan(*o, time.Now(), w.rec.config)

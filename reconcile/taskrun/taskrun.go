@@ -8,13 +8,15 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/klog/v2"
 
 	"millrace/crds"
 	"millrace/crds/defaulting"
+	"millrace/internal/runs/concurrency"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
 	"millrace/reconcile/frozen"
+	"millrace/reconcile/internal/shell"
+	"millrace/reconcile/resolution"
 )
 
 // Config is what an administrator decides about all runs. Its zero value needs
@@ -37,11 +39,11 @@ type Config struct {
 	// DefaultServiceAccount is for pods of runs that name none. Default: what the
 	// API server takes, which is "default".
 	DefaultServiceAccount string
-	// ManagedByLabel is the value of app.kubernetes.io/managed-by on pods whose run
-	// has none. Default: tekton-pipelines.
+	// ManagedByLabel is the value of app.kubernetes.io/managed-by on pods.
+	// Default: tekton-pipelines.
 	ManagedByLabel string
 	// Release goes into the annotation pipeline.tekton.dev/release of pods: seven
-	// hexadecimal digits. Default: no annotation.
+	// hexadecimal digits. Default: "unknown".
 	Release string
 	// ImagePullBackOffTimeout is how long a run waits for an image that cannot be
 	// pulled. Default: not at all, once the kubelet backs off.
@@ -49,8 +51,8 @@ type Config struct {
 	// CreateContainerErrorTimeout likewise, for containers that cannot be created.
 	CreateContainerErrorTimeout time.Duration
 	// ExplainPendingAfter is how old a pod is before its run says what an ordinary
-	// start is waiting for; trouble is told at once. Default: 8 s, since people are
-	// to have a reason within 10 s, and a healthy start has no reader for one.
+	// start is waiting for; trouble is told at once. That write also sets
+	// status.podName. Default: 5 s, because tkn waits only 10 s for the name.
 	ExplainPendingAfter time.Duration
 	// ResultsFrom says how results reach the controller. Default: ResultsFromMessages.
 	ResultsFrom ResultsFrom
@@ -62,9 +64,20 @@ type Config struct {
 	CompressMessages bool
 	// DisableCredentials keeps the credentials of ServiceAccounts from the steps.
 	DisableCredentials bool
-	// KeepPodOnCancel leaves the pod of a cancelled run, stopped, with its logs.
+	// KeepPodOnCancel leaves the pod of a cancelled or timed-out run, stopped, with its logs.
 	// Default: it is deleted.
 	KeepPodOnCancel bool
+	// SkipSidecarReadiness starts the first step without waiting for sidecars.
+	SkipSidecarReadiness bool
+	// NoInjectedSidecars promises that admission adds no sidecars to pods, which
+	// saves one write for each run that declares none.
+	NoInjectedSidecars bool
+	// NativeSidecars runs sidecars as restartable init containers.
+	NativeSidecars bool
+	// noReadyMarker is set if the Client is not a ReadyMarker.
+	noReadyMarker bool
+	// tektonClaims is set for one run, if its PVCs have Tekton's names.
+	tektonClaims bool
 	// PodTemplate is for what the pod template of a run leaves out, field by field.
 	// Default: nothing.
 	PodTemplate *crds.PodTemplate
@@ -80,15 +93,35 @@ type Config struct {
 	ParamEnum bool
 	// CEL allows conditions of steps in CEL. Default: a task that has one is refused.
 	CEL bool
-	// Resolver tells whether tasks may come from the resolver of that name, by a
-	// ResolutionRequest. Default: none may but the cluster resolver, which is built in.
+	// Alpha allows debug breakpoints: enable-api-fields: alpha.
+	Alpha bool
+	// Stable rejects beta fields: enable-api-fields: stable.
+	Stable bool
+	// Artifacts enables artifact variables and status: enable-artifacts.
+	Artifacts bool
+	// DisableInlineSpec lists the kinds that may not embed a spec: disable-inline-spec.
+	DisableInlineSpec []string
+	// RequireKnownHosts fails runs whose ServiceAccount has an SSH Secret without known_hosts.
+	RequireKnownHosts bool
+	// RequireSPIRE fails every run before it gets a pod, because SPIRE is not supported.
+	RequireSPIRE bool
+	// SetSecurityContext keeps the controller's own containers non-root even if the pod runs as root.
+	SetSecurityContext bool
+	// Resolver selects the external resolvers, which are called through a
+	// ResolutionRequest even if one of that name is built in. Default: none.
 	Resolver func(name string) bool
+	// ResolutionTimeout limits the resolution of one reference. Default: one minute.
+	ResolutionTimeout time.Duration
+	// canFetch is set if Parts.Resolution has the built-in remote resolvers.
+	canFetch bool
 	// Namespace is the only one whose Tasks runs may be made of. Default: all are.
 	Namespace string
 	// ForbiddenEnv are variables that a pod template cannot set. Default: none.
 	ForbiddenEnv []string
 	// Provenance goes into the status of every run that starts. Default: nothing.
 	Provenance *crds.Provenance
+	// OmitRefSource keeps the source of a resolved definition out of status.provenance.
+	OmitRefSource bool
 }
 
 func (c Config) entrypointPullPolicy() corev1.PullPolicy {
@@ -116,7 +149,7 @@ func (c Config) defaultTimeout() time.Duration {
 
 func (c Config) explainPendingAfter() time.Duration {
 	if c.ExplainPendingAfter == 0 {
-		return 8 * time.Second
+		return 5 * time.Second
 	}
 	return c.ExplainPendingAfter
 }
@@ -220,39 +253,58 @@ type Parts struct {
 	// have changed since. It is asked once in each reconcile, which goes by that to its
 	// end. Default: nothing changes.
 	Settings func(*Config)
+	// Resolution adds the built-in remote resolvers and verification. Optional.
+	Resolution resolution.Hooks
+	// Groups enforces the limits of concurrency groups. Optional.
+	Groups *concurrency.Groups
 }
 
 // Reconciler executes TaskRuns.
 type Reconciler struct {
-	config    Config
-	parts     Parts
-	injector  injector
-	settled   reconcile.Settled
-	witness   witness
-	recall    recall
-	refusals  refusals
-	inquiries inquiries
-	absent    call.Absent
+	config   Config
+	parts    Parts
+	runs     shell.Runs[crds.TaskRun, *crds.TaskRun]
+	loop     shell.Loop[observation, Plan, Action]
+	memory   memory
+	injector injector
 }
 
 // New returns a Reconciler, which does nothing by itself.
 func New(config Config, parts Parts) *Reconciler {
-	return &Reconciler{config: config, parts: parts}
+	r := &Reconciler{config: config, parts: parts}
+	tracker := &shell.Tracker{Gate: parts.Gate, Cache: parts.Caches.TaskRuns, Known: parts.Caches.Known}
+	r.runs = shell.Runs[crds.TaskRun, *crds.TaskRun]{
+		Tracker: tracker, Kind: crds.KindTaskRun, Cached: parts.Caches.TaskRun, Head: r.head,
+		Recorder: parts.Recorder, Started: parts.Trace.Started, Completed: r.completed,
+	}
+	if parts.Client != nil { // a Reconciler that only receives events needs none
+		r.runs.Get, r.runs.Patch = parts.Client.GetTaskRun, parts.Client.PatchTaskRun
+	}
+	r.loop = shell.Loop[observation, Plan, Action]{
+		Tracker: tracker, MaxPlans: maxPlans, Settled: r.isSettled, Observe: r.observeAndRecall, Plan: r.nextPlan,
+		Do: r.do, Lookup: r.answer, Verb: verb, Finish: r.memory.noteRefusal,
+		Planned: parts.Trace.Planned, Noop: parts.Trace.Noop,
+	}
+	return r
 }
 
 // configNow is what a reconcile that begins now goes by.
 func (r *Reconciler) configNow() Config {
 	c := r.config
+	c.canFetch = r.parts.Resolution.Fetch != nil
 	if r.parts.Settings != nil {
 		r.parts.Settings(&c)
+	}
+	if _, ok := r.parts.Client.(ReadyMarker); !ok {
+		c.noReadyMarker, c.NativeSidecars = true, true
 	}
 	return c
 }
 
 // A reconcile plans at most this often: for the look-ups of images, for the
-// answer to a creation, for the pod of an attempt that is to end, and for what came of
+// answers to two creations, for the pod of an attempt that is to end, and for what came of
 // that.
-const maxPlans = 5
+const maxPlans = 6
 
 // Reconcile brings one run forward by as much as can be done now. It may be
 // called by many workers at once, for different keys.
@@ -260,60 +312,13 @@ const maxPlans = 5
 // An error is trouble with the API server or the network, and asks for the key to
 // be tried again; a run that is wrong is no error but a condition of that run.
 func (r *Reconciler) Reconcile(ctx context.Context, key types.NamespacedName) (reconcile.Result, error) {
-	uid, version, _ := r.parts.Caches.Known(key)
-	wait, ask := r.absent.Look(key, uid, time.Now())
-	if wait > 0 {
-		return reconcile.Result{RequeueAfter: wait}, nil
-	}
-	if ask {
-		r.parts.Gate.Doubt(key)
-	}
-	if r.settled.Is(key, version) && !r.podCame(key) {
-		r.forget(key)
-		return reconcile.Result{}, nil
-	}
-	o, err := r.observe(ctx, key)
-	if err != nil {
-		return reconcile.Result{}, err
-	}
-	r.witness.look(key, o)
-	r.recall.look(key, o)
-	r.inquiries.look(key, o)
-	if o == nil {
-		r.refusals.forget(key)
-		wait, _ = r.absent.Look(key, uid, time.Now())
-		return reconcile.Result{RequeueAfter: wait}, nil
-	}
-	for range maxPlans {
-		p := plan(*o, time.Now(), o.config)
-		if o.settles(p) {
-			without, but := o.lacking()
-			r.settled.AddWithout(key, o.Run.ResourceVersion, without, but)
-		}
-		r.tell(ctx, key, p)
-		again, result, err := r.act(ctx, key, o, p)
-		if !again || err != nil {
-			r.refusals.note(key, o, result, time.Now())
-			return result, err
-		}
-	}
-	return reconcile.Result{Requeue: true}, nil
+	return r.loop.Reconcile(ctx, key)
 }
 
-// forget lets go of what is remembered of a run that nothing is left to do for.
-func (r *Reconciler) forget(key types.NamespacedName) {
-	r.witness.forget(key)
-	r.recall.forget(key)
-	r.refusals.forget(key)
-	r.inquiries.forget(key)
-}
-
-func (r *Reconciler) tell(ctx context.Context, key types.NamespacedName, p Plan) {
-	klog.FromContext(ctx).V(4).Info("Planned", "plan", p)
-	if r.parts.Trace.Planned != nil {
-		r.parts.Trace.Planned(key, p)
+func (r *Reconciler) nextPlan(key types.NamespacedName, o *observation) (Plan, shell.Outline[Action]) {
+	p := plan(*o, time.Now(), o.config)
+	if o.settles(p) {
+		r.memory.settle(key, o)
 	}
-	if len(p.Actions) == 0 && !p.asks() && r.parts.Trace.Noop != nil {
-		r.parts.Trace.Noop(key)
-	}
+	return p, shell.Outline[Action]{Run: o.Run.UID, Actions: p.Actions, NeedsLookup: p.asks(), Requeue: p.Requeue}
 }

@@ -29,6 +29,11 @@ func (d decision) timedOut() bool {
 	if whose(d.Pod, d.Run) != ours || !complete(d.Pod) {
 		return true
 	}
+	// The timeout deletes the pod before it writes the status. If that write failed, the
+	// failure seen now is our own doing, even if the node's clock puts it earlier.
+	if d.Pod.DeletionTimestamp != nil && failed(d.Pod) {
+		return true
+	}
 	// Times of pods are in whole seconds, and a pod that we ended, ended in the
 	// second of the deadline at the earliest.
 	finished := finishedAt(d.Pod)

@@ -2,7 +2,6 @@ package taskrun
 
 import (
 	"fmt"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/types"
 
@@ -39,9 +38,9 @@ func source(run *crds.TaskRun, c Config) (ref types.NamespacedName, refused *ref
 	}
 	switch {
 	case run.Spec.TaskSpec != nil:
-		return ref, invalid("spec.taskRef and spec.taskSpec are both given, and a run can have one of them")
+		return ref, invalid("spec.taskRef and spec.taskSpec are mutually exclusive: remove one of them")
 	case task.Resolver == resolution.ClusterResolver && task.Name == "":
-		ref, err := resolution.Cluster(task.ResolverRef, crds.KindTask, run.Namespace)
+		ref, err := resolution.Cluster(resolverRef(run), crds.KindTask, run.Namespace)
 		if err == nil {
 			err = resolution.Within(c.Namespace, ref)
 		}
@@ -49,14 +48,14 @@ func source(run *crds.TaskRun, c Config) (ref types.NamespacedName, refused *ref
 			return ref, unresolved("error requesting remote resource: %v", err)
 		}
 		return ref, nil
-	case foreign(run, c) != nil:
+	case task.Name == "" && task.Resolver != "" && c.mayFetch(task.Resolver):
 		return ref, nil
+	case task.Resolver != "" && task.Name != "":
+		return ref, invalid("spec.taskRef.name and spec.taskRef.resolver are mutually exclusive: remove one of them")
 	case task.Resolver != "":
-		return ref, invalid("spec.taskRef.resolver: %s is not served by this version of the controller: apply the Task to the cluster, and refer to it by name", task.Resolver)
+		return ref, invalid("spec.taskRef.resolver: resolver %q is not enabled: add it to --resolvers, or apply the Task to the cluster and refer to it by name", task.Resolver)
 	case len(task.Params) > 0:
-		return ref, invalid("spec.taskRef.params belong to a resolver, and none is named; parameters of the task go into spec.params")
-	case task.Kind != "" && !strings.EqualFold(task.Kind, crds.KindTask): // Tekton's examples have "task" too
-		return ref, unresolved("spec.taskRef.kind: %s is not served: a TaskRun executes a Task", task.Kind)
+		return ref, invalid("spec.taskRef.params require a resolver: set resolver, or move the Task's params to spec.params")
 	case task.Name == "":
 		return ref, unresolved("taskRun %s not providing TaskRef or TaskSpec: spec.taskRef has no name", run.Name)
 	default:

@@ -40,7 +40,7 @@ func holds(pod *corev1.Pod) []hold {
 	for _, status := range stepStatuses(pod) {
 		add("step", strings.TrimPrefix(status.Name, stepPrefix), status)
 	}
-	if !podBegun(pod) { // later a sidecar may be waited for as long as there are steps
+	if !podBegun(pod) || isPending(pod) { // later, only a native sidecar waits, for its restart
 		for _, status := range sidecarStatuses(pod) {
 			add("sidecar", strings.TrimPrefix(status.Name, sidecarPrefix), status)
 		}
@@ -84,6 +84,9 @@ func (h hold) failsAfter(c Config) (patience time.Duration, ok bool) {
 	case waitCreateError:
 		return c.CreateContainerErrorTimeout, true
 	case waitConfigError:
+		if strings.Contains(h.message, "context deadline exceeded") {
+			return c.CreateContainerErrorTimeout, true
+		}
 		// A kubelet that has not fetched a Secret yet reports it in these words.
 		return 0, !strings.Contains(h.message, "failed to sync")
 	default:
@@ -96,13 +99,13 @@ func (h hold) refusal(run *crds.TaskRun) *refusal {
 	switch {
 	case h.isPull():
 		return &refusal{crds.TaskRunReasonImagePullFailed, fmt.Sprintf(
-			`The %s %q in TaskRun %q failed to pull the image %q. The pod errored with the message: "%s."`, h.kind, h.name, run.Name, h.image, h.message)}
+			`the %s %q in TaskRun %q failed to pull the image %q. The pod errored with the message: "%s."`, h.kind, h.name, run.Name, h.image, h.message)}
 	case h.reason == waitConfigError:
 		return &refusal{crds.TaskRunReasonCreateContainerConfigError, fmt.Sprintf(
 			"Failed to create pod due to config error: %s %q: %s", h.kind, h.name, h.message)}
 	default:
 		return &refusal{crds.TaskRunReasonPodCreationFailed, fmt.Sprintf(
-			`The %s %q in TaskRun %q failed to start. The pod errored with the message: "%s."`, h.kind, h.name, run.Name, h.message)}
+			`the %s %q in TaskRun %q failed to start. The pod errored with the message: "%s."`, h.kind, h.name, run.Name, h.message)}
 	}
 }
 

@@ -21,38 +21,52 @@ type workspaces struct {
 	wrong    error                   // a binding that is none
 }
 
-// newWorkspaces replaces the variables of both sides. An embedded task need not
-// declare what the run binds (Tekton's propagated workspaces).
-func newWorkspaces(run *crds.TaskRun, spec *crds.TaskSpec, v variables.Set, c Config) (workspaces, error) {
-	declared := slices.Clone(spec.Workspaces)
-	for i := range declared {
-		declared[i].MountPath = v.Text(declared[i].MountPath)
+// newWorkspaces matches declarations with bindings, replaces the variables of both and
+// adds $(workspaces.*) to p. An embedded task need not declare what the run binds.
+func newWorkspaces(run *crds.TaskRun, spec *crds.TaskSpec, p variables.Passes, c Config) (workspaces, error) {
+	declared, err := variables.Apply(variables.New(), spec.Workspaces) // a copy without marks
+	if err != nil {
+		return workspaces{}, err
 	}
-	w, err := bind(run, declared, v, c)
-	if err != nil || run.Spec.TaskSpec == nil {
+	w, err := bind(run, declared, runVariables(run, spec), c)
+	if err != nil {
 		return w, err
 	}
 	for _, b := range w.bindings {
-		if _, ok := w.declaration(b.Name); !ok {
+		if _, ok := w.declaration(b.Name); !ok && run.Spec.TaskSpec != nil {
 			w.declared = append(w.declared, crds.WorkspaceDeclaration{Name: b.Name})
 		}
 	}
-	return w, nil
+	// A mountPath may use another workspace's path. Two rounds in order of declaration
+	// cover a chain of earlier workspaces and a reference to a later one.
+	for range 2 {
+		for i, d := range spec.Workspaces {
+			w.declared[i].MountPath = p.Text(d.MountPath)
+			p.Others.Strings["workspaces."+d.Name+".path"] = w.declared[i].Path()
+		}
+		setWorkspaces(p.Others, w)
+	}
+	return w, w.check()
 }
 
 // bind takes declarations whose variables have been replaced.
 func bind(run *crds.TaskRun, declared []crds.WorkspaceDeclaration, v variables.Set, c Config) (workspaces, error) {
 	w := workspaces{run: run.UID, declared: declared}
-	var err error
-	if w.bindings, err = variables.Apply(v, bindUnbound(declared, run.Spec.Workspaces, c)); err != nil {
-		return w, fmt.Errorf("workspaces of the run: %w", err)
+	// Tekton leaves context variables here as text, but stored runs locate their data by them.
+	v = v.With(contextVariables(run, taskName(run)).Strings)
+	marked, err := variables.Unseal(&run.ObjectMeta, crds.TaskRunSpec{Workspaces: run.Spec.Workspaces})
+	if err != nil {
+		return w, err
+	}
+	if w.bindings, err = variables.Apply(v, bindUnbound(declared, marked.Workspaces, c)); err != nil {
+		return w, fmt.Errorf("spec.workspaces: %w", err)
 	}
 	for _, b := range w.bindings {
 		if named := b.Sources(); len(named) != 1 && w.wrong == nil {
 			w.wrong = fmt.Errorf("binding %q is invalid: it needs exactly one kind of volume and has %d %v", b.Name, len(named), named)
 		}
 	}
-	w.bindings = bindTemplates(run.UID, w.bindings)
+	w.bindings = bindTemplates(run.UID, w.bindings, c)
 	return w, nil
 }
 
@@ -202,13 +216,15 @@ func setWorkspaces(v variables.Set, w workspaces) {
 	}
 }
 
-// ownPaths are the paths of workspaces that a step or sidecar mounts elsewhere than declared.
-func ownPaths(v variables.Set, usages []crds.WorkspaceUsage) map[string]string {
+// withOwnPaths returns the variables of a step or sidecar that mounts workspaces at
+// paths of its own.
+func withOwnPaths(p variables.Passes, usages []crds.WorkspaceUsage) variables.Passes {
 	paths := map[string]string{}
 	for _, usage := range usages {
 		if usage.MountPath != "" {
-			paths["workspaces."+usage.Name+".path"] = v.Text(usage.MountPath)
+			paths["workspaces."+usage.Name+".path"] = p.Text(usage.MountPath)
 		}
 	}
-	return paths
+	p.Others = p.Others.With(paths)
+	return p
 }

@@ -26,5 +26,5 @@ func (b *Budget) Overspent() error {
 	if b.left >= 0 {
 		return nil
 	}
-	return fmt.Errorf("the values that are put in for variables are too large: together more than %d MiB; make them smaller, or refer to them in fewer places", MaxReplaced>>20)
+	return fmt.Errorf("substituted values are too large, more than %d MiB in total: shorten them, or use them in fewer places", MaxReplaced>>20)
 }

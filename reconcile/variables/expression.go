@@ -16,8 +16,8 @@ func (v Set) Expression(s string) (string, error) {
 	for more := true; more; {
 		var before, name string
 		before, name, s, more = reference.Next(s)
-		out.WriteString(before)
-		at = at.After(before)
+		out.WriteString(v.output(before))
+		at = at.After(Plain(before))
 		if !more {
 			break
 		}
@@ -35,16 +35,20 @@ func (v Set) insert(out *Draft, name string, at expression.Place) error {
 	case v.AttemptLater && "("+name+")" == LaterAttempt:
 		out.Refer(name)
 		return nil
-	case reference.IsStepResult(name):
-		return fmt.Errorf("when.cel: $(%s) is known only when it is the step's turn, and expressions are decided before: write the condition with input, operator and values", name)
+	case reference.IsStepResult(name) && !isMarked(name):
+		out.Refer(name)
+		return nil
 	case !known:
 		v.note(name)
-		out.WriteString("$(" + name + ")")
+		out.WriteString("$(" + v.output(name) + ")")
 		return nil
 	}
-	literal, err := at.Literal(value)
+	literal, err := at.Literal(Plain(value))
 	if err != nil {
 		return fmt.Errorf("when.cel: $(%s) %w", name, err)
+	}
+	if v.keepMarks && isMarked(value) {
+		literal = Literal(literal)
 	}
 	if v.Budget.Afford(len(literal)) {
 		out.WriteString(literal)

@@ -3,6 +3,8 @@ package variables
 import (
 	"slices"
 	"strings"
+
+	"millrace/crds/reference"
 )
 
 // Two references stay in the text that is written down, as their author wrote
@@ -18,6 +20,8 @@ import (
 const (
 	LaterResult  = "(steps."
 	LaterAttempt = "(context.task.retry-count)"
+	// LaterArtifact stands for the artifact references among LaterResult. Scripts take only these.
+	LaterArtifact = "(steps.*.outputs."
 )
 
 // A Piece of a text is either text or the name of a reference.
@@ -75,10 +79,17 @@ func each(text string, forms []string, found func(at, dollars int)) {
 		}
 		at += next
 		dollars := at - len(strings.TrimRight(text[:at], "$"))
-		if dollars > 0 && slices.ContainsFunc(forms, func(form string) bool { return strings.HasPrefix(text[at:], form) }) {
+		if dollars > 0 && slices.ContainsFunc(forms, func(form string) bool { return hasForm(text[at:], form) }) {
 			found(at, dollars)
 		}
 	}
+}
+
+func hasForm(text, form string) bool {
+	if form == LaterArtifact {
+		return reference.IsStepArtifact(text[1:])
+	}
+	return strings.HasPrefix(text, form)
 }
 
 // Split takes apart what Settle has written. The dollar signs of look-alikes, and

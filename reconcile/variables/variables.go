@@ -7,8 +7,10 @@
 //
 // What it promises:
 //
-//  1. One pass from left to right: what was put in is never looked at again, and
-//     what is not known stays as it stands (TestText, FuzzText).
+//  1. A Set makes one pass from left to right and leaves unknown references as they
+//     are (TestText, FuzzText). Resolve and Passes run Sets in a fixed order, so
+//     expansion always terminates. Literal text is never expanded, also after Seal
+//     has carried it to a child run (FuzzLiteral).
 //  2. Time grows with the length of the text and no faster (TestTextIsLinear).
 //  3. A value that looks like a reference which is replaced later is told from it
 //     (TestReferencesForLaterAndTheirLookAlikes, FuzzLater).
@@ -19,9 +21,6 @@
 package variables
 
 import (
-	"bytes"
-	"encoding/json"
-	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -52,6 +51,10 @@ type Set struct {
 	AttemptLater bool // the run has more than one attempt
 	TakesResults bool // this field can have results of steps
 	OfSteps      bool // so can some fields in what is being replaced
+	Artifacts    bool // steps may refer to the artifacts of earlier steps
+
+	keepMarks bool // see Marked
+	inScript  bool // this field is a step's script
 }
 
 // Faults collects references that cannot mean anything, each once, in the
@@ -61,7 +64,7 @@ type Faults struct {
 	Outside   []string // an index beyond the end of its array
 	Isolated  []string // an array that is not a whole element of command or args
 	Misplaced []string // the result of a step, in a field that is read before any step runs
-	Unserved  []string // an artifact
+	Unserved  []string // an artifact, if Artifacts is off
 }
 
 // New returns a Set that knows nothing yet, with a Budget of its own.
@@ -90,6 +93,9 @@ func (v Set) Later() []string {
 	if v.TakesResults {
 		forms = append(forms, LaterResult)
 	}
+	if v.inScript {
+		forms = append(forms, LaterArtifact)
+	}
 	if v.AttemptLater {
 		forms = append(forms, LaterAttempt)
 	}
@@ -103,7 +109,7 @@ func (v Set) Text(s string) string {
 	for more := true; more; {
 		var before, name string
 		before, name, s, more = reference.Next(s)
-		out.WriteString(before)
+		out.WriteString(v.output(before))
 		if more {
 			v.replace(&out, name)
 		}
@@ -120,11 +126,13 @@ func (v Set) replace(out *Draft, name string) {
 		out.Refer(name)
 	case known:
 		v.put(out, value)
-	case isResult:
+	case v.Artifacts && reference.IsStepArtifact(name) && !isMarked(name):
+		out.Refer(name)
+	case isResult && !isMarked(name):
 		v.refer(out, result)
 	default:
 		v.note(name)
-		out.WriteString("$(" + name + ")")
+		out.WriteString("$(" + v.output(name) + ")")
 	}
 }
 
@@ -135,11 +143,11 @@ func (v Set) put(out *Draft, value string) {
 		return
 	}
 	if !v.Encoded {
-		out.WriteString(value)
+		out.WriteString(v.output(value))
 		return
 	}
 	for _, p := range Split(value, []string{LaterResult, LaterAttempt}) {
-		out.WriteString(p.Text)
+		out.WriteString(v.output(p.Text))
 		switch {
 		case p.Ref == "":
 		case "("+p.Ref+")" == LaterAttempt:
@@ -278,7 +286,7 @@ func (v Set) indexed(name string) (array []string, index int, ok bool) {
 
 // note files a reference that text could not replace.
 func (v Set) note(name string) {
-	if v.Faults == nil {
+	if v.Faults == nil || isMarked(name) {
 		return
 	}
 	written := "$(" + name + ")"
@@ -291,7 +299,7 @@ func (v Set) note(name string) {
 		v.Faults.Isolated = cite(v.Faults.Isolated, written)
 	case mustBeDeclared(name):
 		v.Faults.Unknown = cite(v.Faults.Unknown, written)
-	case reference.IsArtifact(name):
+	case reference.IsArtifact(name) && !v.Artifacts:
 		v.Faults.Unserved = cite(v.Faults.Unserved, written)
 	}
 }
@@ -326,40 +334,32 @@ type Replacer interface {
 func (v Set) Overspent() error { return v.Budget.Overspent() }
 
 // In tells where in a step Tekton's entrypoint, and ours, puts results of steps.
-func (v Set) In(field string) Replacer {
+func (v Set) In(field string) Replacer { return v.in(field) }
+
+func (v Set) in(field string) Set {
 	switch field {
 	case "command", "args", "env", "when":
 		v.TakesResults = v.TakesResults || v.OfSteps
+	case "script":
+		v.inScript = v.OfSteps
 	}
 	return v
 }
 
 // Apply returns a copy of value in which the references of every string are
-// replaced. Keys of maps are names and stay as they are. Arrays spread in the
+// replaced. Map keys are replaced in label selectors only. Arrays spread in the
 // fields command and args, and among the values of a condition.
 func Apply[T any](r Replacer, value T) (T, error) {
-	var out T
-	raw, err := json.Marshal(value)
+	var zero T
+	tree, err := toTree(value)
 	if err != nil {
-		return out, fmt.Errorf("encode %T: %w", value, err)
-	}
-	var tree any
-	decoder := json.NewDecoder(bytes.NewReader(raw))
-	decoder.UseNumber()
-	if err := decoder.Decode(&tree); err != nil {
-		return out, fmt.Errorf("decode %T: %w", value, err)
+		return zero, err
 	}
 	tree = walk(r, tree)
 	if err := r.Overspent(); err != nil {
-		return out, err
+		return zero, err
 	}
-	if raw, err = json.Marshal(tree); err != nil {
-		return out, fmt.Errorf("encode %T: %w", value, err)
-	}
-	if err := json.Unmarshal(raw, &out); err != nil {
-		return out, fmt.Errorf("after replacing variables: %w", err)
-	}
-	return out, nil
+	return fromTree[T](tree)
 }
 
 func walk(r Replacer, tree any) any {
@@ -380,11 +380,28 @@ func walk(r Replacer, tree any) any {
 				continue
 			}
 			node[key] = walk(r.In(key), node[key])
+			if labels, ok := node[key].(map[string]any); ok && (key == "nodeSelector" || key == "matchLabels") {
+				node[key] = replaceKeys(r, labels)
+			}
 		}
 		return node
 	default:
 		return node
 	}
+}
+
+// replaceKeys replaces references in label keys. A key that would carry a Literal
+// mark stays as it is, because Seal records marks in values only.
+func replaceKeys(r Replacer, labels map[string]any) map[string]any {
+	out := make(map[string]any, len(labels))
+	for _, key := range slices.Sorted(maps.Keys(labels)) {
+		replaced := r.Text(key)
+		if isMarked(replaced) {
+			replaced = key
+		}
+		out[replaced] = labels[key]
+	}
+	return out
 }
 
 func spread(r Replacer, list []any) []any {

@@ -9,7 +9,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/reference"
-	"millrace/internal/intime"
+	"millrace/internal/testing/intime"
 )
 
 func someVariables() Set {

@@ -11,13 +11,12 @@ spec:
 kind: Moment
 at: 5s
 say: the controller of the custom task begins
-start: [run-by-ref]
 ---
 kind: Moment
 at: 65s
-say: its time is over, and nobody else keeps it
+say: the first attempt times out, and its controller retries
 ---
 kind: Moment
-at: 66s
-say: it says so
-end: {run-by-ref: {reason: CustomRunCancelled}}
+at: 185s
+say: the last attempt times out
+end: {run-by-ref: {reason: CustomRunTimedOut}}

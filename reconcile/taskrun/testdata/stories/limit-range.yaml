@@ -1,5 +1,5 @@
 # What a LimitRange has containers request by default the steps request together, but
-# none less than it allows. Steps that say something themselves are left alone.
+# none less than it allows. A step's own requests are kept.
 apiVersion: v1
 kind: LimitRange
 metadata: {name: lr}

@@ -1,5 +1,5 @@
-# Every spelling of a reference, in the fields that take one. What a value holds
-# is never looked at again, even if it looks like a reference.
+# Every spelling of a reference, in the fields that take one. In a value, context
+# variables are expanded and param references are not.
 kind: TaskRun
 metadata: {name: params}
 spec:

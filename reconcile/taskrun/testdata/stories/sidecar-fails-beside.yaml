@@ -1,5 +1,8 @@
 # A sidecar that ends badly while steps run is started again. It fails nothing; but a
 # step that fails may do so for that, and its message says what had happened.
+kind: Config
+nativeSidecars: true
+---
 apiVersion: tekton.dev/v1
 kind: TaskRun
 metadata: {name: let-down}

@@ -12,6 +12,6 @@ at: 3s
 say: the kubelet backs off
 pod:
   phase: Pending
-  initContainerStatuses:
+  containerStatuses:
   - {name: sidecar-db, started: false, state: {waiting: {reason: ImagePullBackOff, message: no such image}}}
-  containerStatuses: [{name: step-a, state: {waiting: {reason: PodInitializing}}}]
+  - {name: step-a, state: {running: {startedAt: "2000-01-01T00:00:02Z"}}}

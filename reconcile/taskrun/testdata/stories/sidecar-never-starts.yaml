@@ -1,5 +1,8 @@
 # A sidecar that ends badly again and again keeps the steps from starting. The run
 # says so, and does not wait for its time-out.
+kind: Config
+nativeSidecars: true
+---
 apiVersion: tekton.dev/v1
 kind: TaskRun
 metadata: {name: unaccompanied}

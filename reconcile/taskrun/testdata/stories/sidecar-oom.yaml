@@ -1,4 +1,7 @@
 # The same of one that wants more memory than it may have.
+kind: Config
+nativeSidecars: true
+---
 apiVersion: tekton.dev/v1
 kind: TaskRun
 metadata: {name: unaccompanied}

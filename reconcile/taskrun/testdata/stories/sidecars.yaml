@@ -1,5 +1,5 @@
-# Sidecars are started before the steps, in their order, and the kubelet waits for
-# their probes; it stops them when the steps have ended. One has a script, one sees a
+# The pod is marked ready when its sidecars are, and is stopped after the last
+# step. One has a script, one sees a
 # workspace that the step does not see.
 apiVersion: tekton.dev/v1
 kind: TaskRun
@@ -32,32 +32,29 @@ at: 3s
 say: the sidecars run, the step does not yet
 pod:
   phase: Pending
-  initContainerStatuses:
+  containerStatuses:
   - {name: sidecar-database, started: true, imageID: postgres@sha256:1, state: {running: {startedAt: "2000-01-01T00:00:01Z"}}}
   - {name: sidecar-unnamed-1, started: true, imageID: busybox@sha256:1, state: {running: {startedAt: "2000-01-01T00:00:02Z"}}}
-  containerStatuses:
   - {name: step-ask, state: {waiting: {reason: PodInitializing}}}
 ---
 kind: Moment
 at: 4s
-say: the step runs
+say: the sidecars are ready
 pod:
   phase: Running
-  initContainerStatuses:
-  - {name: sidecar-database, started: true, imageID: postgres@sha256:1, state: {running: {startedAt: "2000-01-01T00:00:01Z"}}}
-  - {name: sidecar-unnamed-1, started: true, imageID: busybox@sha256:1, state: {running: {startedAt: "2000-01-01T00:00:02Z"}}}
   containerStatuses:
+  - {name: sidecar-database, ready: true, imageID: postgres@sha256:1, state: {running: {startedAt: "2000-01-01T00:00:01Z"}}}
+  - {name: sidecar-unnamed-1, ready: true, imageID: busybox@sha256:1, state: {running: {startedAt: "2000-01-01T00:00:02Z"}}}
   - {name: step-ask, state: {running: {startedAt: "2000-01-01T00:00:03Z"}}}
 ---
 kind: Moment
 at: 6s
-say: the step has ended, and the kubelet is stopping the sidecars
+say: the step has ended, and one sidecar still runs
 pod:
   phase: Running
-  initContainerStatuses:
-  - {name: sidecar-database, started: true, imageID: postgres@sha256:1, state: {running: {startedAt: "2000-01-01T00:00:01Z"}}}
-  - {name: sidecar-unnamed-1, imageID: busybox@sha256:1, state: {terminated: {exitCode: 143, reason: Error, startedAt: "2000-01-01T00:00:02Z", finishedAt: "2000-01-01T00:00:05Z"}}}
   containerStatuses:
+  - {name: sidecar-database, ready: true, imageID: postgres@sha256:1, state: {running: {startedAt: "2000-01-01T00:00:01Z"}}}
+  - {name: sidecar-unnamed-1, imageID: busybox@sha256:1, state: {terminated: {exitCode: 143, reason: Error, startedAt: "2000-01-01T00:00:02Z", finishedAt: "2000-01-01T00:00:05Z"}}}
   - name: step-ask
     state: {terminated: {exitCode: 0, reason: Completed, startedAt: "2000-01-01T00:00:03Z", finishedAt: "2000-01-01T00:00:05Z", message: '[{"key":"StartedAt","value":"2000-01-01T00:00:03.000Z","type":3}]'}}
 ---
@@ -65,9 +62,8 @@ kind: Moment
 at: 7s
 say: the pod has ended, and the run is not written again
 pod:
-  phase: Succeeded
-  initContainerStatuses:
-  - {name: sidecar-database, imageID: postgres@sha256:1, state: {terminated: {exitCode: 137, reason: Error}}}
+  phase: Failed
   containerStatuses:
+  - {name: sidecar-database, imageID: postgres@sha256:1, state: {terminated: {exitCode: 137, reason: Error}}}
   - name: step-ask
     state: {terminated: {exitCode: 0, reason: Completed, message: '[{"key":"StartedAt","value":"2000-01-01T00:00:03.000Z","type":3}]'}}

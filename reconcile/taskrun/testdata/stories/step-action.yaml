@@ -1,5 +1,5 @@
 # A StepAction with parameters of all kinds: from the task, by default, and from the
-# result of an earlier step. A value that only looks like a result of a step stays text.
+# result of an earlier step. A param reference in a value stays text.
 apiVersion: tekton.dev/v1beta1
 kind: StepAction
 metadata: {name: fetch}
@@ -31,7 +31,7 @@ kind: TaskRun
 metadata: {name: by-action}
 spec:
   params:
-  - {name: url, value: "$(steps.list.results.files) and $(params.token)"}
+  - {name: url, value: "$(context.taskRun.name) and $(params.token)"}
   - {name: token, value: secret}
   - {name: repo, value: {branch: next}}
   taskSpec:

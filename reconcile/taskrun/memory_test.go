@@ -31,12 +31,12 @@ func TestWhoDoesNotReconcileRemembersWhatBegan(t *testing.T) {
 	var r Reconciler
 	r.PodGone(pod, true)
 	o := &observation{Run: run}
-	if r.witness.look(key, o); !o.Witnessed {
+	if r.memory.exchange(key, o); !o.Witnessed {
 		t.Error("the pod had begun, and nobody remembers")
 	}
 	r.RunEnded(key)
-	if len(r.witness.seen) != 0 {
-		t.Errorf("a run that has ended is remembered: %v", r.witness.seen)
+	if len(r.memory.records) != 0 {
+		t.Errorf("a run that has ended is remembered: %v", r.memory.records)
 	}
 }
 
@@ -61,22 +61,22 @@ func TestARunThatNobodyKnowsYetIsRemembered(t *testing.T) {
 	_, _, gone := begun("gone")
 	r.PodGone(gone, false)
 	r.PodGone(latePod, false)
-	r.witness.look(late, nil) // a reconcile that finds no run does not forget it either
+	r.memory.exchange(late, nil) // a reconcile that finds no run does not forget it either
 	o := &observation{Run: lateRun}
-	if r.witness.look(late, o); !o.Witnessed {
+	if r.memory.exchange(late, o); !o.Witnessed {
 		t.Error("the pod had begun, and nobody remembers")
 	}
-	for i := range mostUnknown {
+	for i := range maxOrphans {
 		_, _, pod := begun(fmt.Sprint(i))
 		r.PodGone(pod, false)
 	}
-	if n := len(r.witness.seen); n > mostUnknown+1 {
+	if n := len(r.memory.records); n > maxOrphans+1 {
 		t.Errorf("%d runs are remembered that nobody knows", n)
 	}
-	if r.witness.look(late, o); !o.Witnessed {
+	if r.memory.exchange(late, o); !o.Witnessed {
 		t.Error("a run that is known by now made room for others")
 	}
-	if _, seen := r.witness.seen[types.NamespacedName{Namespace: "ci", Name: "gone"}]; seen {
+	if _, seen := r.memory.records[types.NamespacedName{Namespace: "ci", Name: "gone"}]; seen {
 		t.Error("one that never came did not")
 	}
 }
@@ -94,17 +94,17 @@ func TestWhoIsNotedAgainIsOneOfTheLast(t *testing.T) {
 	key := types.NamespacedName{Namespace: "ci", Name: "again"}
 	r.PodGone(pod("again"), false)
 	r.PodGone(pod("0"), false)
-	r.witness.look(key, &observation{Run: &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "again", UID: "uid-again"}}})
+	r.memory.exchange(key, &observation{Run: &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "again", UID: "uid-again"}}})
 	r.PodGone(pod("again"), false)
-	for i := range mostUnknown { // the first one is noted, and makes room for the last one
+	for i := range maxOrphans { // the first one is noted, and makes room for the last one
 		r.PodGone(pod(fmt.Sprint(i)), false)
 	}
-	if _, seen := r.witness.seen[key]; !seen || len(r.witness.seen) != mostUnknown {
-		t.Errorf("it stays: %t, and %d are remembered", seen, len(r.witness.seen))
+	if _, seen := r.memory.records[key]; !seen || len(r.memory.records) != maxOrphans {
+		t.Errorf("it stays: %t, and %d are remembered", seen, len(r.memory.records))
 	}
 	r.PodGone(pod("one more"), false)
-	if _, seen := r.witness.seen[key]; seen || len(r.witness.seen) != mostUnknown {
-		t.Errorf("it is still there: %t, and %d are remembered", seen, len(r.witness.seen))
+	if _, seen := r.memory.records[key]; seen || len(r.memory.records) != maxOrphans {
+		t.Errorf("it is still there: %t, and %d are remembered", seen, len(r.memory.records))
 	}
 }
 
@@ -132,7 +132,7 @@ func TestWhatTheCacheHasSeenBeginHasBegun(t *testing.T) {
 	if err := r.observePod(t.Context(), true, o); err != nil || o.Pod != nil {
 		t.Fatalf("observed %v: %v", o.Pod, err)
 	}
-	if r.witness.look(key, o); !o.Witnessed {
+	if r.memory.exchange(key, o); !o.Witnessed {
 		t.Error("the pod that had begun would be made again")
 	}
 }
@@ -142,4 +142,17 @@ type podless struct{ Client }
 
 func (podless) GetPod(_ context.Context, key types.NamespacedName) (*corev1.Pod, error) {
 	return nil, apierrors.NewNotFound(corev1.Resource("pods"), key.Name)
+}
+
+func isActive(r record) bool { return r.active != nil }
+
+func isSettled(r record) bool { return r.settled != settledRun{} }
+
+func (m *memory) count(match func(record) bool) (n int) {
+	for _, r := range m.records {
+		if match(r) {
+			n++
+		}
+	}
+	return n
 }

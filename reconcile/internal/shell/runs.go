@@ -1,0 +1,148 @@
+package shell
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+	"millrace/reconcile"
+	"millrace/reconcile/call"
+)
+
+// A Tracker knows when the cache of runs is behind the API server.
+type Tracker struct {
+	Gate  call.Gate
+	Cache reconcile.Cache
+	Known func(types.NamespacedName) (uid types.UID, resourceVersion string, ok bool)
+
+	absent call.Absent
+}
+
+// Run is *crds.TaskRun or *crds.PipelineRun.
+type Run[T any] interface {
+	*T
+	metav1.Object
+	Succeeded() crds.Condition
+	HasStarted() bool
+	IsDone() bool
+}
+
+// Runs reads and patches the runs of one kind.
+type Runs[T any, R Run[T]] struct {
+	*Tracker
+
+	Kind string
+	// Cached decodes a whole run from the cache. Head decodes only enough to fail the run.
+	Cached, Head func(types.NamespacedName) (T, bool, error)
+	Get          func(context.Context, types.NamespacedName) (R, error)
+	Patch        func(context.Context, types.NamespacedName, []byte) (resourceVersion string, err error)
+	Completed    func(types.NamespacedName, R)
+
+	// Optional.
+	Recorder call.Recorder
+	Started  func(types.NamespacedName)
+}
+
+// Read returns a run from the cache, or with fromServer from the API server. The run is
+// nil if it does not exist. If it cannot be decoded, Read returns its head and the reason.
+func (s *Runs[T, R]) Read(ctx context.Context, key types.NamespacedName, fromServer bool) (run R, unreadable, err error) {
+	if !fromServer {
+		cached, ok, err := s.Cached(key)
+		switch {
+		case !ok:
+			return nil, nil, nil
+		case err != nil:
+			return s.head(key, err)
+		}
+		return &cached, nil, nil
+	}
+	run, err = s.Get(ctx, key)
+	switch _, undecodable := errors.AsType[*call.UnreadableError](err); {
+	case apierrors.IsNotFound(err):
+		s.Gate.Clear(key)
+		uid, _, _ := s.Known(key)
+		s.absent.Note(key, uid, time.Now())
+		return nil, nil, nil
+	case undecodable:
+		return s.head(key, err)
+	case err != nil:
+		return nil, nil, fmt.Errorf("get %s: %w", s.Kind, err)
+	}
+	s.absent.Found(key)
+	s.Gate.Wrote(key, s.Cache, run.GetResourceVersion()) // the next reconcile waits for the cache to catch up
+	return run, nil, nil
+}
+
+func (s *Runs[T, R]) head(key types.NamespacedName, reason error) (run R, unreadable, err error) {
+	head, ok, err := s.Head(key)
+	if err != nil {
+		return nil, nil, fmt.Errorf("read %s: %w", s.Kind, errors.Join(reason, err))
+	}
+	if !ok {
+		return nil, nil, nil
+	}
+	return &head, reason, nil
+}
+
+// PatchMetadata adds labels and annotations, on the API server and in run.
+func (s *Runs[T, R]) PatchMetadata(ctx context.Context, key types.NamespacedName, run R, labels, annotations map[string]string) error {
+	patch, err := call.MetadataPatch(labels, annotations, run.GetResourceVersion())
+	if err != nil {
+		return err
+	}
+	version, err := s.Patch(ctx, key, patch)
+	if err != nil {
+		return err
+	}
+	s.Gate.Wrote(key, s.Cache, version)
+	run.SetResourceVersion(version)
+	run.SetLabels(call.Merged(run.GetLabels(), labels))
+	run.SetAnnotations(call.Merged(run.GetAnnotations(), annotations))
+	return nil
+}
+
+// StatusWritten records a successful status write, and emits its event and hooks.
+func (s *Runs[T, R]) StatusWritten(key types.NamespacedName, before, after R, conditionsBefore crds.Conditions) {
+	s.Gate.Wrote(key, s.Cache, after.GetResourceVersion())
+	if old, had := conditionsBefore.Get(crds.ConditionSucceeded); !had || old != after.Succeeded() {
+		eventType, reason, message := call.Event(had, after.Succeeded())
+		s.Event(after, eventType, reason, message)
+	}
+	if !before.HasStarted() && after.HasStarted() && s.Started != nil {
+		s.Started(key)
+	}
+	if !before.IsDone() && after.IsDone() {
+		s.Completed(key, after)
+	}
+}
+
+// Event emits a Kubernetes event about a run.
+func (s *Runs[T, R]) Event(run R, eventType, reason, message string) {
+	if s.Recorder != nil {
+		s.Recorder.Event(&corev1.ObjectReference{
+			APIVersion: crds.APIVersion, Kind: s.Kind, Namespace: run.GetNamespace(), Name: run.GetName(),
+			UID: run.GetUID(), ResourceVersion: run.GetResourceVersion(),
+		}, eventType, reason, message)
+	}
+}
+
+// DescribeMetadata describes a metadata patch in a plan. It leaves out the values.
+func DescribeMetadata(labels, annotations map[string]string) string {
+	return fmt.Sprintf("patch metadata: labels %v, annotations %v", slices.Sorted(maps.Keys(labels)), slices.Sorted(maps.Keys(annotations)))
+}
+
+// DescribeStatus describes a status patch in a plan.
+func DescribeStatus(conditions crds.Conditions) string {
+	c, _ := conditions.Get(crds.ConditionSucceeded)
+	return strings.TrimSpace(fmt.Sprintf("patch status: Succeeded %s %s: %s", c.Status, c.Reason, c.Message))
+}

@@ -1,0 +1,82 @@
+package pipelinerun
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"testing"
+
+	jsonpatch "gopkg.in/evanphx/json-patch.v4"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/internal/runs/coschedule"
+)
+
+// An objectCluster is a cluster that also stores PVCs and StatefulSets.
+type objectCluster struct {
+	*cluster
+	mode string
+}
+
+func newObjectCluster(t *testing.T, mode string, documents ...string) objectCluster {
+	t.Helper()
+	c := objectCluster{newCluster(t, documents...), mode}
+	c.objects[kindClaim], c.objects[kindStatefulSet] = map[string][]byte{}, map[string][]byte{}
+	c.restart()
+	return c
+}
+
+func (c objectCluster) restart() {
+	c.cluster.restart()
+	parts := c.rec.parts
+	parts.Client, parts.Objects = c, c
+	c.rec = New(Config{Alpha: true, Coschedule: coschedule.Config{Mode: c.mode}}, parts)
+}
+
+func (c objectCluster) names(kind string) []string { return slices.Sorted(maps.Keys(c.objects[kind])) }
+
+func (c objectCluster) CreateClaim(ctx context.Context, claim *corev1.PersistentVolumeClaim) error {
+	claim.Finalizers = []string{claimProtection}
+	return c.CreateObject(ctx, kindClaim, claim)
+}
+
+func (c objectCluster) GetObject(_ context.Context, kind string, key types.NamespacedName) (*metav1.PartialObjectMetadata, error) {
+	return read[metav1.PartialObjectMetadata](c.server, kind, key)
+}
+
+func (c objectCluster) CreateObject(_ context.Context, kind string, object metav1.Object) error {
+	done, err := c.enter("create %s", kind)
+	if !done {
+		return err
+	}
+	if c.objects[kind][object.GetName()] != nil {
+		return apierrors.NewAlreadyExists(schema.GroupResource{}, object.GetName())
+	}
+	c.objects[kind][object.GetName()] = must(jsonpatch.MergePatch(must(json.Marshal(object)), fmt.Appendf(nil, `{"kind":%q}`, kind)))
+	return err
+}
+
+func (c objectCluster) PatchObject(_ context.Context, object *metav1.PartialObjectMetadata, metadata map[string]any) error {
+	done, err := c.enter("write %s", object.Kind)
+	if !done {
+		return err
+	}
+	stored := c.objects[object.Kind]
+	stored[object.Name] = must(jsonpatch.MergePatch(stored[object.Name], must(json.Marshal(map[string]any{"metadata": metadata}))))
+	var now metav1.PartialObjectMetadata
+	check(json.Unmarshal(stored[object.Name], &now))
+	if now.DeletionTimestamp != nil && len(now.Finalizers) == 0 {
+		delete(stored, object.Name)
+	}
+	return err
+}
+
+func (c objectCluster) DeleteObject(ctx context.Context, object *metav1.PartialObjectMetadata) error {
+	return c.PatchObject(ctx, object, map[string]any{"deletionTimestamp": metav1.Now()})
+}

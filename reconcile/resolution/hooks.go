@@ -1,0 +1,79 @@
+package resolution
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/validation"
+
+	"millrace/crds"
+)
+
+// Hooks connect [Lookup] to the rest of the controller. Each may be nil. An error
+// that a hook returns is transient, and the reconcile is retried.
+type Hooks struct {
+	// Fetch implements the resolvers for which IsRemote is true. It must not wait for
+	// the remote server: it reports a pending outcome and enqueues the run later.
+	Fetch func(context.Context, Query) ([]byte, Outcome, error)
+	// ClusterPolicy returns the settings of the cluster resolver.
+	ClusterPolicy func(context.Context) (ClusterPolicy, error)
+	// Verify checks every Task and Pipeline that any resolver delivers.
+	Verify func(context.Context, Document) (Verdict, error)
+	// Checksum returns the SHA-256 digest that the cluster resolver reports for a JSON
+	// document. Its errors fail the run. Default: the digest that Source computes.
+	Checksum func(raw []byte) ([]byte, error)
+}
+
+// IsRemote reports whether resolver is one of the built-in resolvers that use the network.
+func IsRemote(resolver string) bool {
+	return slices.Contains([]string{"git", "bundles", "http", "hub"}, resolver)
+}
+
+// A Query asks for the document that a run refers to.
+type Query struct {
+	Run     metav1.Object
+	Kind    string
+	Ref     crds.ResolverRef
+	Timeout time.Duration
+}
+
+// A Document is a resolved Task or Pipeline before conversion and defaulting.
+type Document struct {
+	Namespace string // of the run
+	Kind      string
+	Raw       []byte          // JSON, in the document's own apiVersion
+	Source    *crds.RefSource // nil if an external resolver reported none
+}
+
+// A Verdict is the result of verifying a Document.
+type Verdict struct {
+	Condition *crds.Condition // added to the run's status, if not nil
+	Rejected  error           // fails the run with ResourceVerificationFailed
+}
+
+// ClusterPolicy restricts the cluster resolver. The zero value allows everything.
+type ClusterPolicy struct {
+	Disabled         error  // why the resolver is off
+	DefaultNamespace string // default: the run's
+	Allowed, Blocked []string
+}
+
+func (p ClusterPolicy) check(key types.NamespacedName) error {
+	allowed := slices.Contains(p.Allowed, key.Namespace)
+	switch {
+	case p.Disabled != nil:
+		return p.Disabled
+	case len(validation.IsDNS1123Label(key.Namespace))+len(validation.IsDNS1123Subdomain(key.Name)) > 0:
+		return fmt.Errorf("cluster resolver: %.320q is not a valid object name: correct the namespace and name params", key)
+	case slices.Contains(p.Blocked, key.Namespace):
+		return fmt.Errorf("access to specified namespace %s is blocked: see blocked-namespaces in cluster-resolver-config", key.Namespace)
+	case !allowed && (len(p.Allowed) > 0 || slices.Contains(p.Blocked, "*")):
+		return fmt.Errorf("access to specified namespace %s is not allowed: add it to allowed-namespaces in cluster-resolver-config", key.Namespace)
+	default:
+		return nil
+	}
+}

@@ -1,0 +1,226 @@
+package taskrun
+
+import (
+	"slices"
+	"sync"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+	"millrace/reconcile"
+)
+
+const (
+	// recallFor is how long a run that waits for its pod reuses what it read from Secrets.
+	recallFor = time.Minute
+	// maxOrphans bounds the records of runs that are not in the cache, to about 2 MB.
+	maxOrphans = 4096
+)
+
+// memory holds one record for each TaskRun, between reconciles. A record lives as long
+// as its run is in the cache. The zero value is empty and safe for concurrent use.
+//
+// The pod cache can be ahead of the run cache. The record of a run that is not cached
+// is therefore kept as an orphan if its pod has started, and evicted oldest first.
+type memory struct {
+	mu      sync.Mutex
+	records map[types.NamespacedName]record
+	orphans []types.NamespacedName // in eviction order; some may no longer be orphans
+}
+
+// A record is small for a completed run, because a cluster may hold 50,000 of those.
+type record struct {
+	active  *activeRun // nil after the run completes
+	settled settledRun
+}
+
+// activeRun is what neither the status nor the caches say about a running TaskRun.
+// Each fact names the attempt or pod that it is valid for.
+type activeRun struct {
+	orphan bool
+	// started is the attempt whose pod was seen to start. The pod may be deleted before
+	// the status says so, and its steps must not run twice.
+	started attemptID
+	// After a pod is rejected, events of the run do not cause another create before retryAt.
+	rejected attemptID
+	retryAt  time.Time
+	secrets  cachedSecrets
+	events   inquiry
+}
+
+// settledRun marks a version of a completed run that needs no more work.
+type settledRun struct {
+	resourceVersion string
+	missingPod      string    // the run's pod, if it was not in the cache
+	foreignPod      types.UID // another owner's pod that had that name
+}
+
+type attemptID struct {
+	run types.UID
+	pod string
+}
+
+func currentAttempt(run *crds.TaskRun) attemptID { return attemptID{run.UID, podName(run)} }
+
+// cachedSecrets says what each Secret is for. It never holds a Secret's data.
+type cachedSecrets struct {
+	attempt     attemptID
+	names       []string
+	credentials []credential
+	until       time.Time
+}
+
+func (m *memory) putLocked(key types.NamespacedName, r record) {
+	switch {
+	case r == record{}:
+		delete(m.records, key)
+	case m.records == nil:
+		m.records = map[types.NamespacedName]record{key: r}
+	default:
+		m.records[key] = r
+	}
+}
+
+// get returns a copy of a run's state.
+func (m *memory) get(key types.NamespacedName) (state activeRun) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if active := m.records[key].active; active != nil {
+		state = *active
+	}
+	return state
+}
+
+func (m *memory) update(key types.NamespacedName, change func(*activeRun)) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	r := m.records[key]
+	if r.active == nil {
+		r.active = &activeRun{}
+		m.putLocked(key, r)
+	}
+	change(r.active)
+}
+
+// complete frees what only a running TaskRun needs.
+func (m *memory) complete(key types.NamespacedName) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if r := m.records[key]; r.active != nil {
+		m.putLocked(key, record{settled: r.settled})
+	}
+}
+
+// notCached deletes a run's record, or keeps it as an orphan.
+func (m *memory) notCached(key types.NamespacedName) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	active := m.records[key].active
+	if active == nil || active.started == (attemptID{}) {
+		delete(m.records, key)
+		return
+	}
+	if active.orphan {
+		return
+	}
+	*active = activeRun{orphan: true, started: active.started}
+	m.orphans = append(slices.DeleteFunc(m.orphans, func(k types.NamespacedName) bool { return k == key }), key)
+	if len(m.orphans) > maxOrphans {
+		if oldest := m.records[m.orphans[0]].active; oldest != nil && oldest.orphan {
+			delete(m.records, m.orphans[0])
+		}
+		m.orphans = slices.Delete(m.orphans, 0, 1)
+	}
+}
+
+// exchange updates the record from an observation, which is nil for a missing run, and
+// completes the observation from the record.
+func (m *memory) exchange(key types.NamespacedName, o *observation) {
+	switch {
+	case o == nil:
+		m.notCached(key)
+	case o.Run.IsDone():
+		m.complete(key)
+	default:
+		m.update(key, func(a *activeRun) {
+			a.orphan = false
+			attempt := currentAttempt(o.Run)
+			if o.Pod != nil {
+				a.retryAt, a.secrets = time.Time{}, cachedSecrets{}
+				if madeFor(o.Pod) == attempt.run && podBegun(o.Pod) {
+					a.started, a.events = attempt, inquiry{}
+				}
+				o.Told = a.events
+			}
+			o.Witnessed = a.started == attempt
+		})
+	}
+}
+
+func (m *memory) noteRefusal(key types.NamespacedName, o *observation, result reconcile.Result) {
+	if o.Refused != nil && result.RequeueAfter > 0 {
+		m.update(key, func(a *activeRun) { a.rejected, a.retryAt = currentAttempt(o.Run), time.Now().Add(result.RequeueAfter) })
+	}
+}
+
+// credentials returns the attempt's credentials if these Secrets were read recently.
+func (m *memory) credentials(run *crds.TaskRun, names []string, now time.Time) ([]credential, bool) {
+	cached := m.get(keyOf(run)).secrets
+	if cached.attempt != currentAttempt(run) || !slices.Equal(cached.names, names) || !now.Before(cached.until) {
+		return nil, false
+	}
+	return slices.Clone(cached.credentials), true
+}
+
+func (m *memory) keepCredentials(run *crds.TaskRun, names []string, credentials []credential, now time.Time) {
+	m.update(keyOf(run), func(a *activeRun) {
+		a.secrets = cachedSecrets{currentAttempt(run), names, slices.Clone(credentials), now.Add(recallFor)}
+	})
+}
+
+func (m *memory) settle(key types.NamespacedName, o *observation) {
+	missing, foreign := o.lacking()
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.putLocked(key, record{settled: settledRun{o.Run.ResourceVersion, missing, foreign}})
+}
+
+// settledAt reports whether the run settled in this version, and keeps only the half
+// of the record that applies to it.
+func (m *memory) settledAt(key types.NamespacedName, resourceVersion string) (settledRun, bool) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	r := m.records[key]
+	ok := resourceVersion != "" && r.settled.resourceVersion == resourceVersion
+	switch {
+	case !ok:
+		m.putLocked(key, record{active: r.active})
+	case r.active != nil:
+		m.putLocked(key, record{settled: r.settled})
+	}
+	return r.settled, ok
+}
+
+// PodGone records the last state of a deleted pod, which no reconcile can see any more.
+// Call it before enqueueing the run, and on a standby too. known says whether the pod's
+// run is in the cache. It is safe for concurrent use.
+func (r *Reconciler) PodGone(pod *corev1.Pod, known bool) {
+	key := types.NamespacedName{Namespace: pod.Namespace, Name: pod.Labels[labelTaskRun]}
+	if controller := metav1.GetControllerOf(pod); controller != nil && controller.Kind == crds.KindTaskRun {
+		key.Name = controller.Name
+	}
+	if key.Name == "" || madeFor(pod) == "" || !podBegun(pod) {
+		return
+	}
+	r.memory.update(key, func(a *activeRun) { a.started = attemptID{madeFor(pod), pod.Name} })
+	if !known {
+		r.memory.notCached(key)
+	}
+}
+
+// RunEnded frees the state of a run that has completed or was deleted. Call it on a
+// standby too. It is safe for concurrent use.
+func (r *Reconciler) RunEnded(key types.NamespacedName) { r.memory.complete(key) }

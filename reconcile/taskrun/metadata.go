@@ -1,0 +1,76 @@
+package taskrun
+
+import (
+	"maps"
+
+	"millrace/crds/conversion"
+	"millrace/reconcile/call"
+	"millrace/reconcile/variables"
+)
+
+// staysWith reports whether an annotation describes only the object it is on, and
+// so is not propagated from a Task to its run or from a run to its pod.
+func staysWith(annotation string) bool {
+	return annotation == annotationLastApplied || annotation == variables.LiteralsAnnotation || conversion.Keeps(annotation)
+}
+
+// inheritedMetadata returns the labels and annotations that a run takes from its
+// Task, or nil if it has them all. The run's own values take precedence.
+func (d decision) inheritedMetadata() *PatchMetadata {
+	if d.Task == nil {
+		return nil
+	}
+	labels := call.Missing(d.Task.Labels, d.Run.Labels)
+	if d.Run.Labels[labelTask] != d.Task.Name {
+		labels[labelTask] = d.Task.Name
+	}
+	if _, inherited := labels[labelManagedBy]; inherited {
+		labels[labelManagedBy] = d.config.managedByLabel() // Helm may manage the Task, but not its runs
+	}
+	annotations := call.Missing(d.Task.Annotations, d.Run.Annotations)
+	maps.DeleteFunc(annotations, func(key, _ string) bool { return staysWith(key) })
+	if len(labels) == 0 && len(annotations) == 0 {
+		return nil
+	}
+	// Admission or the parent run normally sets the release, which saves a write.
+	if release := d.config.Release; release != "" && d.Run.Annotations[annotationRelease] != release {
+		annotations[annotationRelease] = release
+	}
+	return &PatchMetadata{Labels: labels, Annotations: annotations}
+}
+
+// rejectWithMetadata fails a run whose Task was found. The run still inherits the
+// Task's metadata, so that label selectors find it.
+func (d decision) rejectWithMetadata(refused *refusal) Plan {
+	p := d.refuse(refused)
+	if metadata := d.inheritedMetadata(); metadata != nil {
+		p.Actions = append([]Action{*metadata}, p.Actions...)
+	}
+	return p
+}
+
+func (b blueprint) podLabels() map[string]string {
+	labels := map[string]string{}
+	maps.Copy(labels, b.run.Labels)
+	labels[labelManagedBy] = b.config.managedByLabel()
+	labels[labelTaskRun] = b.run.Name
+	labels[labelTaskRunUID] = string(b.run.UID)
+	if b.run.Spec.TaskRef != nil {
+		labels[labelTask] = taskName(b.run)
+	}
+	return labels
+}
+
+// podAnnotations returns the annotations that a pod takes from its run.
+func (b blueprint) podAnnotations() map[string]string {
+	annotations := map[string]string{}
+	for key, value := range b.run.Annotations {
+		if !staysWith(key) && key != labelManagedBy && key != annotationReady {
+			annotations[key] = value
+		}
+	}
+	if b.config.Release != "" {
+		annotations[annotationRelease] = b.config.Release
+	}
+	return annotations
+}

@@ -1,0 +1,171 @@
+package taskrun
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/yaml"
+
+	"millrace/crds"
+)
+
+const withProbedSidecar = oneStep + "    sidecars: [{name: db, image: db, readinessProbe: {tcpSocket: {port: 1}}}]\n"
+
+func (c *cluster) report(status corev1.PodStatus, more ...corev1.ContainerStatus) {
+	status.ContainerStatuses = append(status.ContainerStatuses, more...)
+	c.kubelet(status)
+	c.settle(nil)
+}
+
+func (c *cluster) wantCondition(reason crds.TaskRunReason, part string) {
+	c.t.Helper()
+	if got := c.server.run.Succeeded(); got.Reason != string(reason) || !strings.Contains(got.Message, part) {
+		c.t.Errorf("condition is %s %q, want %s containing %q", got.Reason, got.Message, reason, part)
+	}
+}
+
+func endedWithMessage(code int32, message string) corev1.PodStatus {
+	status := ended(code)
+	status.Phase = corev1.PodRunning
+	status.ContainerStatuses[0].State.Terminated.Message = message
+	status.ContainerStatuses[0].State.Terminated.FinishedAt = metav1.Now()
+	return status
+}
+
+func TestStepsWaitForSidecars(t *testing.T) {
+	for name, tc := range map[string]struct {
+		run           string
+		config        Config
+		inject, waits bool
+	}{
+		"none":                        {run: oneStep},
+		"declared":                    {run: withProbedSidecar, waits: true},
+		"native":                      {run: withProbedSidecar, config: Config{NativeSidecars: true}, waits: true},
+		"injected":                    {run: oneStep, inject: true, waits: true},
+		"injected, injection is off":  {run: oneStep, inject: true, config: Config{NoInjectedSidecars: true}},
+		"declared, injection is off":  {run: withProbedSidecar, config: Config{NoInjectedSidecars: true}, waits: true},
+		"declared, readiness ignored": {run: withProbedSidecar, config: Config{SkipSidecarReadiness: true}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newCluster(t, tc.run)
+			c.rec.config = tc.config
+			sidecar := corev1.ContainerStatus{Name: "sidecar-db", State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}
+			if tc.inject {
+				sidecar.Name = "proxy"
+				c.server.inject = []corev1.Container{{Name: sidecar.Name}}
+			}
+			c.settle(nil)
+			if native := len(c.pod().Spec.InitContainers) > 0; native != tc.config.NativeSidecars {
+				t.Errorf("native sidecar: %t", native)
+			}
+			for _, sidecar.Ready = range []bool{false, true} {
+				if status := running(); tc.config.NativeSidecars {
+					status.InitContainerStatuses = []corev1.ContainerStatus{sidecar}
+					c.report(status)
+				} else {
+					c.report(status, sidecar)
+				}
+				if got := markedReady(c.pod()); got != (sidecar.Ready || !tc.waits) {
+					t.Errorf("sidecar ready: %t, pod marked ready: %t", sidecar.Ready, got)
+				}
+			}
+		})
+	}
+}
+
+func TestClientWithoutReadyMarkerGetsNativeSidecars(t *testing.T) {
+	c := newCluster(t, withProbedSidecar)
+	c.rec.parts.Client = struct{ Client }{c.server}
+	c.settle(nil)
+	if pod := c.pod(); !markedReady(pod) || len(pod.Spec.InitContainers) != 1 || pod.Spec.InitContainers[0].StartupProbe == nil {
+		t.Errorf("want a ready pod whose native sidecar has a startup probe, got %+v", pod)
+	}
+}
+
+func TestPodNameAppearsAfterThePod(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t, oneStep)
+		c.server.faults[1] = lostRequest // the create
+		if _, err := c.rec.Reconcile(t.Context(), c.key()); err == nil || !c.server.run.HasStarted() || c.server.run.Status.PodName != "" {
+			t.Fatalf("without a pod: error %v, status %+v", err, c.server.run.Status)
+		}
+		c.settle(nil)
+		time.Sleep(5 * time.Second) // tkn gives up after 10 s
+		c.settle(nil)
+		if got := c.server.run.Status.PodName; got != "run-pod" {
+			t.Errorf("podName of a pending pod is %q", got)
+		}
+	})
+}
+
+func TestSignalledStepSucceedsOnlyIfItsPodWasNotStopped(t *testing.T) {
+	for want, event := range map[crds.TaskRunReason]func(*corev1.Pod){
+		crds.TaskRunReasonPodDeleted: func(p *corev1.Pod) { p.DeletionTimestamp = new(metav1.Now()) },
+		crds.TaskRunReasonPodEvicted: func(p *corev1.Pod) { p.Status.Phase, p.Status.Reason = corev1.PodFailed, podEvicted },
+		crds.TaskRunReasonFailed:     func(p *corev1.Pod) { p.Status.Phase, p.Status.Reason = corev1.PodFailed, "Terminated" },
+		crds.TaskRunReasonSuccessful: func(*corev1.Pod) { time.Sleep(evictionDelay) },
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			c := newCluster(t, oneStep)
+			c.settle(nil)
+			c.report(running())
+			c.report(endedWithMessage(0, `[{"key":"Signalled","value":"true","type":3}]`))
+			c.wantCondition(crds.TaskRunReasonRunning, "")
+			event(c.pod())
+			c.settle(nil)
+			c.wantCondition(want, "")
+		})
+	}
+}
+
+func TestConditionNamesALostResult(t *testing.T) {
+	for _, tc := range []struct {
+		code    int32
+		message string
+		want    crds.TaskRunReason
+	}{
+		{0, `[{"key":"digest","value":"000`, crds.TaskRunReasonResultLargerThanAllowedLimit},
+		{0, `tknz:AAA`, crds.TaskRunReasonResultLargerThanAllowedLimit},
+		{1, `[{"key":"TooLarge","value":"\"digest\" has 5000 bytes","type":3}]`, crds.TaskRunReasonResultLargerThanAllowedLimit},
+		{1, `[{"key":"ResultError","value":"result \"digest\" cannot be read","type":3}]`, crds.TaskRunReasonStepFailed},
+	} {
+		c := newCluster(t, oneStep+"    results: [{name: digest}]\n")
+		c.settle(nil)
+		c.report(endedWithMessage(tc.code, tc.message))
+		c.wantCondition(tc.want, `"digest"`)
+	}
+}
+
+func TestFailedSidecarMattersOnlyIfAStepFails(t *testing.T) {
+	for code, want := range []crds.TaskRunReason{crds.TaskRunReasonSuccessful, crds.TaskRunReasonSidecarFailed} {
+		c := newCluster(t, withProbedSidecar)
+		c.settle(nil)
+		c.report(ended(int32(code)), corev1.ContainerStatus{Name: "sidecar-db", State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 3}}})
+		c.wantCondition(want, "")
+	}
+}
+
+func TestRunOfTheFirstReleaseFinishes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t, oneStep+string(must(os.ReadFile("testdata/first-release-status.yaml"))))
+		pod := &corev1.Pod{}
+		check(yaml.UnmarshalStrict(must(os.ReadFile("testdata/first-release-pod.yaml")), pod))
+		pod.Name = podName(c.server.run)
+		c.server.setPod(pod)
+		for _, status := range []corev1.PodStatus{running(), ended(0)} {
+			status.Phase, status.ContainerStatuses[0].Name = corev1.PodRunning, "step-ask"
+			status.InitContainerStatuses = []corev1.ContainerStatus{{Name: "sidecar-database", State: running().ContainerStatuses[0].State}}
+			c.report(status)
+		}
+		c.wantCondition(crds.TaskRunReasonSuccessful, "")
+		if len(c.server.run.Status.Sidecars) != 1 || slices.ContainsFunc(c.server.calls, func(r received) bool { return r.verb != "patch taskrun/status" }) {
+			t.Errorf("want one sidecar and only status writes, got %+v", c.server.calls)
+		}
+	})
+}

@@ -1,0 +1,54 @@
+package variables
+
+import "millrace/crds"
+
+// Passes replaces a task's variables in Tekton's order: params first, then all
+// others. A param's value may therefore contain a context or path variable, and a
+// param may be part of another variable's name. Literal text survives both passes.
+type Passes struct {
+	Params, Others Set
+}
+
+// Text replaces the references of a string.
+func (p Passes) Text(s string) string { return p.Others.Text(p.Params.Marked().Text(s)) }
+
+// Elements replaces the references of one element of a list, spreading an array.
+func (p Passes) Elements(s string) []string {
+	elements := p.Params.Marked().Elements(s)
+	for i := range elements {
+		elements[i] = p.Others.Text(elements[i])
+	}
+	return elements
+}
+
+// Expression replaces the references of a CEL expression; see Set.Expression.
+func (p Passes) Expression(s string) (string, error) {
+	s, err := p.Params.Marked().Expression(s)
+	if err != nil {
+		return "", err
+	}
+	return p.Others.in("when").Expression(s)
+}
+
+// In returns the Replacer for a field.
+func (p Passes) In(field string) Replacer {
+	p.Others = p.Others.in(field)
+	return p
+}
+
+// Overspent returns an error once either pass has exceeded its Budget.
+func (p Passes) Overspent() error {
+	if err := p.Params.Overspent(); err != nil {
+		return err
+	}
+	return p.Others.Overspent()
+}
+
+// Params returns a copy of params with the references of each value replaced.
+func (v Set) Params(params crds.Params) crds.Params {
+	out := make(crds.Params, len(params))
+	for i, param := range params {
+		out[i] = crds.Param{Name: param.Name, Value: v.Param(param.Value)}
+	}
+	return out
+}
