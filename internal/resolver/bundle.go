@@ -1,0 +1,166 @@
+package resolver
+
+import (
+	"archive/tar"
+	"bytes"
+	"compress/gzip"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/google/go-containerregistry/pkg/authn"
+	"github.com/google/go-containerregistry/pkg/name"
+	v1 "github.com/google/go-containerregistry/pkg/v1"
+	"github.com/klauspost/compress/zstd"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"millrace/crds"
+	"millrace/internal/resolver/egress"
+	"millrace/internal/resolver/registry"
+)
+
+const (
+	maxLayers       = 20
+	maxLayerBytes   = 2 << 20 // a document and its tar framing
+	layerAnnotation = "dev.tekton.image."
+)
+
+func (r *request) bundleJob(ctx context.Context) (job, error) {
+	if err := r.require("bundle", "name"); err != nil {
+		return job{}, err
+	}
+	ref, err := name.ParseReference(r.params["bundle"])
+	if err != nil {
+		return job{}, fmt.Errorf("invalid bundle reference: %w", err)
+	}
+	secrets, err := r.pullSecrets(ctx)
+	logins := registry.Logins(secrets, ref.Context())
+	_, pinned := ref.(name.Digest)
+	return job{pinned: pinned, credentials: logins, download: func(ctx context.Context) (document, error) {
+		doc, err := r.readBundle(ctx, ref, logins)
+		if status := registry.Status(err); status != 0 {
+			err = egress.StatusError(status, nil)
+		}
+		if err != nil {
+			return doc, fmt.Errorf("bundle %s: %w", ref, egress.Sanitize(err, "bundle"))
+		}
+		return doc, nil
+	}}, err
+}
+
+// pullSecrets returns param secret and the ServiceAccount's pull secrets. Like the
+// kubelet, it skips those that do not exist.
+func (r *request) pullSecrets(ctx context.Context) ([]corev1.Secret, error) {
+	refs := []corev1.LocalObjectReference{{Name: r.params["secret"]}}
+	account, err := getObject(ctx, r.config.Core.ServiceAccounts(r.namespace).Get, "ServiceAccount", r.value("serviceAccount", "default-service-account", "default"))
+	if err == nil {
+		refs = append(refs, account.ImagePullSecrets...)
+	} else if !apierrors.IsNotFound(err) {
+		return nil, err
+	}
+	var secrets []corev1.Secret
+	for _, ref := range refs {
+		if secret, err := getObject(ctx, r.config.Core.Secrets(r.namespace).Get, "Secret", ref.Name); err == nil {
+			secrets = append(secrets, *secret)
+		} else if errors.Is(err, errAPIServer) {
+			return nil, err
+		}
+	}
+	return secrets, nil
+}
+
+func (r *request) readBundle(ctx context.Context, ref name.Reference, logins []authn.AuthConfig) (document, error) {
+	descriptor, err := registry.Get(ctx, r.config.Transport, ref, logins)
+	if err != nil {
+		return document{}, err
+	}
+	image, err := registry.Image(descriptor)
+	if err != nil {
+		return document{}, err
+	}
+	layer, err := findLayer(image, r.kind, r.params["name"])
+	if err != nil {
+		return document{}, err
+	}
+	digest, err := image.Digest()
+	if err != nil {
+		return document{}, err
+	}
+	data, err := readLayer(layer)
+	return document{data, &crds.RefSource{URI: ref.Context().Name(), Digest: map[string]string{digest.Algorithm: digest.Hex}, EntryPoint: r.params["name"]}}, err
+}
+
+func findLayer(image v1.Image, kind, object string) (v1.Layer, error) {
+	manifest, err := image.Manifest()
+	if err != nil {
+		return nil, err
+	}
+	if len(manifest.Layers) > maxLayers {
+		return nil, egress.Errorf("the bundle has %d layers and the limit is %d: split it", len(manifest.Layers), maxLayers)
+	}
+	for i, layer := range manifest.Layers {
+		for _, key := range []string{"apiVersion", "kind", "name"} {
+			if _, ok := layer.Annotations[layerAnnotation+key]; !ok {
+				return nil, egress.Errorf("layer %d has no annotation %s: build the image with tkn bundle push", i, layerAnnotation+key)
+			}
+		}
+		if k := layer.Annotations[layerAnnotation+"kind"]; k != strings.TrimSuffix(strings.ToLower(k), "s") {
+			return nil, egress.Errorf("layer %d: annotation %skind must be lower case and singular", i, layerAnnotation)
+		}
+	}
+	i := slices.IndexFunc(manifest.Layers, func(layer v1.Descriptor) bool {
+		return layer.Annotations[layerAnnotation+"kind"] == kind && layer.Annotations[layerAnnotation+"name"] == object
+	})
+	if i < 0 {
+		return nil, egress.Errorf("could not find object in image with kind: %s and name: %s", kind, object)
+	}
+	return image.LayerByDigest(manifest.Layers[i].Digest)
+}
+
+// readLayer returns the first file of a tar archive, or the whole layer if it is none.
+func readLayer(layer v1.Layer) ([]byte, error) {
+	blob, err := layer.Compressed()
+	if err != nil {
+		return nil, err
+	}
+	defer blob.Close()
+	data, err := io.ReadAll(blob) // the digest is verified only at the end
+	if err != nil {
+		return nil, err
+	}
+	if data, err = decompress(data); err != nil {
+		return nil, err
+	}
+	archive := tar.NewReader(bytes.NewReader(data))
+	if _, err := archive.Next(); err == nil {
+		return io.ReadAll(egress.Limit(io.NopCloser(archive), maxDocumentBytes, "document")) // a sparse file can exceed its archive
+	}
+	return data, nil
+}
+
+// decompress replaces Layer.Uncompressed, which lets a zstd header claim a huge window.
+func decompress(data []byte) ([]byte, error) {
+	var reader io.ReadCloser
+	switch {
+	case bytes.HasPrefix(data, []byte("\x1f\x8b")):
+		decoder, err := gzip.NewReader(bytes.NewReader(data))
+		if err != nil {
+			return nil, err
+		}
+		reader = decoder
+	case bytes.HasPrefix(data, []byte("\x28\xb5\x2f\xfd")):
+		decoder, err := zstd.NewReader(bytes.NewReader(data), zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(8<<20))
+		if err != nil {
+			return nil, err
+		}
+		reader = decoder.IOReadCloser()
+	default:
+		return data, nil
+	}
+	defer reader.Close()
+	return io.ReadAll(egress.Limit(reader, maxLayerBytes, "decompressed layer"))
+}

@@ -1,0 +1,63 @@
+package registry
+
+import (
+	"encoding/json"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/google/go-containerregistry/pkg/authn"
+	"github.com/google/go-containerregistry/pkg/name"
+	corev1 "k8s.io/api/core/v1"
+)
+
+// Logins returns the entries of pull secrets that match a repository, most specific key
+// first, as the kubelet orders them. Malformed secrets are skipped.
+func Logins(secrets []corev1.Secret, repository name.Repository) []authn.AuthConfig {
+	byLength := map[int][]authn.AuthConfig{}
+	for _, secret := range secrets {
+		var config struct {
+			Auths map[string]authn.AuthConfig `json:"auths"`
+		}
+		switch secret.Type {
+		case corev1.SecretTypeDockerConfigJson:
+			_ = json.Unmarshal(secret.Data[corev1.DockerConfigJsonKey], &config)
+		case corev1.SecretTypeDockercfg:
+			_ = json.Unmarshal(secret.Data[corev1.DockerConfigKey], &config.Auths)
+		}
+		for _, key := range slices.Sorted(maps.Keys(config.Auths)) {
+			if prefix := repositoryOf(key); covers(prefix, repository.String()) {
+				byLength[len(prefix)] = append(byLength[len(prefix)], config.Auths[key])
+			}
+		}
+	}
+	var logins []authn.AuthConfig
+	for _, length := range slices.Backward(slices.Sorted(maps.Keys(byLength))) {
+		logins = append(logins, byLength[length]...)
+	}
+	return logins
+}
+
+// repositoryOf strips the scheme and API version from a key of a Docker config.
+func repositoryOf(key string) string {
+	key = strings.TrimPrefix(strings.TrimPrefix(key, "https://"), "http://")
+	key = strings.TrimSuffix(key, "/")
+	key = strings.TrimSuffix(strings.TrimSuffix(key, "/v1"), "/v2")
+	if host, rest, _ := strings.Cut(key, "/"); host == "docker.io" || host == "registry-1.docker.io" {
+		key = strings.TrimSuffix("index.docker.io/"+rest, "/")
+	}
+	return key
+}
+
+func covers(key, repository string) bool {
+	keyHost, keyPath, _ := strings.Cut(key, "/")
+	host, rest, _ := strings.Cut(repository, "/")
+	if strings.Count(keyHost, ".") != strings.Count(host, ".") {
+		return false
+	}
+	if ok, err := path.Match(keyHost, host); !ok || err != nil {
+		return false
+	}
+	return keyPath == "" || rest == keyPath || strings.HasPrefix(rest, keyPath+"/")
+}

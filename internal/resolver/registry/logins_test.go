@@ -1,0 +1,39 @@
+package registry
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"github.com/google/go-containerregistry/pkg/name"
+	corev1 "k8s.io/api/core/v1"
+)
+
+// A login goes only to the registry and repository that its key names.
+func FuzzLogins(f *testing.F) {
+	f.Add("busybox", "docker.io")
+	f.Add("ghcr.io/a/b@sha256:"+strings.Repeat("a", 64), "*.io/a")
+	f.Add("registry.example.com:5000/x:latest", "https://registry.example.com:5000/v2/")
+	f.Add("evil.com/docker.io/x", "docker.io")
+	f.Add("a.b/c", "[/c")
+	f.Fuzz(func(t *testing.T, image, key string) {
+		raw, err := json.Marshal(map[string]any{"auths": map[string]any{key: map[string]string{"username": "me", "password": "secret"}}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		secrets := []corev1.Secret{{Type: corev1.SecretTypeDockerConfigJson, Data: map[string][]byte{corev1.DockerConfigJsonKey: raw}}}
+		ref, err := name.ParseReference(image, name.WeakValidation)
+		if err != nil || len(Logins(secrets, ref.Context())) == 0 {
+			return
+		}
+		host := ref.Context().RegistryStr()
+		keyHost, path, _ := strings.Cut(repositoryOf(string([]rune(key))), "/") // JSON replaces invalid UTF-8
+		if strings.ContainsAny(keyHost, `*?[\`) {
+			if strings.Count(keyHost, ".") != strings.Count(host, ".") {
+				t.Errorf("the login for %q goes to %s", key, host)
+			}
+		} else if keyHost != host || path != "" && !strings.HasPrefix(ref.Context().RepositoryStr()+"/", strings.TrimSuffix(path, "/")+"/") {
+			t.Errorf("the login for %q goes to %s", key, ref.Context())
+		}
+	})
+}

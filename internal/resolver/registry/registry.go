@@ -1,0 +1,110 @@
+// Package registry reads manifests from OCI registries, for bundles and entrypoint lookup.
+package registry
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"os"
+	"runtime"
+	"slices"
+
+	"github.com/google/go-containerregistry/pkg/authn"
+	"github.com/google/go-containerregistry/pkg/name"
+	v1 "github.com/google/go-containerregistry/pkg/v1"
+	"github.com/google/go-containerregistry/pkg/v1/remote"
+	"github.com/google/go-containerregistry/pkg/v1/remote/transport"
+	"k8s.io/klog/v2"
+
+	"millrace/internal/resolver/egress"
+)
+
+// maxResponseBytes limits manifests, image configurations and compressed bundle layers.
+const maxResponseBytes = 4 << 20
+
+// Get tries each login in order, then the controller's own identity, which is anonymous
+// unless configured. It leaves retries to the caller.
+func Get(ctx context.Context, next http.RoundTripper, ref name.Reference, logins []authn.AuthConfig) (*remote.Descriptor, error) {
+	get := func(auth authn.Authenticator) (*remote.Descriptor, error) {
+		return remote.Get(ref, remote.WithContext(ctx), remote.WithAuth(auth), remote.WithTransport(bounded{next}),
+			remote.WithRetryBackoff(remote.Backoff{Steps: 1}), remote.WithRetryStatusCodes(0)) // 0 matches no status
+	}
+	var notFound error
+	for _, login := range logins {
+		descriptor, err := get(authn.FromConfig(login))
+		switch Status(err) {
+		case http.StatusUnauthorized, http.StatusForbidden:
+		case http.StatusNotFound: // some registries hide what a login may not read
+			notFound = err
+		default:
+			return descriptor, err
+		}
+	}
+	descriptor, err := get(ownIdentity(ctx, ref.Context()))
+	if err != nil && notFound != nil {
+		return nil, notFound
+	}
+	return descriptor, err
+}
+
+// Status returns the HTTP status of a registry's error, or 0.
+func Status(err error) int {
+	if response, ok := errors.AsType[*transport.Error](err); ok {
+		return response.StatusCode
+	}
+	return 0
+}
+
+// ownIdentity reads $DOCKER_CONFIG/config.json, which may name credential helpers.
+func ownIdentity(ctx context.Context, repository name.Repository) authn.Authenticator {
+	if os.Getenv("DOCKER_CONFIG") == "" {
+		return authn.Anonymous
+	}
+	found := make(chan authn.Authenticator, 1)
+	go func() { // the library does not cancel a helper
+		auth, err := authn.DefaultKeychain.Resolve(repository)
+		if err != nil {
+			klog.FromContext(ctx).Error(err, "Cannot get credentials from DOCKER_CONFIG; trying anonymous access", "registry", repository.RegistryStr())
+			auth = authn.Anonymous
+		}
+		found <- auth
+	}()
+	select {
+	case auth := <-found:
+		return auth
+	case <-ctx.Done():
+		return authn.Anonymous
+	}
+}
+
+// Image returns the image of a manifest. From an index it takes the Linux image for the
+// controller's architecture, or else the first Linux image.
+func Image(descriptor *remote.Descriptor) (v1.Image, error) {
+	if !descriptor.MediaType.IsIndex() {
+		return descriptor.Image()
+	}
+	index, err := descriptor.ImageIndex()
+	if err != nil {
+		return nil, err
+	}
+	manifest, err := index.IndexManifest()
+	if err != nil {
+		return nil, err
+	}
+	linux := slices.DeleteFunc(manifest.Manifests, func(d v1.Descriptor) bool { return d.Platform != nil && d.Platform.OS != "linux" })
+	if len(linux) == 0 {
+		return nil, egress.Errorf("the image index has no Linux image")
+	}
+	native := slices.IndexFunc(linux, func(d v1.Descriptor) bool { return d.Platform != nil && d.Platform.Architecture == runtime.GOARCH })
+	return index.Image(linux[max(native, 0)].Digest)
+}
+
+type bounded struct{ next http.RoundTripper }
+
+func (b bounded) RoundTrip(req *http.Request) (*http.Response, error) {
+	resp, err := b.next.RoundTrip(req)
+	if err == nil {
+		resp.Body = egress.Limit(resp.Body, maxResponseBytes, "registry's response")
+	}
+	return resp, err
+}

@@ -1,0 +1,117 @@
+package resolver
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/validation"
+
+	"millrace/crds"
+	"millrace/internal/resolver/egress"
+	"millrace/reconcile/resolution"
+)
+
+const maxParamBytes = 4096
+
+// A request is a reference together with its resolver's settings.
+type request struct {
+	config    Config
+	resolver  string
+	namespace string // of the run
+	kind      string // lower case
+	params    map[string]string
+	settings  settings
+}
+
+func (s *Service) newRequest(ctx context.Context, q resolution.Query) (*request, error) {
+	r := &request{config: s.config, resolver: q.Ref.Resolver, namespace: q.Run.GetNamespace(), params: map[string]string{}}
+	flags, err := s.settings(ctx, featureFlags)
+	if err = cmp.Or(err, checkEnabled(flags, r.resolver)); err != nil {
+		return nil, err
+	}
+	for _, p := range q.Ref.Params {
+		if cmp.Or(p.Value.Type, crds.ParamTypeString) != crds.ParamTypeString || len(p.Value.StringVal) > maxParamBytes {
+			return nil, fmt.Errorf("param %.63q must be a string of at most %d bytes", p.Name, maxParamBytes)
+		}
+		r.params[p.Name] = p.Value.StringVal
+	}
+	r.kind = strings.ToLower(cmp.Or(r.params["kind"], q.Kind))
+	r.settings, err = s.settings(ctx, map[string]string{
+		"git": "git-resolver-config", "bundles": "bundleresolver-config", "http": "http-resolver-config", "hub": "hubresolver-config",
+	}[r.resolver])
+	if err == nil && r.resolver == "git" {
+		r.settings, err = r.settings.profile(cmp.Or(r.params["configKey"], "default"))
+	}
+	return r, err
+}
+
+// job validates the params and reads the credentials.
+func (r *request) job(ctx context.Context) (job, error) {
+	switch r.resolver {
+	case "git":
+		return r.gitJob(ctx)
+	case "bundles":
+		return r.bundleJob(ctx)
+	case "hub":
+		return r.hubJob()
+	default:
+		return r.httpJob(ctx)
+	}
+}
+
+// value returns a param, or else a setting, or else a default.
+func (r *request) value(param, setting, fallback string) string {
+	return cmp.Or(r.params[param], r.settings.get(setting), fallback)
+}
+
+func (r *request) require(params ...string) error {
+	if missing := slices.DeleteFunc(params, func(name string) bool { return r.params[name] != "" }); len(missing) > 0 {
+		return fmt.Errorf("missing required params: %s", strings.Join(missing, ", "))
+	}
+	return nil
+}
+
+func (r *request) client(authorization string) egress.Client {
+	return egress.Client{Transport: r.config.Transport, Authorization: authorization}
+}
+
+// secretValue drops the trailing newline that a value read from a file usually has.
+func (r *request) secretValue(ctx context.Context, namespace, name, key string) (string, error) {
+	secret, err := getObject(ctx, r.config.Core.Secrets(namespace).Get, "Secret", name)
+	if err != nil {
+		return "", fmt.Errorf("namespace %s: %w", namespace, err)
+	}
+	value, ok := secret.Data[key]
+	if !ok {
+		return "", fmt.Errorf("the Secret %s/%s has no key %q: add it or name another key", namespace, name, key)
+	}
+	return strings.TrimRight(string(value), "\r\n"), nil
+}
+
+// getObject marks every error but an invalid name and NotFound as transient.
+func getObject[T any](ctx context.Context, get func(context.Context, string, metav1.GetOptions) (*T, error), kind, name string) (*T, error) {
+	if len(validation.IsDNS1123Subdomain(name)) > 0 {
+		return nil, fmt.Errorf("a param that names a %s has an invalid value: use the object's name", kind) // it may be a token
+	}
+	object, err := get(ctx, name, metav1.GetOptions{})
+	if err != nil && !apierrors.IsNotFound(err) {
+		err = fmt.Errorf("%w: get %s %s: %w", errAPIServer, kind, name, err)
+	}
+	return object, err
+}
+
+// checkSegments rejects values that would escape their place in a path.
+func checkSegments(values map[string]string) error {
+	for _, param := range slices.Sorted(maps.Keys(values)) {
+		if slices.Contains(strings.Split(strings.ReplaceAll(values[param], `\`, "/"), "/"), "..") {
+			return fmt.Errorf("invalid %s %q: must not contain '..' components", param, values[param])
+		}
+	}
+	return nil
+}
