@@ -1,0 +1,113 @@
+package trust
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	strictjson "sigs.k8s.io/json"
+
+	"millrace/crds"
+	"millrace/crds/defaulting"
+)
+
+// Checksum returns Tekton's SHA-256 checksum of a Task, Pipeline or StepAction in JSON.
+func Checksum(raw []byte) ([]byte, error) { return checksum(raw, false) }
+
+func checksum(raw []byte, withDefaults bool) ([]byte, error) {
+	var meta metav1.TypeMeta
+	if err := json.Unmarshal(raw, &meta); err != nil {
+		return nil, err
+	}
+	n := normalizer{beta: meta.APIVersion != crds.APIVersion, withDefaults: withDefaults}
+	switch meta.Kind {
+	case crds.KindTask:
+		return checksumOf(raw, n.task)
+	case crds.KindPipeline:
+		return checksumOf(raw, n.pipeline)
+	case crds.KindStepAction:
+		return checksumOf(raw, func(*crds.StepActionSpec) {})
+	default:
+		return nil, fmt.Errorf("kind %q has no checksum", meta.Kind)
+	}
+}
+
+func checksumOf[Spec any](raw []byte, normalize func(*Spec)) ([]byte, error) {
+	var object struct {
+		metav1.TypeMeta
+		Metadata metav1.ObjectMeta `json:"metadata"`
+		Spec     Spec              `json:"spec"`
+	}
+	// A field that is dropped here could still take effect through a more lenient
+	// decoder, for example "Script" next to "script".
+	dropped, err := strictjson.UnmarshalStrict(raw, &object)
+	if err != nil {
+		return nil, err
+	}
+	if len(dropped) > 0 {
+		return nil, fmt.Errorf("a signature cannot cover %w: remove the field", dropped[0])
+	}
+	m := object.Metadata
+	for _, key := range []string{crds.AnnotationSignature, corev1.LastAppliedConfigAnnotation, "kubectl-client-side-apply"} {
+		delete(m.Annotations, key)
+	}
+	object.Metadata = metav1.ObjectMeta{Name: m.Name, GenerateName: m.GenerateName, Namespace: m.Namespace, Labels: m.Labels, Annotations: m.Annotations}
+	normalize(&object.Spec)
+	encoded, err := json.Marshal(object)
+	if err != nil {
+		return nil, err
+	}
+	sum := sha256.Sum256(encoded)
+	return sum[:], nil
+}
+
+// A normalizer adds the fields that Tekton encodes although a document omits them.
+type normalizer struct {
+	beta         bool
+	withDefaults bool
+}
+
+func (n normalizer) task(spec *taskSpec) {
+	for i := range spec.Steps {
+		n.container(&spec.Steps[i].container)
+	}
+	for i := range spec.Sidecars {
+		n.container(&spec.Sidecars[i].container)
+	}
+	if spec.StepTemplate != nil {
+		n.container(&spec.StepTemplate.container)
+	}
+	if n.withDefaults {
+		defaulting.Defaults{}.TaskSpec(&crds.TaskSpec{Params: spec.Params, Results: spec.Results})
+	}
+}
+
+func (n normalizer) container(c *container) {
+	switch {
+	case c.Resources != nil || c.ComputeResources != nil: // tkn writes and signs "resources" in v1 too
+	case n.beta:
+		c.Resources = &corev1.ResourceRequirements{}
+	default:
+		c.ComputeResources = &corev1.ResourceRequirements{}
+	}
+}
+
+func (n normalizer) pipeline(spec *pipelineSpec) {
+	if n.withDefaults {
+		defaulting.Defaults{}.PipelineSpec(&crds.PipelineSpec{Params: spec.Params})
+	}
+	for _, task := range slices.Concat(spec.Tasks, spec.Finally) {
+		if ref := task.TaskRef; n.withDefaults && ref != nil && ref.Kind == "" && ref.Resolver == "" {
+			ref.Kind = crds.KindTask
+		}
+		if task.TaskSpec != nil {
+			n.task(&task.TaskSpec.taskSpec)
+		}
+		if task.PipelineSpec != nil {
+			normalizer{beta: n.beta}.pipeline(task.PipelineSpec) // Tekton sets no defaults in nested pipelines
+		}
+	}
+}

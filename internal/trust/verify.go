@@ -1,0 +1,157 @@
+// Package trust verifies the signatures of resolved Tasks and Pipelines against the
+// VerificationPolicies of a run's namespace.
+//
+// Policies and keys are read from the API server for each document. A new policy or a
+// revoked key therefore applies at once, and the CRD is optional.
+package trust
+
+import (
+	"cmp"
+	"context"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/rest"
+
+	"millrace/crds"
+	"millrace/reconcile/resolution"
+)
+
+// NoMatchPolicy specifies what happens to a document that no policy matches.
+type NoMatchPolicy string
+
+// The values of trusted-resources-verification-no-match-policy.
+const (
+	NoMatchIgnore NoMatchPolicy = "ignore"
+	NoMatchWarn   NoMatchPolicy = "warn"
+	NoMatchFail   NoMatchPolicy = "fail"
+)
+
+// A Verifier enforces VerificationPolicies. It is safe for concurrent use.
+type Verifier struct {
+	// API is a client for any API group.
+	API rest.Interface
+	// NoMatch returns the current setting.
+	NoMatch func() NoMatchPolicy
+}
+
+// Verify checks a document against every policy that matches its source.
+// An error means that the API server was unavailable and the caller should retry.
+func (v Verifier) Verify(ctx context.Context, doc resolution.Document) (resolution.Verdict, error) {
+	condition, err := v.verify(ctx, doc)
+	switch {
+	case errors.Is(err, errUnavailable):
+		return resolution.Verdict{}, err
+	case err == nil:
+		return resolution.Verdict{Condition: condition}, nil
+	default:
+		return resolution.Verdict{Condition: conditionFor(err), Rejected: err}, nil
+	}
+}
+
+// verify returns the condition of a document that may run, or why it may not.
+func (v Verifier) verify(ctx context.Context, doc resolution.Document) (*crds.Condition, error) {
+	policies, err := v.policies(ctx, doc.Namespace)
+	if err != nil {
+		return nil, err
+	}
+	source := cmp.Or(doc.Source, &crds.RefSource{}).URI
+	if policies, err = matching(policies, source); err != nil {
+		return nil, err
+	}
+	noMatch := v.NoMatch()
+	if len(policies) == 0 && noMatch == NoMatchIgnore {
+		return nil, nil //nolint:nilnil // an unverified run has no condition
+	}
+	var object metav1.PartialObjectMetadata
+	if err := json.Unmarshal(doc.Raw, &object); err != nil {
+		return nil, fmt.Errorf("decode metadata: %w", err)
+	}
+	if len(policies) > 0 {
+		return v.checkAll(ctx, policies, doc, &object.ObjectMeta)
+	}
+	err = fmt.Errorf("no matching policies are found for resource: %s against source: %s: add a VerificationPolicy, or change trusted-resources-verification-no-match-policy", object.Name, source)
+	if noMatch == NoMatchWarn {
+		return conditionFor(err), nil
+	}
+	return nil, err
+}
+
+func (v Verifier) checkAll(ctx context.Context, policies []crds.VerificationPolicy, doc resolution.Document, meta *metav1.ObjectMeta) (*crds.Condition, error) {
+	signature, err := base64.StdEncoding.DecodeString(meta.Annotations[crds.AnnotationSignature])
+	if err != nil { // fatal in warn mode too, as in Tekton
+		return nil, fmt.Errorf("annotation %s of %s %s: %w", crds.AnnotationSignature, doc.Kind, meta.Name, err)
+	}
+	var warning error
+	for _, policy := range policies {
+		err := v.check(ctx, policy.Spec.Authorities, doc, signature)
+		if err == nil {
+			continue
+		}
+		err = fmt.Errorf("resource verification failed: %s %s fails VerificationPolicy %s: %w", doc.Kind, meta.Name, policy.Name, err)
+		if policy.Spec.Mode != crds.VerificationWarn || errors.Is(err, errUnavailable) {
+			return nil, err
+		}
+		warning = cmp.Or(warning, err)
+	}
+	return conditionFor(warning), nil
+}
+
+// check requires that all of a policy's keys load and that one of them verifies.
+func (v Verifier) check(ctx context.Context, authorities []crds.Authority, doc resolution.Document, signature []byte) error {
+	keys := make([]publicKey, len(authorities))
+	for i, authority := range authorities {
+		var err error
+		if keys[i], err = v.loadKey(ctx, doc.Namespace, authority.Key); err != nil {
+			return fmt.Errorf("authority %q: %w", authority.Name, err)
+		}
+	}
+	if len(signature) == 0 {
+		return fmt.Errorf("annotation %s is missing: sign the %s", crds.AnnotationSignature, doc.Kind)
+	}
+	// tkn signs a document as written, while Tekton's controller sets defaults first.
+	for _, withDefaults := range []bool{false, true} {
+		sum, err := checksum(doc.Raw, withDefaults)
+		if err != nil {
+			return err
+		}
+		if slices.ContainsFunc(keys, func(key publicKey) bool { return key.verifies(sum, signature) }) {
+			return nil
+		}
+	}
+	return errors.New("no key verifies the signature: the document changed after signing, or another key signed it")
+}
+
+// matching returns the policies with a pattern that matches the whole source.
+func matching(policies []crds.VerificationPolicy, source string) ([]crds.VerificationPolicy, error) {
+	source = strings.TrimPrefix(strings.TrimSpace(source), "git+")
+	var matched []crds.VerificationPolicy
+	for _, policy := range policies {
+		for i, resource := range policy.Spec.Resources {
+			pattern, err := regexp.Compile(resource.Pattern)
+			if err != nil {
+				return nil, fmt.Errorf("correct spec.resources[%d].pattern of VerificationPolicy %s: %w", i, policy.Name, err)
+			}
+			pattern.Longest()
+			if slices.Equal(pattern.FindStringIndex(source), []int{0, len(source)}) {
+				matched = append(matched, policy)
+				break
+			}
+		}
+	}
+	return matched, nil
+}
+
+func conditionFor(failure error) *crds.Condition {
+	if failure == nil {
+		return &crds.Condition{Type: crds.ConditionTrustedResourcesVerified, Status: corev1.ConditionTrue}
+	}
+	return &crds.Condition{Type: crds.ConditionTrustedResourcesVerified, Status: corev1.ConditionFalse, Message: failure.Error()}
+}
