@@ -54,7 +54,7 @@ func convert(body []byte, limit int64) (any, error) {
 		request.Objects[i] = nil // a list is large, and one of two copies is enough
 		converted, err := convertOne(raw, request.DesiredAPIVersion)
 		if limit -= int64(len(converted)); err == nil && limit < 0 {
-			err = errors.New("the objects become too large: ask for fewer of them at once")
+			err = errors.New("the converted objects are too large: request fewer at once")
 		}
 		if err != nil {
 			answer.ConvertedObjects = []json.RawMessage{}
@@ -70,7 +70,7 @@ func convert(body []byte, limit int64) (any, error) {
 func convertOne(raw []byte, to string) ([]byte, error) {
 	var object map[string]any
 	if err := apijson.Unmarshal(raw, &object); err != nil {
-		return nil, fmt.Errorf("this is not the JSON of an object: %w", err)
+		return nil, fmt.Errorf("invalid JSON object: %w", err)
 	}
 	converted, err := conversion.Convert(object, to)
 	if err != nil {

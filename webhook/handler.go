@@ -118,7 +118,7 @@ func (e *endpoint) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	w.WriteHeader(code)
 	if _, err := w.Write(body); err != nil {
-		klog.FromContext(r.Context()).V(2).Info("nobody waits for the webhook's answer any more", "path", e.path, "err", err)
+		klog.FromContext(r.Context()).V(2).Info("Client disconnected before the webhook responded", "path", e.path, "err", err)
 	}
 	e.trace.Answered(e.path, code, time.Since(began))
 }
@@ -127,8 +127,8 @@ func (e *endpoint) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func (e *endpoint) respond(w http.ResponseWriter, r *http.Request) (code int, body []byte) {
 	defer func() {
 		if cause := recover(); cause != nil {
-			klog.FromContext(r.Context()).Error(fmt.Errorf("panic: %v", cause), "a request to the webhook failed", "path", e.path, "stack", string(debug.Stack()))
-			code, body = status(http.StatusInternalServerError, metav1.StatusReasonInternalError, "the webhook failed on this request: its log says how")
+			klog.FromContext(r.Context()).Error(fmt.Errorf("panic: %v", cause), "Webhook request failed", "path", e.path, "stack", string(debug.Stack()))
+			code, body = status(http.StatusInternalServerError, metav1.StatusReasonInternalError, "internal webhook error: see the controller's log")
 		}
 	}()
 	raw, err := posted(w, r, e.limit)

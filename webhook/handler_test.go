@@ -174,7 +174,7 @@ func TestAKindThatNobodyKnowsIsRefused(t *testing.T) {
 		r.object = good
 		for _, path := range []string{PathDefault, PathValidate} {
 			got := ask(t, NewHandler(Config{}), path, r)
-			if got.Allowed || got.Result.Code != http.StatusBadRequest || !strings.Contains(got.Result.Message, "knows nothing of") {
+			if got.Allowed || got.Result.Code != http.StatusBadRequest || !strings.Contains(got.Result.Message, "does not support") {
 				t.Errorf("%s %+v: %+v", path, r, got)
 			}
 		}
@@ -228,7 +228,7 @@ func TestAnUpdateMayKeepWhatWasWrong(t *testing.T) {
 	h := NewHandler(Config{})
 	changed := strings.Replace(bad, `"spec":{`, `"spec":{"serviceAccountName":"robot",`, 1)
 	r := ask(t, h, PathValidate, review{operation: admissionv1.Update, object: changed, old: bad})
-	if !r.Allowed || len(r.Warnings) < 2 || !strings.HasPrefix(r.Warnings[0], "was wrong before: spec.taskSpec.steps[0].name") {
+	if !r.Allowed || len(r.Warnings) < 2 || !strings.HasPrefix(r.Warnings[0], "already invalid before this update: spec.taskSpec.steps[0].name") {
 		t.Errorf("got %+v", r)
 	}
 	worse := strings.Replace(changed, `"busybox"`, `""`, 1)
@@ -309,7 +309,7 @@ func TestEveryKindHasDefaultsAndRules(t *testing.T) {
 // Chains passes over a run that says it was signed, so nobody may create one that does.
 func TestARunIsNotCreatedSigned(t *testing.T) {
 	h := NewHandler(Config{})
-	const metadata = `"metadata":{"name":"build","annotations":{%s"chains.tekton.dev/signed":"true","results.tekton.dev/record":"a/b"}}`
+	const metadata = `"metadata":{"name":"build","annotations":{%s"chains.tekton.dev/signed":"true","chains.tekton.dev/record":"a/b"}}`
 	object := func(kind, more string) string {
 		spec := `{"taskRef":{"name":"t"}}`
 		if kind == "PipelineRun" {
@@ -323,11 +323,11 @@ func TestARunIsNotCreatedSigned(t *testing.T) {
 		return o.Annotations
 	}
 	for _, kind := range []string{"TaskRun", "PipelineRun"} {
-		all, some := object(kind, ""), object(kind, `"mine":"stays","x.chains.tekton.dev/y":"stays",`)
+		all, some := object(kind, ""), object(kind, `"mine":"stays","x.chains.tekton.dev/y":"stays","results.tekton.dev/a":"stays",`)
 		if got := annotations(all, ask(t, h, PathDefault, review{kind: kind, object: all}).Patch); len(got) != 0 {
 			t.Errorf("%s: %v", kind, got)
 		}
-		if got := annotations(some, ask(t, h, PathDefault, review{kind: kind, object: some}).Patch); len(got) != 2 || got["mine"] != "stays" {
+		if got := annotations(some, ask(t, h, PathDefault, review{kind: kind, object: some}).Patch); len(got) != 3 || got["mine"] != "stays" {
 			t.Errorf("%s: %v", kind, got)
 		}
 		dying := strings.Replace(all, `"name":"build"`, `"name":"build","deletionTimestamp":"2026-11-30T09:00:00Z"`, 1)
@@ -335,7 +335,7 @@ func TestARunIsNotCreatedSigned(t *testing.T) {
 			t.Errorf("%s that says that it is being deleted: %v", kind, got)
 		}
 		update := review{kind: kind, operation: admissionv1.Update, object: some, old: strings.Replace(all, `{"name":"`, `{"name":"other-`, 2)}
-		if got := annotations(some, ask(t, h, PathDefault, update).Patch); len(got) != 4 {
+		if got := annotations(some, ask(t, h, PathDefault, update).Patch); len(got) != 5 {
 			t.Errorf("%s, as Chains updates it: %v", kind, got)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/api/validate/content"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -21,7 +22,7 @@ import (
 // A kind is what is known of one: how a decision about it is made.
 type kind struct {
 	versions  []string // in which it may come; a webhook configuration has the API server convert others
-	byDefault func(a asked, o validation.Options) ([]operation, error)
+	byDefault func(a asked, o validation.Options) decision
 	validate  func(a asked, o validation.Options) decision
 }
 
@@ -31,13 +32,23 @@ func kinds() kindTable {
 	tekton := func(name string) schema.GroupKind { return schema.GroupKind{Group: crds.Group, Kind: name} }
 	return kindTable{
 		tekton(crds.KindTask):        of(defaulting.Defaults.Task, validation.Task, nil, crds.Version),
-		tekton(crds.KindTaskRun):     ofRun(defaulting.Defaults.TaskRun, validation.TaskRun, validation.TaskRunUpdate, crds.Version),
+		tekton(crds.KindTaskRun):     ofRun(defaultTaskRun, validateTaskRun, validation.TaskRunUpdate, crds.Version),
 		tekton(crds.KindPipeline):    of(defaulting.Defaults.Pipeline, validation.Pipeline, nil, crds.Version),
-		tekton(crds.KindPipelineRun): ofRun(defaulting.Defaults.PipelineRun, validation.PipelineRun, validation.PipelineRunUpdate, crds.Version),
+		tekton(crds.KindPipelineRun): ofRun(defaulting.Defaults.PipelineRun, validatePipelineRun, validation.PipelineRunUpdate, crds.Version),
 		tekton(crds.KindStepAction):  of(defaulting.Defaults.StepAction, validation.StepAction, nil, crds.VersionStepActions, "v1alpha1"),
 		tekton(crds.KindCustomRun):   of(defaulting.Defaults.CustomRun, validation.CustomRun, nil, crds.VersionCustomRuns),
 		{Group: crds.GroupResolution, Kind: crds.KindResolutionRequest}: of(
 			defaulting.Defaults.ResolutionRequest, validation.ResolutionRequest, nil, crds.VersionResolution),
+		tekton(crds.KindVerificationPolicy): of(
+			func(defaulting.Defaults, *crds.VerificationPolicy) {}, validation.VerificationPolicy, nil, crds.VersionVerificationPolicies),
+	}
+}
+
+// defaultTaskRun also labels a new run with its Task, which saves the reconciler a write.
+func defaultTaskRun(d defaulting.Defaults, run *crds.TaskRun) {
+	d.TaskRun(run)
+	if ref := run.Spec.TaskRef; ref != nil && ref.Name != "" && ref.Resolver == "" && !run.HasStarted() && len(content.IsLabelValue(ref.Name)) == 0 {
+		metav1.SetMetaDataLabel(&run.ObjectMeta, crds.LabelTask, ref.Name)
 	}
 }
 
@@ -51,8 +62,8 @@ func of[T any](
 	return kindOf(func(a asked, d defaulting.Defaults, object *T) { fill(d, object) }, judge, judgeUpdate, versions)
 }
 
-// ofRun makes one of those that Tekton's Chains and Results annotate once they are done
-// with them: nobody creates one that says so already. Those two update it, as may
+// ofRun makes one of those that Tekton's Chains annotates once it is done
+// with them: nobody creates one that says so already. Chains updates it, as may
 // whoever has the right to.
 func ofRun[T any, P interface {
 	*T
@@ -67,6 +78,7 @@ func ofRun[T any, P interface {
 		fill(d, object)
 		if !a.update {
 			maps.DeleteFunc(P(object).GetAnnotations(), func(name, _ string) bool { return crds.IsReservedAnnotation(name) })
+			dropManagedFields(P(object))
 		}
 	}, judge, judgeUpdate, versions)
 }
@@ -80,28 +92,38 @@ func kindOf[T any](
 ) kind {
 	decode := func(raw []byte) (*T, error) {
 		if n := values(raw); n > mostValues {
-			return nil, fmt.Errorf("the object has %d values, %d at most", n, mostValues)
+			return nil, fmt.Errorf("the object has %d values and the limit is %d: split it into smaller objects", n, mostValues)
 		}
 		object := new(T)
 		return object, json.Unmarshal(raw, object)
 	}
 	return kind{
 		versions: versions,
-		byDefault: func(a asked, o validation.Options) ([]operation, error) {
+		byDefault: func(a asked, o validation.Options) decision {
+			fields := checkFields[T](a.object)
 			object, err := decode(a.object)
 			if err != nil {
-				return nil, err
+				return decision{errs: fields.malformed}
 			}
 			before := encode(object)
 			fill(a, o.Defaults, object)
-			return patch(a.object, before, encode(object))
+			defaults, err := patch(a.object, before, encode(object))
+			if err != nil {
+				return decision{}
+			}
+			return decision{patch: append(fields.rewrites.operations, defaults...)}
 		},
 		validate: func(a asked, o validation.Options) (d decision) {
+			fields := checkFields[T](a.object)
+			if len(fields.malformed) > 0 {
+				return decision{errs: fields.malformed}
+			}
 			object, err := decode(a.object)
 			if err != nil {
 				return decision{errs: field.ErrorList{misfit(err)}}
 			}
 			d.errs, d.warnings = judge(object, o)
+			d.errs = slices.Concat(fields.unknown, d.errs)
 			d.warnings = append(d.warnings, conversion.WithoutEffect(a.object)...)
 			if !a.update {
 				return d
@@ -112,7 +134,7 @@ func kindOf[T any](
 			}
 			if len(d.errs) > 0 {
 				before, _ := judge(old, o)
-				d.forgive(before)
+				d.forgive(append(before, checkFields[T](a.old).unknown...))
 			}
 			if judgeUpdate != nil {
 				d.errs = append(d.errs, judgeUpdate(object, old, o)...)
@@ -152,7 +174,7 @@ func (d *decision) forgive(before field.ErrorList) {
 	}
 	d.errs = slices.DeleteFunc(d.errs, func(e *field.Error) bool {
 		if had[e.Error()] {
-			d.warnings = append(d.warnings, "was wrong before: "+e.Error())
+			d.warnings = append(d.warnings, "already invalid before this update: "+e.Error())
 		}
 		return had[e.Error()]
 	})
@@ -162,13 +184,13 @@ func (d *decision) forgive(before field.ErrorList) {
 func (t kindTable) find(gvk schema.GroupVersionKind) (kind, error) {
 	k, known := t[gvk.GroupKind()]
 	if !known || !slices.Contains(k.versions, gvk.Version) {
-		return kind{}, fmt.Errorf("this webhook knows nothing of %s: its configuration should not ask it", gvk)
+		return kind{}, fmt.Errorf("this webhook does not support %s: remove it from the webhook configuration", gvk)
 	}
 	return k, nil
 }
 
-// byDefault answers with the patch that fills in defaults. An object that does not fit
-// its type passes: the API server has not looked at its schema yet, and says it better.
+// byDefault answers with the patch that fills in defaults. It rejects malformed
+// durations, quantities and strings; other type errors are left to schema validation.
 func (t kindTable) byDefault(a asked, o validation.Options) decision {
 	k, err := t.find(a.kind)
 	if err != nil {
@@ -177,11 +199,7 @@ func (t kindTable) byDefault(a asked, o validation.Options) decision {
 	if a.settled() {
 		return decision{}
 	}
-	changes, err := k.byDefault(a, o)
-	if err != nil {
-		return decision{}
-	}
-	return decision{patch: changes}
+	return k.byDefault(a, o)
 }
 
 func (t kindTable) validate(a asked, o validation.Options) decision {

@@ -60,7 +60,7 @@ func read(into *bytes.Buffer, from io.Reader) error {
 // decodeReview decodes a review of a kind.
 func decodeReview(body []byte, apiVersion, kind string, into any, is *metav1.TypeMeta) error {
 	if err := json.Unmarshal(body, into); err != nil {
-		return badRequest("this is not the JSON of a review: %v", err)
+		return badRequest("invalid review JSON: %v", err)
 	}
 	if is.APIVersion != apiVersion || is.Kind != kind {
 		return badRequest("got %q of %q: want %s of %s", is.Kind, is.APIVersion, kind, apiVersion)
@@ -71,7 +71,7 @@ func decodeReview(body []byte, apiVersion, kind string, into any, is *metav1.Typ
 func encode(answer any) []byte {
 	raw, err := json.Marshal(answer)
 	if err != nil {
-		panic(fmt.Errorf("encode an answer: %w", err)) // it is made of parts that were decoded
+		panic(fmt.Errorf("encode the response: %w", err)) // it is made of parts that were decoded
 	}
 	return raw
 }

@@ -32,7 +32,7 @@ func newAuthority(now time.Time, c Config) (*pair, error) {
 	}
 	p, err := signed(template, nil)
 	if err != nil {
-		return nil, fmt.Errorf("make a certificate authority: %w", err)
+		return nil, fmt.Errorf("create the CA: %w", err)
 	}
 	return p, nil
 }
@@ -53,7 +53,7 @@ func issue(by *pair, now time.Time, c Config) (*pair, error) {
 	}
 	p, err := signed(template, by)
 	if err != nil {
-		return nil, fmt.Errorf("make a serving certificate: %w", err)
+		return nil, fmt.Errorf("create a serving certificate: %w", err)
 	}
 	return p, nil
 }
@@ -63,10 +63,10 @@ func issue(by *pair, now time.Time, c Config) (*pair, error) {
 func signed(template *x509.Certificate, by *pair) (*pair, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
-		return nil, fmt.Errorf("make a key: %w", err)
+		return nil, fmt.Errorf("generate a key: %w", err)
 	}
 	if template.SerialNumber, err = rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 127)); err != nil {
-		return nil, fmt.Errorf("make a serial number: %w", err)
+		return nil, fmt.Errorf("generate a serial number: %w", err)
 	}
 	parent, signer := template, key
 	if by != nil {
@@ -78,7 +78,7 @@ func signed(template *x509.Certificate, by *pair) (*pair, error) {
 	}
 	cert, err := x509.ParseCertificate(der)
 	if err != nil {
-		return nil, fmt.Errorf("read what was signed: %w", err)
+		return nil, fmt.Errorf("parse the signed certificate: %w", err)
 	}
 	return &pair{cert, key}, nil
 }

@@ -90,7 +90,7 @@ const afterAWrite = time.Second
 func (k *Keeper) Reconcile(ctx context.Context) (time.Duration, error) {
 	holders, err := k.holders.List()
 	if err != nil {
-		return 0, fmt.Errorf("list the holders of a caBundle: %w", err)
+		return 0, fmt.Errorf("list objects with a caBundle: %w", err)
 	}
 	secret, err := k.secrets.Get(ctx, k.cfg.SecretName, metav1.GetOptions{})
 	if apierrors.IsNotFound(err) {
@@ -206,7 +206,7 @@ func (k *Keeper) change(ctx context.Context, s seen, p plan, now time.Time) (c c
 	if p.published {
 		c.published = now
 	}
-	klog.FromContext(ctx).V(1).Info("the webhook's certificate changes", "plan", p.String())
+	klog.FromContext(ctx).V(1).Info("Updating the webhook certificate", "plan", p.String())
 	return c, nil
 }
 

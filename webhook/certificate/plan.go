@@ -47,11 +47,11 @@ func (p plan) String() string {
 		is   bool
 		what string
 	}{
-		{p.adopt, "serve with what the Secret has"},
-		{p.cover, "trust again who vouches for the certificate in use"},
-		{p.rescue, "put the certificate in use back"},
-		{p.authority, "a new authority joins"},
-		{p.serve, "make a serving certificate"},
+		{p.adopt, "serve the certificate from the Secret"},
+		{p.cover, "restore the CA of the certificate in use"},
+		{p.rescue, "restore the certificate in use"},
+		{p.authority, "add a new CA"},
+		{p.serve, "create a serving certificate"},
 		{p.leave, "expired authorities leave"},
 		{p.published, "published from now on"},
 		{len(p.publish) > 0, "publish to " + strings.Join(p.publish, ", ")},
