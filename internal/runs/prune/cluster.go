@@ -1,0 +1,104 @@
+package prune
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
+
+	"millrace/crds"
+	"millrace/wire"
+)
+
+const tektonPath = "/apis/" + crds.APIVersion
+
+// A Cluster holds the policy and the runs.
+type Cluster struct {
+	Client          typedcorev1.CoreV1Interface // its REST client also serves Tekton's paths
+	SystemNamespace string                      // of the global ConfigMap
+	Namespace       string                      // of the runs; "" for all
+}
+
+// policy reads from the API server, because a stale cache could apply a withdrawn limit.
+func (c Cluster) policy(ctx context.Context) (*policy, error) {
+	global, err := c.Client.ConfigMaps(c.SystemNamespace).Get(ctx, globalConfigMap, metav1.GetOptions{})
+	if apierrors.IsNotFound(err) {
+		return &policy{}, nil
+	} else if err != nil {
+		return nil, fmt.Errorf("read ConfigMap %s/%s: %w", c.SystemNamespace, globalConfigMap, err)
+	}
+	p := newPolicy(global)
+	if !p.usesNamespaceConfigMaps() {
+		return p, nil
+	}
+	options := metav1.ListOptions{FieldSelector: "metadata.name=" + namespaceConfigMap}
+	for {
+		list, err := c.Client.ConfigMaps(c.Namespace).List(ctx, options)
+		if err != nil {
+			return nil, fmt.Errorf("list the ConfigMaps %s: %w", namespaceConfigMap, err)
+		}
+		for i := range list.Items {
+			p.addNamespace(&list.Items[i])
+		}
+		if options.Continue = list.Continue; list.Continue == "" {
+			return p, nil
+		}
+	}
+}
+
+// DryRun lists the runs and returns what a pruner would delete now.
+func (c Cluster) DryRun(ctx context.Context) (Plan, error) {
+	policy, err := c.policy(ctx)
+	if err != nil {
+		return Plan{}, err
+	}
+	if policy.global == nil && len(policy.problems) == 0 {
+		return Plan{}, fmt.Errorf("there is no cleanup policy: create the ConfigMap %s/%s", c.SystemNamespace, globalConfigMap)
+	}
+	p := newPlanner(policy, time.Now())
+	for _, resource := range []string{crds.ResourcePipelineRuns, crds.ResourceTaskRuns} {
+		for next, more := "", true; more; more = next != "" {
+			if next, err = c.addPage(ctx, p, resource, next); err != nil {
+				return Plan{}, fmt.Errorf("list %s: %w", resource, err)
+			}
+		}
+	}
+	return p.plan(), nil
+}
+
+type listed struct{ *wire.Object }
+
+func (l listed) Peek() *wire.Object { return l.Object }
+
+func (c Cluster) addPage(ctx context.Context, p *planner, resource, token string) (next string, err error) {
+	body, err := c.Client.RESTClient().Get().AbsPath(tektonPath).Namespace(c.Namespace).Resource(resource).
+		SetHeader("Accept", "application/json").Param("limit", "500").Param("continue", token).Stream(ctx)
+	if err != nil {
+		return "", err
+	}
+	defer body.Close()
+	page, err := wire.NewScanner(p.facets[resource]...).List(wire.JSON, body, func(o *wire.Object, err error) error {
+		if err == nil {
+			p.add(resource, listed{o.Own()})
+		}
+		return err
+	})
+	return page.Continue, err
+}
+
+// delete fails with a conflict if the run has changed or was recreated since it was selected.
+func (c Cluster) delete(ctx context.Context, d *Deletion) error {
+	options, err := json.Marshal(metav1.DeleteOptions{
+		TypeMeta:      metav1.TypeMeta{APIVersion: "v1", Kind: "DeleteOptions"},
+		Preconditions: &metav1.Preconditions{UID: &d.uid, ResourceVersion: &d.version},
+	})
+	if err != nil {
+		return err
+	}
+	return c.Client.RESTClient().Delete().AbsPath(tektonPath).Namespace(d.Namespace).Resource(d.Resource).Name(d.Name).
+		SetHeader("Accept", "application/json").SetHeader("Content-Type", "application/json").Body(options).MaxRetries(0).Do(ctx).Error()
+}

@@ -1,0 +1,188 @@
+package prune
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"sigs.k8s.io/yaml"
+)
+
+// The values of enforcedConfigLevel.
+const (
+	levelGlobal    = "global"
+	levelNamespace = "namespace"
+	levelResource  = "resource"
+)
+
+// A setting is one of the limits that can delete a run.
+type setting string
+
+const (
+	ttl               setting = "ttlSecondsAfterFinished"
+	successfulHistory setting = "successfulHistoryLimit"
+	failedHistory     setting = "failedHistoryLimit"
+	anyHistory        setting = "historyLimit"
+)
+
+// The ceilings for a namespace where the global policy has no value.
+const (
+	maxTTL     = 30 * 24 * 60 * 60
+	maxHistory = 100
+)
+
+type limits struct {
+	Level      string `json:"enforcedConfigLevel"`
+	TTL        *int32 `json:"ttlSecondsAfterFinished"`
+	Successful *int32 `json:"successfulHistoryLimit"`
+	Failed     *int32 `json:"failedHistoryLimit"`
+	History    *int32 `json:"historyLimit"`
+}
+
+type globalSpec struct {
+	limits
+
+	Namespaces map[string]*namespaceSpec `json:"namespaces"`
+}
+
+type namespaceSpec struct {
+	limits
+
+	PipelineRuns []group `json:"pipelineRuns"`
+	TaskRuns     []group `json:"taskRuns"`
+}
+
+type group struct {
+	limits
+
+	Name     string     `json:"name"`
+	Selector []selector `json:"selector"`
+}
+
+type selector struct {
+	MatchLabels      map[string]string `json:"matchLabels"`
+	MatchAnnotations map[string]string `json:"matchAnnotations"`
+}
+
+// field returns a setting as written, or nil.
+func (l *limits) field(s setting) *int32 {
+	switch s {
+	case ttl:
+		return l.TTL
+	case successfulHistory:
+		return l.Successful
+	case failedHistory:
+		return l.Failed
+	default:
+		return l.History
+	}
+}
+
+// effective returns the setting that provides the value of s: s itself or historyLimit.
+func (l *limits) effective(s setting) setting {
+	if s != ttl && l.field(s) == nil {
+		return anyHistory
+	}
+	return s
+}
+
+func (l *limits) ceiling(s setting) int32 {
+	if n := l.field(l.effective(s)); n != nil {
+		return *n
+	}
+	if s == ttl {
+		return maxTTL
+	}
+	return maxHistory
+}
+
+// validate checks the values, and their ceilings unless global is nil.
+func (l *limits) validate(path string, global *limits) error {
+	if !slices.Contains([]string{"", levelGlobal, levelNamespace, levelResource}, l.Level) {
+		return fmt.Errorf("%s.enforcedConfigLevel: %q is not a level: use global, namespace or resource", path, l.Level)
+	}
+	for _, s := range []setting{ttl, successfulHistory, failedHistory, anyHistory} {
+		switch n := l.field(s); {
+		case n == nil:
+		case *n < 0:
+			return fmt.Errorf("%s.%s: %d is negative: use 0 or more, or remove the field", path, s, *n)
+		case global != nil && *n > global.ceiling(s):
+			return fmt.Errorf("%s.%s: %d exceeds the cluster's limit of %d: lower it, or raise it in %s", path, s, *n, global.ceiling(s), globalKey)
+		}
+	}
+	return nil
+}
+
+func (n *namespaceSpec) validate(path string, global *limits) error {
+	return cmp.Or(n.limits.validate(path, global),
+		validateGroups(path+".pipelineRuns", n.PipelineRuns, global), validateGroups(path+".taskRuns", n.TaskRuns, global))
+}
+
+// validateGroups applies the ceilings as Tekton does: to the sum of the selectors' history limits.
+func validateGroups(path string, groups []group, global *limits) error {
+	sums := map[setting]int64{}
+	for i, g := range groups {
+		at := fmt.Sprintf("%s[%d]", path, i)
+		if g.Name == "" && len(g.Selector) == 0 {
+			return fmt.Errorf("%s: the group matches no run: specify name or selector", at)
+		}
+		if err := g.validate(at, nil); err != nil {
+			return err
+		}
+		for _, s := range []setting{successfulHistory, failedHistory, anyHistory} {
+			if n := g.field(s); n != nil && len(g.Selector) > 0 {
+				sums[s] += int64(*n)
+			}
+			if sums[s] > int64(global.ceiling(s)) {
+				return fmt.Errorf("%s.%s: the selectors add up to %d, over the cluster's limit of %d: lower them", at, s, sums[s], global.ceiling(s))
+			}
+		}
+	}
+	return nil
+}
+
+// decode rejects unknown fields, because a misspelled exception would delete what it was meant to keep.
+func decode(data map[string]string, key string, into any) error {
+	text, ok := data[key]
+	if !ok {
+		return fmt.Errorf("the key %s is missing: put the policy under it", key)
+	}
+	if err := yaml.UnmarshalStrict([]byte(text), into); err != nil {
+		return fmt.Errorf("%s: %w", key, cmp.Or(errors.Unwrap(err), err))
+	}
+	return nil
+}
+
+func parseGlobal(data map[string]string) (*globalSpec, error) {
+	spec := &globalSpec{}
+	if err := decode(data, globalKey, spec); err != nil {
+		return nil, err
+	}
+	if err := spec.validate(globalKey, nil); err != nil {
+		return nil, err
+	}
+	for _, name := range slices.Sorted(maps.Keys(spec.Namespaces)) {
+		n, path := cmp.Or(spec.Namespaces[name], &namespaceSpec{}), globalKey+".namespaces."+name
+		spec.Namespaces[name] = n
+		if slices.ContainsFunc(slices.Concat(n.PipelineRuns, n.TaskRuns), func(g group) bool { return len(g.Selector) > 0 }) {
+			return nil, fmt.Errorf("%s: selector is not supported here: move it to the namespace's ConfigMap %s", path, namespaceConfigMap)
+		}
+		if err := n.validate(path, &spec.limits); err != nil {
+			return nil, err
+		}
+	}
+	return spec, nil
+}
+
+func parseNamespace(data map[string]string, global *limits) (*namespaceSpec, error) {
+	spec := &namespaceSpec{}
+	if err := decode(data, namespaceKey, spec); err != nil {
+		return nil, err
+	}
+	if err := spec.validate(namespaceKey, global); err != nil {
+		return nil, err
+	}
+	return spec, nil
+}
