@@ -1,0 +1,56 @@
+package cloudevents
+
+import (
+	"path"
+	"strings"
+	"time"
+
+	"github.com/cloudevents/sdk-go/v2/event"
+	"github.com/google/uuid"
+	corev1 "k8s.io/api/core/v1"
+
+	"millrace/crds"
+	"millrace/crds/conversion"
+	"millrace/wire"
+)
+
+// A notification is a queued event. It shares the run's bytes with the cache.
+type notification struct {
+	kind, state string
+	run         *wire.Object
+}
+
+func (n notification) eventType() string {
+	return "dev.tekton.event." + strings.ToLower(n.kind) + "." + n.state + ".v1"
+}
+
+func (n notification) reference() *corev1.ObjectReference {
+	ref := &corev1.ObjectReference{APIVersion: crds.APIVersion, Kind: n.kind, Namespace: n.run.Key().Namespace, Name: n.run.Key().Name, UID: n.run.UID()}
+	if n.kind == crds.KindCustomRun {
+		ref.APIVersion = crds.APIVersionCustomRuns
+	}
+	return ref
+}
+
+// event builds an event in the format tektonv1, whose payload is the run as v1beta1.
+func (n notification) event() (*event.Event, error) {
+	run, err := wire.Decode[map[string]any](n.run)
+	if err == nil && n.kind != crds.KindCustomRun {
+		run, err = conversion.Convert(run, conversion.V1Beta1)
+	}
+	if err != nil {
+		return nil, err
+	}
+	// Two replicas can send the same event around a failover. Both derive the same ID.
+	identity := string(n.run.UID()) + "/" + n.state
+	if n.state == unknown {
+		identity += "/" + n.run.ResourceVersion()
+	}
+	e, ref := event.New(), n.reference()
+	e.SetID(uuid.NewSHA1(uuid.Nil, []byte(identity)).String())
+	e.SetType(n.eventType())
+	e.SetSource(path.Join("/apis", ref.APIVersion, "namespaces", ref.Namespace, ref.Kind, ref.Name))
+	e.SetSubject(ref.Name)
+	e.SetTime(time.Now())
+	return &e, e.SetData(event.ApplicationJSON, map[string]any{strings.ToLower(n.kind[:1]) + n.kind[1:]: run})
+}
