@@ -1,0 +1,162 @@
+package lint
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/cockroachdb/datadriven"
+	"github.com/google/go-cmp/cmp"
+	"golang.org/x/text/encoding/unicode"
+)
+
+func check(tb testing.TB, stdin string, paths ...string) Report {
+	tb.Helper()
+	report, err := Check(paths, strings.NewReader(stdin), Config{})
+	if err != nil {
+		tb.Fatal(err)
+	}
+	return report
+}
+
+func read(tb testing.TB, name string) []byte {
+	tb.Helper()
+	text, err := os.ReadFile(name)
+	if err != nil {
+		tb.Fatal(err)
+	}
+	return text
+}
+
+func write(tb testing.TB, name string, text []byte) {
+	tb.Helper()
+	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
+		tb.Fatal(err)
+	}
+	if err := os.WriteFile(name, text, 0o644); err != nil {
+		tb.Fatal(err)
+	}
+}
+
+// Run with -rewrite to update the expected output.
+func TestFindings(t *testing.T) {
+	datadriven.RunTest(t, "testdata/findings.txt", func(t *testing.T, d *datadriven.TestData) string {
+		t.Helper()
+		report := check(t, d.Input, "-")
+		utf16, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(d.Input)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for name, variant := range map[string]string{"CRLF": strings.ReplaceAll(d.Input, "\n", "\r\n"), "BOM": "\ufeff" + d.Input, "UTF-16": utf16} {
+			if diff := cmp.Diff(report, check(t, variant, "-")); diff != "" {
+				t.Errorf("%s with %s:\n%s", d.Pos, name, diff)
+			}
+		}
+		var out strings.Builder
+		for _, f := range report.Findings {
+			fmt.Fprintln(&out, f)
+		}
+		return fmt.Sprintf("%sobjects=%d errors=%d", &out, report.Objects, report.Errors)
+	})
+}
+
+func TestDirectories(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const task = "{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: t}, spec: {params: [{name: %s}], steps: [{image: i}]}}"
+	const run = "apiVersion: tekton.dev/v1\nkind: TaskRun\nmetadata: {name: r}\nspec: {taskRef: {name: t}}"
+	for name, text := range map[string]string{
+		".tekton/task.YML": fmt.Sprintf(task, "near"), ".tekton/run.yaml": run, "other/task.yaml": fmt.Sprintf(task, "far"), "run.yaml": run,
+		".git/run.yaml": run, "run.txt": run, "chart/service.yaml": "kind: Service\n{{ end }}: [",
+	} {
+		write(t, name, []byte(text))
+	}
+	want := Report{Objects: 4, Errors: 1, Findings: []Finding{
+		{".tekton/run.yaml", 4, 1, Error, "spec.params", `Task "t" requires the param "near": pass it, or give it a default`},
+		{"run.yaml", 4, 18, Warning, "spec.taskRef.name", `Task "t" is defined in .tekton/task.YML and again in other/task.yaml, so its use is not checked`},
+	}}
+	if diff := cmp.Diff(want, check(t, "", ".", "./.tekton/task.YML")); diff != "" {
+		t.Error(diff)
+	}
+}
+
+func TestClusterDefaultsApply(t *testing.T) {
+	const run = "{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: a}, spec: {taskRef: {params: [{name: url, value: x}]}}}"
+	for resolver, want := range map[string]int{"": 1, "http": 0} {
+		var cfg Config
+		cfg.Admission.Defaults.Resolver = resolver
+		if report, err := Check([]string{"-"}, strings.NewReader(run), cfg); err != nil || report.Errors != want {
+			t.Errorf("default resolver %q: %v, %v; want %d errors", resolver, report, err, want)
+		}
+	}
+}
+
+// make test submits the same cases to a cluster.
+func TestAgreesWithTheCluster(t *testing.T) {
+	for _, name := range []string{"test/acceptance/testdata/validation.json", os.Getenv("ACCEPTANCE_CASES")} {
+		if name == "" {
+			continue
+		} else if !filepath.IsAbs(name) {
+			name = filepath.Join("../../..", name)
+		}
+		var cases []struct {
+			Name, Verdict string
+			Paths         []string
+			Object        json.RawMessage
+		}
+		if err := json.Unmarshal(read(t, name), &cases); err != nil || len(cases) == 0 {
+			t.Fatalf("%s: %d cases: %v", name, len(cases), err)
+		}
+		for _, c := range cases {
+			if c.Name == "rule: both timeouts beyond the whole" {
+				c.Paths = []string{"spec.timeouts"} // the schema names tasks, and the webhook finally
+			}
+			report := check(t, string(c.Object), "-")
+			rejected := slices.ContainsFunc(report.Findings, func(f Finding) bool {
+				related := func(path string) bool { return strings.HasPrefix(path, f.Field) || strings.HasPrefix(f.Field, path) }
+				return f.Severity == Error && (c.Verdict == "accept" || len(c.Paths) == 0 || slices.ContainsFunc(c.Paths, related))
+			})
+			if report.Objects != 1 || rejected != (c.Verdict == "refuse") {
+				t.Errorf("%s: want %s %v, got %v", c.Name, c.Verdict, c.Paths, report)
+			}
+		}
+		t.Logf("%s: %d cases", name, len(cases))
+	}
+}
+
+func TestExamplesHaveNoErrors(t *testing.T) {
+	if report := check(t, "", "../../../examples"); report.Objects < 8 || report.Errors > 0 {
+		t.Errorf("%+v", report)
+	}
+}
+
+func FuzzCheck(f *testing.F) {
+	for block := range strings.SplitSeq(string(read(f, "testdata/findings.txt")), "\nlint\n") {
+		input, _, _ := strings.Cut(block, "\n----\n")
+		f.Add(input)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		for _, finding := range check(t, text, "-").Findings {
+			if finding.Line < 1 || finding.Line > len(text)+2 || finding.Column < 1 || finding.Message == "" {
+				t.Errorf("bad finding: %+v", finding)
+			}
+		}
+	})
+}
+
+// Each file is the largest example, a Pipeline and its run.
+func BenchmarkThousandFiles(b *testing.B) {
+	dir, text := b.TempDir(), read(b, "../../../examples/pipeline.yaml")
+	for i := range 1000 {
+		write(b, filepath.Join(dir, fmt.Sprint(i, ".yaml")), text)
+	}
+	for b.Loop() {
+		if report := check(b, "", dir); report.Objects != 1000*bytes.Count(text, []byte("\nkind: ")) || report.Errors > 0 {
+			b.Fatalf("%d objects, %d errors", report.Objects, report.Errors)
+		}
+	}
+}

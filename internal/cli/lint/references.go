@@ -1,0 +1,209 @@
+package lint
+
+import (
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"millrace/crds"
+	"millrace/crds/graph"
+	"millrace/crds/reference"
+	"millrace/reconcile/variables"
+)
+
+// references checks an object against the definitions that it refers to by name.
+// Admission cannot do this; on a cluster, each of these errors fails a run.
+type references struct {
+	from             *object
+	index            index
+	defaultWorkspace bool
+}
+
+func (r references) errorf(at *field.Path, format string, args ...any) {
+	r.from.report(Error, at.String(), fmt.Sprintf(format, args...))
+}
+
+func (r references) check() {
+	at := field.NewPath("spec")
+	switch v := r.from.value.(type) {
+	case *crds.Task:
+		r.steps(v.Spec.Steps, at)
+	case *crds.Pipeline:
+		r.pipeline(&v.Spec, nil, at)
+	case *crds.TaskRun:
+		if v.Spec.TaskSpec != nil {
+			r.steps(v.Spec.TaskSpec.Steps, at.Child("taskSpec"))
+		}
+		if task := r.task(v.Spec.TaskRef, at); task != nil {
+			r.params(fmt.Sprintf("Task %q", task.Name), task.Spec.Params, v.Spec.Params, nil, at)
+			bound := workspaceNames(v.Spec.Workspaces)
+			r.requiredWorkspaces(task, bound, at)
+			for i, name := range bound {
+				r.binding(task, name, false, at.Child("workspaces").Index(i))
+			}
+		}
+	case *crds.PipelineRun:
+		r.pipelineRun(&v.Spec, at)
+	}
+}
+
+func (r references) task(ref *crds.TaskRef, at *field.Path) *crds.Task {
+	if ref == nil || ref.Kind != "" && (ref.Kind != crds.KindTask || ref.APIVersion != "") {
+		return nil // a custom task
+	}
+	task, _ := r.index.find(r.from, crds.KindTask, ref.Name, ref.ResolverRef, at.Child("taskRef")).(*crds.Task)
+	return task
+}
+
+func (r references) steps(steps []crds.Step, spec *field.Path) {
+	for i, step := range steps {
+		if step.Ref == nil {
+			continue
+		}
+		at := spec.Child("steps").Index(i)
+		action, ok := r.index.find(r.from, crds.KindStepAction, step.Ref.Name, step.Ref.ResolverRef, at.Child("ref")).(*crds.StepAction)
+		if !ok {
+			continue
+		}
+		r.params(fmt.Sprintf("StepAction %q", action.Name), action.Spec.Params, nil, step.Params, at)
+		for j, param := range step.Params {
+			if !slices.ContainsFunc(action.Spec.Params, func(p crds.ParamSpec) bool { return p.Name == param.Name }) {
+				r.errorf(at.Child("params").Index(j), "StepAction %q has no param %q: remove it, or declare it there", action.Name, param.Name)
+			}
+		}
+	}
+}
+
+func (r references) pipelineRun(run *crds.PipelineRunSpec, at *field.Path) {
+	bound := workspaceNames(run.Workspaces)
+	if run.PipelineSpec != nil {
+		r.pipeline(run.PipelineSpec, bound, at.Child("pipelineSpec"))
+	}
+	if run.PipelineRef == nil {
+		return
+	}
+	pipeline, ok := r.index.find(r.from, crds.KindPipeline, run.PipelineRef.Name, run.PipelineRef.ResolverRef, at.Child("pipelineRef")).(*crds.Pipeline)
+	if !ok {
+		return
+	}
+	r.params(fmt.Sprintf("Pipeline %q", pipeline.Name), pipeline.Spec.Params, run.Params, nil, at)
+	for _, w := range pipeline.Spec.Workspaces {
+		if !w.Optional && !slices.Contains(bound, w.Name) {
+			r.errorf(at.Child("workspaces"), "Pipeline %q requires the workspace %q: bind it", pipeline.Name, w.Name)
+		}
+	}
+	tasks := slices.Concat(pipeline.Spec.Tasks, pipeline.Spec.Finally)
+	for i, spec := range run.TaskRunSpecs {
+		if !slices.ContainsFunc(tasks, func(t crds.PipelineTask) bool { return t.Name == spec.PipelineTaskName }) {
+			r.errorf(at.Child("taskRunSpecs").Index(i), "Pipeline %q has no task %q: correct pipelineTaskName", pipeline.Name, spec.PipelineTaskName)
+		}
+	}
+}
+
+// pipeline checks a spec. An embedded one can get the propagated workspaces from its run.
+func (r references) pipeline(spec *crds.PipelineSpec, propagated []string, at *field.Path) {
+	eachTask := func(visit func(*crds.PipelineTask, *field.Path)) {
+		for i := range spec.Tasks {
+			visit(&spec.Tasks[i], at.Child("tasks").Index(i))
+		}
+		for i := range spec.Finally {
+			visit(&spec.Finally[i], at.Child("finally").Index(i))
+		}
+	}
+	tasks := map[string]*crds.Task{}
+	eachTask(func(t *crds.PipelineTask, at *field.Path) { tasks[t.Name] = r.pipelineTask(spec, t, propagated, at) })
+	eachTask(func(t *crds.PipelineTask, at *field.Path) {
+		graph.Texts(t, at, func(text graph.Text) { r.results(tasks, crds.NewString(text.Text), text.At) })
+	})
+	for i, result := range spec.Results {
+		r.results(tasks, result.Value, at.Child("results").Index(i).Child("value"))
+	}
+}
+
+// pipelineTask returns the Task that t refers to, or nil.
+func (r references) pipelineTask(spec *crds.PipelineSpec, t *crds.PipelineTask, propagated []string, at *field.Path) *crds.Task {
+	bound := slices.Clone(propagated)
+	for _, w := range t.Workspaces {
+		bound = append(bound, w.Name)
+	}
+	if t.TaskSpec != nil {
+		r.steps(t.TaskSpec.Steps, at.Child("taskSpec"))
+	}
+	if t.PipelineSpec != nil {
+		r.pipeline(t.PipelineSpec, bound, at.Child("pipelineSpec"))
+	}
+	task := r.task(t.TaskRef, at)
+	if task == nil {
+		return nil
+	}
+	var matrix crds.Params
+	if t.Matrix != nil {
+		matrix = slices.Clone(t.Matrix.Params)
+		for _, include := range t.Matrix.Include {
+			matrix = append(matrix, include.Params...)
+		}
+	}
+	r.params(fmt.Sprintf("Task %q", task.Name), task.Spec.Params, t.Params, matrix, at)
+	r.requiredWorkspaces(task, bound, at)
+	for i, w := range t.Workspaces {
+		optional := slices.ContainsFunc(spec.Workspaces, func(d crds.PipelineWorkspaceDeclaration) bool { return d.Optional && d.Name == w.Workspace })
+		r.binding(task, w.Name, optional, at.Child("workspaces").Index(i))
+	}
+	return task
+}
+
+// params checks that every required param has a value. The values in untyped count as
+// present, but their types are not compared.
+func (r references) params(definition string, declared crds.ParamSpecs, given, untyped crds.Params, at *field.Path) {
+	for _, spec := range declared {
+		named := func(p crds.Param) bool { return p.Name == spec.Name }
+		if i := slices.IndexFunc(given, named); i >= 0 {
+			if err := variables.Check(crds.ParamSpecs{spec}, given[i:i+1]); err != nil {
+				r.errorf(at.Child("params").Index(i).Child("value"), "the value does not fit its declaration in %s: %v", definition, err)
+			}
+		} else if spec.Default == nil && !slices.ContainsFunc(untyped, named) {
+			r.errorf(at.Child("params"), "%s requires the param %q: pass it, or give it a default", definition, spec.Name)
+		}
+	}
+}
+
+func (r references) requiredWorkspaces(task *crds.Task, bound []string, at *field.Path) {
+	for _, w := range task.Spec.Workspaces {
+		if !w.Optional && !r.defaultWorkspace && !slices.Contains(bound, w.Name) {
+			r.errorf(at.Child("workspaces"), "Task %q requires the workspace %q: bind it", task.Name, w.Name)
+		}
+	}
+}
+
+// binding checks one workspace binding, whose source may be an optional Pipeline workspace.
+func (r references) binding(task *crds.Task, name string, optional bool, at *field.Path) {
+	switch i := slices.IndexFunc(task.Spec.Workspaces, func(w crds.WorkspaceDeclaration) bool { return w.Name == name }); {
+	case i < 0 && !optional:
+		r.errorf(at, "Task %q has no workspace %q: remove the binding, or declare it there", task.Name, name)
+	case i >= 0 && optional && !task.Spec.Workspaces[i].Optional:
+		r.errorf(at, "Task %q requires the workspace %q, but the Pipeline's is optional: make both optional or both required", task.Name, name)
+	}
+}
+
+// results checks the result references in a value.
+func (r references) results(tasks map[string]*crds.Task, value crds.ParamValue, at *field.Path) {
+	var names []string
+	reference.EachOf(value, func(name string) { names = append(names, name) })
+	slices.Sort(names)
+	for _, name := range names {
+		ref, ok := reference.OfTask(name)
+		if task := tasks[ref.Task]; ok && ref.Result != "" && task != nil &&
+			!slices.ContainsFunc(task.Spec.Results, func(result crds.TaskResult) bool { return result.Name == ref.Result }) {
+			r.errorf(at, "Task %q has no result %q: correct the name, or declare it there", task.Name, ref.Result)
+		}
+	}
+}
+
+func workspaceNames(bindings []crds.WorkspaceBinding) []string {
+	names := make([]string, len(bindings))
+	for i, b := range bindings {
+		names[i] = b.Name
+	}
+	return names
+}

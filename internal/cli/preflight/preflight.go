@@ -1,0 +1,97 @@
+// Package preflight reports what would block or change if Millrace replaced Tekton on a
+// cluster. It sends only GET requests, and uses the controller's own settings parser and
+// validation.
+package preflight
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
+	"k8s.io/client-go/rest"
+
+	"millrace/crds/validation"
+)
+
+// Options describe the planned installation.
+type Options struct {
+	Namespace string
+	Resolvers []string // external resolvers
+}
+
+type checker struct {
+	Options
+
+	client         rest.Interface
+	report         Report
+	admission      validation.Options
+	gitConfig      map[string]string
+	nativeSidecars bool
+}
+
+// Check inspects a cluster. It returns an error if the API server is unreachable.
+// Anything else that it cannot read is a blocker in the report.
+func Check(ctx context.Context, rc *rest.Config, options Options) (*Report, error) {
+	rc = rest.CopyConfig(rc)
+	rc.Timeout, rc.WarningHandler = time.Minute, rest.NoWarnings{}
+	core, err := typedcorev1.NewForConfig(rc)
+	if err != nil {
+		return nil, fmt.Errorf("create the API client: %w", err)
+	}
+	c := &checker{Options: options, client: core.RESTClient(), report: Report{Checked: map[string]int{}, Findings: []*Finding{}}}
+	if err := c.checkVersion(ctx); err != nil {
+		return nil, fmt.Errorf("read the Kubernetes version: %w", err)
+	}
+	c.checkNodes(ctx)
+	c.checkInstallation(ctx)
+	c.checkCRDs(ctx)
+	c.checkSettings(ctx)
+	c.checkObjects(ctx)
+	c.report.sort()
+	return &c.report, nil
+}
+
+func (c *checker) get(path string) *rest.Request {
+	return c.client.Get().AbsPath(path).SetHeader("Accept", "application/json")
+}
+
+func decode(ctx context.Context, request *rest.Request, into any) error {
+	result := request.Do(ctx)
+	raw, err := result.Raw()
+	if err != nil {
+		return result.Error() // has the server's message
+	}
+	return json.Unmarshal(raw, into)
+}
+
+// read reports whether the request succeeded. An error other than NotFound is a blocker.
+func (c *checker) read(ctx context.Context, request *rest.Request, into any) bool {
+	err := decode(ctx, request, into)
+	if err != nil && !apierrors.IsNotFound(err) {
+		c.report.add(Blocker, request.URL().Path, "could not be checked: "+err.Error(), "run preflight again, as a user who can read this resource")
+	}
+	return err == nil
+}
+
+// list visits the objects of a collection, one page in memory at a time.
+func list[T any](ctx context.Context, c *checker, path, selector string, visit func(*T)) {
+	for next := ""; ; {
+		var page struct {
+			Metadata metav1.ListMeta
+			Items    []T
+		}
+		if !c.read(ctx, c.get(path).Param("labelSelector", selector).Param("limit", "200").Param("continue", next), &page) {
+			return
+		}
+		for i := range page.Items {
+			visit(&page.Items[i])
+		}
+		if next = page.Metadata.Continue; next == "" {
+			return
+		}
+	}
+}

@@ -1,0 +1,103 @@
+// Package rerun creates a copy of a PipelineRun, for `millrace rerun`. The controller
+// decides what the copy can reuse.
+package rerun
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"regexp"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/client-go/rest"
+
+	"millrace/crds"
+	"millrace/internal/cli/terminal"
+	"millrace/internal/runs/concurrency"
+	"millrace/reconcile/call"
+)
+
+var (
+	rerunSuffix = regexp.MustCompile(`-r-[a-z0-9]{5}$`)
+	// perRun matches the labels and annotations in which tools keep state about one run.
+	perRun = regexp.MustCompile(`^((chains|results|pipelinesascode)\.tekton\.dev/|kubectl\.kubernetes\.io/|pruner\.tekton\.dev/historyLimitCheckProcessed$|` +
+		`tekton\.dev/pipelinerunSpanContext$|millrace\.dev/(status-message|rerun-of)$)`)
+)
+
+// Create creates the copy and returns its key. With failed, the copy reuses succeeded tasks.
+func Create(ctx context.Context, api rest.Interface, key types.NamespacedName, failed bool) (types.NamespacedName, error) {
+	source, err := get(ctx, api, key)
+	if err != nil {
+		return key, err
+	}
+	if parent := metav1.GetControllerOf(source); parent != nil && parent.Kind == crds.KindPipelineRun {
+		return key, fmt.Errorf("PipelineRun %s is nested in %q; rerun that one", key, parent.Name)
+	}
+	if failed && !source.IsDone() {
+		return key, fmt.Errorf("PipelineRun %s has not completed; wait for it or cancel it", key)
+	}
+	body, err := json.Marshal(copyOf(source, failed))
+	if err != nil {
+		return key, err
+	}
+	created, err := call.Get[crds.PipelineRun](ctx, runs(api.Post(), key).SetHeader("Content-Type", "application/json").Body(body), crds.KindPipelineRun)
+	if err != nil {
+		return key, fmt.Errorf("create PipelineRun: %w", err)
+	}
+	return types.NamespacedName{Namespace: key.Namespace, Name: created.Name}, nil
+}
+
+func copyOf(source *crds.PipelineRun, failed bool) *crds.PipelineRun {
+	run := &crds.PipelineRun{TypeMeta: source.TypeMeta, Spec: source.Spec}
+	run.Spec.Status = ""
+	base := rerunSuffix.ReplaceAllString(source.Name, "")
+	run.GenerateName = strings.TrimRight(base[:min(len(base), 55)], ".-") + "-r-" // 63 with the generated suffix
+	run.Labels, run.Annotations = maps.Clone(source.Labels), maps.Clone(source.Annotations)
+	for _, metadata := range []map[string]string{run.Labels, run.Annotations} {
+		maps.DeleteFunc(metadata, func(name, _ string) bool { return perRun.MatchString(name) })
+	}
+	concurrency.Strip(run.Labels, run.Annotations)
+	if failed {
+		metav1.SetMetaDataAnnotation(&run.ObjectMeta, crds.AnnotationRerunOf, source.Name)
+	}
+	return run
+}
+
+// Check waits until the run has a condition, and returns an error if the run has failed.
+func Check(ctx context.Context, api rest.Interface, key types.NamespacedName) error {
+	const patience = time.Minute
+	err := wait.PollUntilContextTimeout(ctx, 200*time.Millisecond, patience, true, func(ctx context.Context) (bool, error) {
+		run, err := get(ctx, api, key)
+		if err != nil {
+			return false, err
+		}
+		c := run.Succeeded()
+		if c.Status == corev1.ConditionFalse {
+			return true, fmt.Errorf("PipelineRun %s failed: %s", key, terminal.Plain(c.Message, ""))
+		}
+		return c.Reason != "", nil
+	})
+	if errors.Is(err, context.DeadlineExceeded) {
+		return fmt.Errorf("PipelineRun %s has no status after %s; check that the controller is running", key, patience)
+	}
+	return err
+}
+
+func get(ctx context.Context, api rest.Interface, key types.NamespacedName) (*crds.PipelineRun, error) {
+	run, err := call.Get[crds.PipelineRun](ctx, runs(api.Get(), key).Name(key.Name), crds.KindPipelineRun)
+	if err != nil {
+		return nil, fmt.Errorf("get PipelineRun %s: %w", key, err)
+	}
+	return run, nil
+}
+
+func runs(request *rest.Request, key types.NamespacedName) *rest.Request {
+	return request.AbsPath("/apis", crds.APIVersion).Namespace(key.Namespace).Resource(crds.ResourcePipelineRuns)
+}
