@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"millrace/internal/simulation"
+	"millrace/internal/testing/simulation"
 )
 
 // client-go draws from a source of random numbers that is the process's, so two
@@ -239,5 +239,44 @@ func inChildren(ctx context.Context, t *testing.T, invariant string) simulation.
 			first += len(some)
 		}
 		return -1, nil
+	}
+}
+
+// The test of package planted builds this program with faults in it, and has it
+// play plans: from the file that PLANTED_TASK names, until one breaks an invariant.
+func TestPlansAreToldToWhoPlantsFaults(t *testing.T) {
+	file := os.Getenv("PLANTED_TASK")
+	if file == "" {
+		t.Skip("a part of internal/testing/simulation/planted")
+	}
+	var task struct {
+		Plans []simulation.Plan
+		Until string
+	}
+	raw, err := os.ReadFile(file)
+	if err == nil {
+		err = json.Unmarshal(raw, &task)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	type tale struct {
+		Plan       string
+		Violations []simulation.Violation
+	}
+	var told []tale
+	for _, p := range task.Plans {
+		r := play(t, p)
+		told = append(told, tale{p.String(), r.Violations})
+		if slices.ContainsFunc(r.Violations, func(v simulation.Violation) bool { return v.Invariant == task.Until }) {
+			break
+		}
+	}
+	raw, err = json.Marshal(told)
+	if err == nil {
+		err = os.WriteFile(file+".told", raw, 0o600)
+	}
+	if err != nil {
+		t.Fatal(err)
 	}
 }

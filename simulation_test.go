@@ -3,6 +3,8 @@
 package main
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
@@ -21,10 +23,14 @@ import (
 	"testing/synctest"
 	"time"
 
+	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	"k8s.io/klog/v2"
 
-	"millrace/internal/simulation"
-	"millrace/internal/simulation/turnstile"
+	"millrace/internal/config"
+	"millrace/internal/manager"
+	"millrace/internal/testing/race"
+	"millrace/internal/testing/simulation"
+	"millrace/internal/testing/simulation/turnstile"
 )
 
 // Which simulations are played is for the environment to say:
@@ -32,10 +38,11 @@ import (
 //	SEED=7                    the storm of one seed, with its whole timeline
 //	PLAN='seed=7 workload=…'  one plan, as a failure prints it, with its whole timeline
 //	SEEDS=500 [FROM=1]        the storms of many seeds
+//	WORKLOAD=features         storms of the opt-in features instead
 //	REPLAYS=20 [SEEDS, FROM]  the storms of some seeds, so many times each
-//	PLANS=all                 systematic plans: all crashes, of the rest today's part;
+//	PLANS=all                 systematic plans: all crashes, of the rest a sample chosen by FROM;
 //	                          PLANS=every: all; PLANS=10: so many of each kind
-//	                          none of them: a few of each, others each day
+//	                          none of them: a few of each, always the same
 //	ONLY=pipeline             of these, those of workloads whose names have that in them
 //	SHRINK=1m                 how long a failing plan is made smaller
 //	TIMELINES=DIRECTORY       where timelines are written. Default: .build/simulation
@@ -44,12 +51,18 @@ const (
 	onlyEnv, shrinkEnv, timelinesEnv                          = "ONLY", "SHRINK", "TIMELINES"
 )
 
-// simulated is the program as a simulation runs it.
-func simulated(ctx context.Context, on simulation.Machine) error {
-	return simulatedWith(ctx, on)
+// The default numbers of storms, replayed storms, replays of each, and systematic
+// plans of each kind for each workload.
+var fewStorms, fewReplayed, fewReplays, fewPlans = race.Pick(2, 1), 1, 2, race.Pick(1, 0)
+
+func TestMain(m *testing.M) {
+	// The handlers after the first keep the time of their making, which is not a
+	// bubble's time: their first call in a bubble would sleep for decades.
+	utilruntime.ErrorHandlers = utilruntime.ErrorHandlers[:1] //nolint:reassign // there is no other door
+	os.Exit(m.Run())
 }
 
-// simulatedWith is simulated with more flags.
+// simulatedWith is the program as a simulation runs it, with more flags.
 func simulatedWith(ctx context.Context, on simulation.Machine, more ...string) error {
 	args := append([]string{
 		"--pod-name=" + on.PodName, "--entrypoint-image=registry.example.com/millrace", "--workers=8", "--resolvers=git",
@@ -60,21 +73,39 @@ func simulatedWith(ctx context.Context, on simulation.Machine, more ...string) e
 		"--debug-bind-address=",   // there is one door
 		"--webhook-bind-address=", // keys and certificates are never the same twice
 	}, more...)
-	cfg, err := parseConfig(args, none)
+	cfg, err := config.Parse(args, func(string) string { return "" })
 	if err != nil {
 		return err
 	}
-	return run(ctx, cfg, on.RestConfig, machine{
-		listen:   func(context.Context, string, string) (net.Listener, error) { return on.Listener, nil },
-		random:   on.Random,
-		handling: on.Handling,
-	})
+	return manager.Run(ctx, cfg, on.RestConfig, manager.Host{
+		Listen:   func(context.Context, string, string) (net.Listener, error) { return on.Listener, nil },
+		Random:   on.Random,
+		Handling: on.Handling,
+	}, wiring)
 }
 
 // play plays a plan in a bubble of its own.
 func play(t *testing.T, p simulation.Plan) *simulation.Result {
 	t.Helper()
-	return playWith(t, p, simulated, granted(t))
+	program, grants := installedFor(t, p)
+	return playWith(t, p, program, grants)
+}
+
+// installedFor returns the program and its permissions. The features workload also gets
+// those of manifests/components/pruning.
+func installedFor(t *testing.T, p simulation.Plan, flags ...string) (simulation.Program, []simulation.Grant) {
+	t.Helper()
+	grants := granted(t)
+	if p.Workload == simulation.Features {
+		flags = append(flags, "--prune-interval=23s")
+		grants = append(grants, []simulation.Grant{
+			{Verb: "delete", Group: "tekton.dev", Resource: "taskruns"},
+			{Verb: "delete", Group: "tekton.dev", Resource: "pipelineruns"},
+			{Verb: "get", Resource: "configmaps", Name: "tekton-pruner-default-spec"},
+			{Verb: "list", Resource: "configmaps", Name: "tekton-pruner-namespace-spec"},
+		}...)
+	}
+	return func(ctx context.Context, on simulation.Machine) error { return simulatedWith(ctx, on, flags...) }, grants
 }
 
 // playWith plays a plan with a program that is granted that.
@@ -135,7 +166,7 @@ func judged(t *testing.T, p simulation.Plan, clean map[string]*simulation.Result
 }
 
 func stormOf(seed int) simulation.Plan {
-	return simulation.Plan{Seed: turnstile.Seed(seed), Workload: simulation.Storm, Chaos: 1}
+	return simulation.Plan{Seed: turnstile.Seed(seed), Workload: cmp.Or(os.Getenv("WORKLOAD"), simulation.Storm), Chaos: 1}
 }
 
 func fromEnvironment(name string, otherwise int) int {
@@ -156,15 +187,12 @@ func onlyIf(t *testing.T, asked ...string) {
 	}
 }
 
-// today changes which seeds and plans are tried, once a day.
-func today() int { return int(time.Now().Unix() / (24 * 60 * 60)) }
+// firstSeed selects the storms and the sample of plans. It is fixed unless FROM is set.
+func firstSeed() int { return fromEnvironment(fromEnv, 1) }
 
-// seeds are those that the environment asks for, or a few of today's.
+// seeds returns SEEDS storms, or few of them, starting at firstSeed.
 func seeds(few int) (plans []simulation.Plan) {
-	n, from := fromEnvironment(seedsEnv, few), fromEnvironment(fromEnv, 1)
-	if os.Getenv(seedsEnv) == "" {
-		from = 1 + today()*few
-	}
+	n, from := fromEnvironment(seedsEnv, few), firstSeed()
 	for i := range n {
 		plans = append(plans, stormOf(from+i))
 	}
@@ -228,6 +256,10 @@ func TestWhatWasFoundStaysFixed(t *testing.T) {
 		`seed=20787 workload="cancel of a run whose pod is kept" stale=pods:2:5`,
 		// A step that had ended lost its results, on an old view in which it went on.
 		`seed=20788 workload="a StepAction and its results" stale=pods:3:4`,
+		// A conflict on the patch that stops sidecars must not count as success.
+		`seed=45 workload="storm" chaos=1 only="conflict: millrace-0.1 patch pods/blue/run-21-pod #2" only="user run: blue/run-21"`,
+		// A step killed by the timeout must not be reported as StepFailed.
+		`seed=110 workload="storm" chaos=1`,
 		// A PipelineRun that a server an hour ahead had made started in an hour.
 		`seed=5 workload="storm" chaos=1 only="server's clock an hour ahead: at about 37m30s" only="user run: red/pipe-2"`,
 	} {
@@ -246,6 +278,9 @@ func TestAStormIsTheSameEachTime(t *testing.T) {
 	replays, some := fromEnvironment(replaysEnv, fewReplays), seeds(fewReplayed)
 	if os.Getenv(replaysEnv) == "" && os.Getenv(seedsEnv) != "" {
 		t.Skip("SEEDS asks for one play of each")
+	}
+	if os.Getenv(seedsEnv) == "" && !race.Enabled {
+		some = append(some, stormOf(207911)) // an outage breaks several requests at one instant
 	}
 	var all []simulation.Plan
 	for range replays {
@@ -287,14 +322,14 @@ func firstDifference(t *testing.T, p simulation.Plan) string {
 }
 
 // plans are systematic plans of every workload: as many of each kind as PLANS says,
-// or all; of what is not a crash, a workload has a part of each day, if it has many.
+// or all; of what is not a crash, a sample chosen by firstSeed.
 func plans(t *testing.T) (all []simulation.Plan) {
 	t.Helper()
 	for i, w := range simulation.Workloads() {
 		if !strings.Contains(w.Name, os.Getenv(onlyEnv)) {
 			continue
 		}
-		r := play(t, simulation.Plan{Seed: turnstile.Seed(today()), Workload: w.Name})
+		r := play(t, simulation.Plan{Seed: turnstile.Seed(firstSeed()), Workload: w.Name})
 		if len(r.Violations) > 0 {
 			t.Error(explained(t, r))
 		}
@@ -306,7 +341,7 @@ func plans(t *testing.T) (all []simulation.Plan) {
 		case os.Getenv(plansEnv) == "every":
 			limits = simulation.Limits{Crash: math.MaxInt, Stale: math.MaxInt, Unseen: math.MaxInt}
 		case most == 0:
-			*[]*int{&limits.Crash, &limits.Stale, &limits.Unseen}[(i+today())%3] = 1
+			*[]*int{&limits.Crash, &limits.Stale, &limits.Unseen}[(i+firstSeed())%3] = 1
 		}
 		all = slices.Concat(all, simulation.Systematic(r, limits))
 	}
@@ -380,4 +415,99 @@ func revision() string {
 		return version
 	}
 	return strings.TrimSpace(string(out))
+}
+
+// Each scenario asks one question: does one namespace's flood leave another its
+// turn, do calls that hang hold up others, does a run whose pod is refused wait, and
+// say why.
+func TestScenarios(t *testing.T) {
+	onlyIf(t)
+	for _, w := range simulation.Scenarios() {
+		if w.Name == simulation.TheFlood && race.Enabled {
+			continue
+		}
+		t.Run(w.Name, func(t *testing.T) {
+			r := play(t, simulation.Plan{Seed: 1, Workload: w.Name})
+			if len(r.Violations) > 0 {
+				var text bytes.Buffer
+				r.Explain(&text, revision())
+				t.Errorf("%.20000s", text.String())
+			}
+			if f := r.Facts.Flood; f.Waiting > 0 {
+				t.Logf("%d runs of another namespace wait, each takes a worker %s; the only one of its namespace began after %s", f.Waiting, f.Service, f.Wait)
+			}
+		})
+	}
+}
+
+// playShared plays a plan with four replicas that share the work, on a server that does
+// not select by shard.
+func playShared(t *testing.T, p simulation.Plan) (r *simulation.Result) {
+	t.Helper()
+	hush(t)
+	rand.Seed(int64(p.Seed)) //nolint:staticcheck // client-go draws its jitter there
+	program, grants := installedFor(t, p, "--shards=4")
+	synctest.Test(t, func(*testing.T) {
+		r = simulation.Play(p, simulation.Setting{
+			Program:  program,
+			Grants:   append(grants, grantedToShards(t)...),
+			Replicas: 4, Invariants: simulation.ShardedInvariants(),
+			RenewDeadline: 30 * time.Second, RetryPeriod: 7 * time.Second,
+		})
+	})
+	return r
+}
+
+// grantedToShards are the rights that the overlay adds.
+func grantedToShards(t *testing.T) []simulation.Grant {
+	t.Helper()
+	raw, err := os.ReadFile("manifests/overlays/sharded/rbac.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	grants, err := simulation.ReadGrants(raw)
+	if err != nil || len(grants) == 0 {
+		t.Fatalf("%d grants: %v", len(grants), err)
+	}
+	return grants
+}
+
+// sharedEnv is how many storms go over replicas that share the work, from FROM (1) on; where
+// it is not set, a few do.
+const sharedEnv = "SHARED"
+
+// sharedStorms are played one by one: SEEDS asks for the storms that children play.
+func sharedStorms() (plans []simulation.Plan) {
+	n := fromEnvironment(sharedEnv, 0)
+	if n == 0 {
+		return seeds(fewStorms)
+	}
+	for i := range n {
+		plans = append(plans, stormOf(fromEnvironment(fromEnv, 1)+i))
+	}
+	return plans
+}
+
+// A storm goes over replicas that share the work: they crash, are stopped and cut off,
+// and every write is made by who claims its namespace then. Of the rights that the
+// overlay adds, none is without use.
+func TestInAStormEveryWriteIsMadeByWhoHasTheNamespace(t *testing.T) {
+	onlyIf(t)
+	used := map[simulation.Grant]int{}
+	for _, p := range sharedStorms() {
+		r := playShared(t, p)
+		if len(r.Violations) > 0 {
+			text, html := r.Tell(revision())
+			t.Errorf("%v: %v\n  again: WORKLOAD=%s SHARED=1 FROM=%d go test -run %s .\n%s",
+				p, r.Violations, p.Workload, p.Seed, t.Name(), wrote(t, fmt.Sprint("sharded-", p.Seed), text, html))
+		}
+		for g, n := range r.Facts.Used {
+			used[g] += n
+		}
+	}
+	for _, g := range grantedToShards(t) {
+		if used[g] == 0 {
+			t.Errorf("may %s, and never does", g)
+		}
+	}
 }

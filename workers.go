@@ -1,133 +1,143 @@
 package main
 
 import (
-	"context"
-
-	"golang.org/x/sync/errgroup"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
 	"millrace/indexer"
+	"millrace/internal/config"
+	"millrace/internal/manager"
+	"millrace/internal/runs"
+	"millrace/internal/trust"
 	"millrace/reconcile"
 	"millrace/reconcile/pipelinerun"
+	"millrace/reconcile/resolution"
 	"millrace/reconcile/taskrun"
-	"millrace/wire"
+	"millrace/workqueue"
 )
 
-// The reconcilers read the caches, decoded on read, and write to the server. They
-// work for as long as this process may: until the Lease is lost.
+// A controller is the work queue of one kind of run, and what its workers share.
+type controller struct {
+	queue *manager.Queue
+	gate  *reconcile.Gate // holds a key back until the caches show its own writes
+	hooks *manager.ControllerHooks
+}
 
-func (s *share) employTaskRunWorkers(mayWork context.Context) {
-	gate := reconcile.NewGate()
-	s.taskRunWorkers = taskrun.New(taskRunConfig(s.cfg, s.api), taskrun.Parts{
+// newController creates a rate-limited queue that is fair between namespaces.
+func (a *app) newController(name, resource string) controller {
+	hooks := a.ControllerHooks(name, resource)
+	queue := workqueue.New(hooks.Queue(workqueue.Config[types.NamespacedName]{
+		Namespace: func(key types.NamespacedName) string { return key.Namespace },
+	}))
+	return controller{queue, reconcile.NewGate(), hooks}
+}
+
+// addWorkers creates the pool that takes keys from c's queue and calls fn.
+// The workers start after the given caches have synced.
+func (a *app) addWorkers(c controller, fn reconcile.Func, active runs.Active, caches ...*manager.Informer) {
+	cfg := reconcile.PoolConfig{Workers: a.Config.Workers, DrainTimeout: a.Config.Drain, Gate: c.gate}
+	for _, cache := range caches {
+		cfg.Sources = append(cfg.Sources, cache.Source())
+	}
+	pool := reconcile.NewPool(c.hooks.Name(), c.queue, c.hooks.Func(fn), c.hooks.Pool(cfg))
+	c.hooks.Register(c.queue, pool, active)
+}
+
+// resolutionHooks connects the built-in resolvers. They download in the background and
+// then enqueue the run.
+func (a *app) resolutionHooks(c controller) resolution.Hooks {
+	hooks := a.API.Resolvers.Hooks(func(key types.NamespacedName) {
+		c.queue.Add(key, workqueue.Cause{Source: "resolver", Event: "generic"})
+	})
+	verifier := trust.Verifier{API: a.API.Tekton, NoMatch: func() trust.NoMatchPolicy { return a.API.Settings.Now().NoMatchPolicy }}
+	hooks.Verify, hooks.Checksum = verifier.Verify, trust.Checksum
+	return hooks
+}
+
+// enqueueNextInGroup adds a kind of run to the concurrency groups. The handler enqueues
+// the oldest queued run of a group when another run leaves it.
+func (a *app) enqueueNextInGroup(cache *manager.Informer, c controller) func(indexer.Change) {
+	return a.groups.Watch(cache.Indexer, a.API.Tekton, func(key types.NamespacedName) {
+		c.queue.Add(key, workqueue.Cause{Source: "concurrency", Event: "generic"})
+	}, a.Metrics.Concurrency)
+}
+
+// addTaskRunWorkers connects the TaskRun reconciler. It reads from the caches, which
+// decode on read, and writes to the API server.
+func (a *app) addTaskRunWorkers() {
+	c := a.taskRunController
+	cfg := taskrun.Config{
+		EntrypointImage: a.API.EntrypointImage,
+		Mode:            a.API.EntrypointMode,
+		ManagedBy:       a.Config.ManagedBy,
+		Resolver:        a.Config.MayResolve,
+		Namespace:       a.Config.WatchNamespace,
+		Release:         config.Commit(version),
+	}
+	a.taskRunReconciler = taskrun.New(cfg, taskrun.Parts{
 		Caches: taskrun.Caches{
-			TaskRun:        indexer.Read[crds.TaskRun](s.taskRuns.Indexer).Get,
-			Head:           indexer.Read[taskrun.Head](s.taskRuns.Indexer).Get,
-			Known:          s.taskRuns.Known,
-			Task:           indexer.Read[crds.Task](s.tasks.Indexer).Get,
-			StepAction:     indexer.Read[crds.StepAction](s.stepActions.Indexer).Get,
-			ServiceAccount: indexer.Read[corev1.ServiceAccount](s.accounts.Indexer).Get,
-			LimitRanges:    indexer.Read[corev1.LimitRange](s.limitRanges.Indexer).List,
-			Pod:            indexer.Read[corev1.Pod](s.pods.Indexer).Get,
-			KnownPod:       s.pods.Known,
-			TaskRuns:       s.taskRuns.Indexer,
-			Pods:           s.pods.Indexer,
+			TaskRun:        indexer.Read[crds.TaskRun](a.taskRuns.Indexer).Get,
+			Head:           indexer.Read[taskrun.Head](a.taskRuns.Indexer).Get,
+			Known:          a.taskRuns.Known,
+			Task:           indexer.Read[crds.Task](a.tasks.Indexer).Get,
+			StepAction:     indexer.Read[crds.StepAction](a.stepActions.Indexer).Get,
+			ServiceAccount: indexer.Read[corev1.ServiceAccount](a.accounts.Indexer).Get,
+			LimitRanges:    indexer.Read[corev1.LimitRange](a.limitRanges.Indexer).List,
+			Pod:            indexer.Read[corev1.Pod](a.pods.Indexer).Get,
+			KnownPod:       a.pods.Known,
+			TaskRuns:       a.taskRuns.Indexer,
+			Pods:           a.pods.Indexer,
 		},
-		Client:   taskrun.NewAPIClient(s.api.tekton, s.api.coreV1),
-		Gate:     gate,
-		Images:   s.api.images,
-		Recorder: s.api.recorder,
-		Trace:    s.traceTaskRun.TaskRuns(s.registry.TaskRuns()),
-		Settings: func(c *taskrun.Config) { s.api.settings.Now().TaskRuns(c) },
+		Client:   taskrun.NewAPIClient(a.API.Tekton, a.API.CoreV1),
+		Gate:     c.gate,
+		Images:   a.API.Images,
+		Recorder: a.API.Recorder,
+		Trace:    c.hooks.TaskRuns(a.activeTaskRuns),
+		Settings: func(cfg *taskrun.Config) { a.API.Settings.Now().TaskRuns(cfg) },
+
+		Resolution: a.resolutionHooks(c),
+		Groups:     &a.groups,
 	})
-	s.traceTaskRun.Attach(s.taskRuns.Indexer)
-	work := s.traceTaskRun.Func(while(mayWork, s.taskRunWorkers.Reconcile))
-	s.taskRunPool = reconcile.NewPool("taskrun", s.taskRunQueue, work, reconcile.PoolConfig{
-		Workers:      s.cfg.workers,
-		DrainTimeout: s.cfg.drain,
-		Gate:         gate,
-		Trace:        s.traceTaskRun.Pool(s.showTaskRun.Pool(s.registry.Pool("taskrun", s.cfg.workers))),
-		Sources:      needed(s.taskRuns, s.pods, s.tasks, s.stepActions, s.accounts, s.limitRanges),
-	})
-	s.showTaskRun.Attach(s.taskRunQueue, s.taskRunPool)
-	s.registry.Alarms("taskrun", s.taskRunPool)
+	a.addWorkers(c, a.taskRunReconciler.Reconcile, a.activeTaskRuns,
+		a.taskRuns, a.pods, a.tasks, a.stepActions, a.accounts, a.limitRanges)
 }
 
-// onPodGone tells the workers of a pod that began and went while its run waited its
-// turn, which no reconcile will see, or while another replica led. What is told of runs
-// that are over, or whose pods are cleaned up, a reconcile forgets; where there is none,
-// of a run that is over nothing is told. One that is in no cache may be to come: of
-// those the reconciler remembers the last ones.
-func (s *share) onPodGone(c indexer.Change) {
-	known := s.working.knows(c.Old)
-	if known && !s.waiting.isOver(c) && !s.working.owner(c.Old) {
-		return
-	}
-	if pod, err := wire.Decode[corev1.Pod](c.Old); err == nil {
-		s.taskRunWorkers.PodGone(&pod, known)
-	}
-}
-
-func (s *share) onRunEnded(c indexer.Change) {
-	if c.New == nil || !s.working.run(c.New) {
-		s.taskRunWorkers.RunEnded(c.Key)
-	}
-}
-
-// PipelineRuns look at the runs that they have made through summaries of them.
-func (s *share) employPipelineRunWorkers(mayWork context.Context) {
-	gate := reconcile.NewGate()
-	s.pipelineRunWorkers = pipelinerun.New(pipelineRunConfig(s.cfg), pipelinerun.Parts{
+// addPipelineRunWorkers connects the PipelineRun reconciler. It reads the state of
+// children from their facets and decodes a child only for its results.
+func (a *app) addPipelineRunWorkers() {
+	c := a.pipelineRunController
+	cfg := pipelinerun.Config{ManagedBy: a.Config.ManagedBy, Resolver: a.Config.MayResolve, Namespace: a.Config.WatchNamespace}
+	cfg.Release = config.Commit(version)
+	cfg.Coschedule.Image = a.API.EntrypointImage
+	client := pipelinerun.NewAPIClient(a.API.Tekton, a.API.TektonBeta, a.API.CoreV1)
+	a.pipelineRunReconciler = pipelinerun.New(cfg, pipelinerun.Parts{
 		Caches: pipelinerun.Caches{
-			PipelineRun: indexer.Read[crds.PipelineRun](s.pipelineRuns.Indexer).Get,
-			Head:        indexer.Read[pipelinerun.Head](s.pipelineRuns.Indexer).Get,
-			Known:       s.pipelineRuns.Known,
-			Pipeline:    indexer.Read[crds.Pipeline](s.pipelines.Indexer).Get,
-			Task:        indexer.Read[crds.Task](s.tasks.Indexer).Get,
-			TaskRun:     indexer.Read[crds.TaskRun](s.taskRuns.Indexer).Get,
-			CustomRun:   indexer.Read[crds.CustomRun](s.customRuns.Indexer).Get,
+			PipelineRun: indexer.Read[crds.PipelineRun](a.pipelineRuns.Indexer).Get,
+			Head:        indexer.Read[pipelinerun.Head](a.pipelineRuns.Indexer).Get,
+			Known:       a.pipelineRuns.Known,
+			Pipeline:    indexer.Read[crds.Pipeline](a.pipelines.Indexer).Get,
+			Task:        indexer.Read[crds.Task](a.tasks.Indexer).Get,
+			TaskRun:     indexer.Read[crds.TaskRun](a.taskRuns.Indexer).Get,
+			CustomRun:   indexer.Read[crds.CustomRun](a.customRuns.Indexer).Get,
 			Children: []pipelinerun.Children{
-				pipelinerun.TaskRunsOf(s.taskRuns.Indexer, s.ofTask), pipelinerun.CustomRunsOf(s.customRuns.Indexer, s.ofCustom),
-				pipelinerun.PipelineRunsOf(s.pipelineRuns.Indexer, s.ofPipeline),
+				pipelinerun.TaskRunsOf(a.taskRuns.Indexer, a.taskRunFacets), pipelinerun.CustomRunsOf(a.customRuns.Indexer, a.customRunFacets),
+				pipelinerun.PipelineRunsOf(a.pipelineRuns.Indexer, a.pipelineRunFacets),
 			},
-			PipelineRuns: s.pipelineRuns.Indexer,
-			TaskRuns:     s.taskRuns.Indexer,
-			CustomRuns:   s.customRuns.Indexer,
+			PipelineRuns: a.pipelineRuns.Indexer,
+			TaskRuns:     a.taskRuns.Indexer,
+			CustomRuns:   a.customRuns.Indexer,
 		},
-		Client:   s.traces.Children(pipelinerun.NewAPIClient(s.api.tekton, s.api.tektonBeta, s.api.coreV1)),
-		Gate:     gate,
-		Recorder: s.api.recorder,
-		Trace:    s.tracePipelineRun.PipelineRuns(s.registry.PipelineRuns()),
-		Settings: func(c *pipelinerun.Config) { s.api.settings.Now().PipelineRuns(c) },
-	})
-	s.tracePipelineRun.Attach(s.pipelineRuns.Indexer)
-	work := s.tracePipelineRun.Func(while(mayWork, s.pipelineRunWorkers.Reconcile))
-	s.pipelineRunPool = reconcile.NewPool("pipelinerun", s.pipelineRunQueue, work, reconcile.PoolConfig{
-		Workers:      s.cfg.workers,
-		DrainTimeout: s.cfg.drain,
-		Gate:         gate,
-		Trace:        s.tracePipelineRun.Pool(s.showPipelineRun.Pool(s.registry.Pool("pipelinerun", s.cfg.workers))),
-		Sources:      needed(s.pipelineRuns, s.taskRuns, s.customRuns, s.pipelines, s.tasks),
-	})
-	s.showPipelineRun.Attach(s.pipelineRunQueue, s.pipelineRunPool)
-	s.registry.Alarms("pipelinerun", s.pipelineRunPool)
-}
+		Client:   a.Tracer.Children(client),
+		Gate:     c.gate,
+		Recorder: a.API.Recorder,
+		Trace:    c.hooks.PipelineRuns(a.activePipelineRuns),
+		Settings: func(cfg *pipelinerun.Config) { a.API.Settings.Now().PipelineRuns(cfg) },
 
-// needed are caches as a pool waits for them.
-func needed(chains ...chain) []reconcile.Source {
-	sources := make([]reconcile.Source, len(chains))
-	for i, c := range chains {
-		sources[i] = c.needed()
-	}
-	return sources
-}
-
-// work runs the workers, and returns when the last of them has: when ctx ends.
-func (s *share) work(ctx context.Context) error {
-	s.waiting.takeOver(s.working, s.taskRunQueue)
-	s.waiting.takeOver(s.running, s.pipelineRunQueue)
-	pools, ctx := errgroup.WithContext(ctx)
-	pools.Go(func() error { return s.taskRunPool.Run(ctx) })
-	pools.Go(func() error { return s.pipelineRunPool.Run(ctx) })
-	return pools.Wait()
+		Resolution: a.resolutionHooks(c),
+		Groups:     &a.groups,
+		Objects:    client,
+	})
+	a.addWorkers(c, a.pipelineRunReconciler.Reconcile, a.activePipelineRuns,
+		a.pipelineRuns, a.taskRuns, a.customRuns, a.pipelines, a.tasks)
 }

@@ -32,6 +32,7 @@ import (
 	"syscall"
 	"time"
 
+	"golang.org/x/term"
 	"k8s.io/klog/v2"
 
 	"millrace/bench/peer"
@@ -129,6 +130,5 @@ func chosen(all []experiment, pattern *regexp.Regexp) (some []experiment) {
 }
 
 func isTerminal(f *os.File) bool {
-	info, err := f.Stat()
-	return err == nil && info.Mode()&os.ModeCharDevice != 0
+	return term.IsTerminal(int(f.Fd()))
 }

@@ -41,7 +41,7 @@ if [ "${1:-}" = play ]; then
   play "${@:2}"
   exit
 fi
-[ $# -gt 0 ] || set -- record/runs ../examples ../internal/e2e/testdata
+[ $# -gt 0 ] || set -- record/runs ../examples ../test/e2e/testdata
 mkdir -p objects/testdata
 if [ "$1" = pipelines ]; then
   exec go run ./record -out objects/testdata -model ../.build/bin/millrace record/pipelines/*.yaml

@@ -20,8 +20,8 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/defaulting"
-	"millrace/internal/modelcluster"
-	"millrace/internal/simulation/apiserver"
+	"millrace/internal/testing/modelcluster"
+	"millrace/internal/testing/simulation/apiserver"
 )
 
 // model is a model cluster with Millrace in it, in which files are played as record.sh

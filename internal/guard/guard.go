@@ -150,7 +150,7 @@ func byItsOwnName(host string) error {
 	if name == "localhost" || net.ParseIP(strings.Trim(name, "[]")) != nil {
 		return nil
 	}
-	return &refusal{http.StatusMisdirectedRequest, fmt.Sprintf("this is not %s: ask for localhost or 127.0.0.1", name)}
+	return &refusal{http.StatusMisdirectedRequest, fmt.Sprintf("this is not %s: use localhost or 127.0.0.1", name)}
 }
 
 func asked(r *http.Request) (question, string, error) {
@@ -160,7 +160,7 @@ func asked(r *http.Request) (question, string, error) {
 		token = bearer(r.Header.Get(header))
 	}
 	if token == "" {
-		return question{}, "", &refusal{http.StatusUnauthorized, "a bearer token is needed, in the header Authorization, or in " + TokenHeader + " where the API server's proxy is on the way"}
+		return question{}, "", &refusal{http.StatusUnauthorized, "a bearer token is needed, in the header Authorization, or in " + TokenHeader + " when using the API server proxy"}
 	}
 	return question{sha256.Sum256([]byte(token)), header, r.URL.Path}, token, nil
 }
@@ -181,10 +181,10 @@ func (g *Guard) ask(ctx context.Context, q question, token string) error {
 	}
 	review, err := g.tokens.Create(ctx, review, metav1.CreateOptions{})
 	if err != nil {
-		return fmt.Errorf("ask the API server whose token it is: %w", err)
+		return fmt.Errorf("TokenReview failed: %w", err)
 	}
 	if !review.Status.Authenticated || q.header == TokenHeader && !forUs(review.Status.Audiences) {
-		return &refusal{http.StatusUnauthorized, "the API server does not know this token"}
+		return &refusal{http.StatusUnauthorized, "the API server rejected this token"}
 	}
 	user := review.Status.User
 	access, err := g.access.Create(ctx, &authorization.SubjectAccessReview{Spec: authorization.SubjectAccessReviewSpec{

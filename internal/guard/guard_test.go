@@ -115,18 +115,18 @@ func TestWhoHasNoRightSeesNothing(t *testing.T) {
 		header string
 		want   string
 	}{
-		{"/debug/key", "X: y", "401 a bearer token is needed, in the header Authorization, or in Millrace-Token where the API server's proxy is on the way"},
-		{"/debug/key", "Authorization: Basic cmVhZGVyOng=", "401 a bearer token is needed, in the header Authorization, or in Millrace-Token where the API server's proxy is on the way"},
-		{"/debug/key", "Authorization: Bearer stolen", "401 the API server does not know this token"},
+		{"/debug/key", "X: y", "401 a bearer token is needed, in the header Authorization, or in Millrace-Token when using the API server proxy"},
+		{"/debug/key", "Authorization: Basic cmVhZGVyOng=", "401 a bearer token is needed, in the header Authorization, or in Millrace-Token when using the API server proxy"},
+		{"/debug/key", "Authorization: Bearer stolen", "401 the API server rejected this token"},
 		{"/debug/key", "Authorization: Bearer nobody", "403 nobody may not get the nonResourceURL /debug/key"},
 		{"/debug/key", "Authorization: Bearer reader", "200 secret"},
 		{"/debug/pprof/heap", "Authorization: Bearer reader", "403 reader may not get the nonResourceURL /debug/pprof/heap"},
 		// A token that is for the API server is not taken where it may be seen by others,
 		// and one that is made for us is not taken for more.
-		{"/debug/key", "Millrace-Token: reader", "401 the API server does not know this token"},
-		{"/debug/key", "Millrace-Token: careless", "401 the API server does not know this token"},
+		{"/debug/key", "Millrace-Token: reader", "401 the API server rejected this token"},
+		{"/debug/key", "Millrace-Token: careless", "401 the API server rejected this token"},
 		{"/debug/key", "Millrace-Token: debugger", "200 secret"},
-		{"/debug/key", "Authorization: Bearer debugger", "401 the API server does not know this token"},
+		{"/debug/key", "Authorization: Bearer debugger", "401 the API server rejected this token"},
 	} {
 		if got := ask(t, h, far, c.url, c.header); got != c.want {
 			t.Errorf("%s with %s: %s, want %s", c.url, c.header, got, c.want)
@@ -147,7 +147,7 @@ func TestTheAPIServerIsToldAllThatATokenSaysOfItsUser(t *testing.T) {
 func TestWithoutTheAPIServerNobodySeesAnything(t *testing.T) {
 	a := &authority{down: true}
 	h := guarded(t, a)
-	if got := ask(t, h, far, "/debug/key", "Authorization: Bearer reader"); !strings.HasPrefix(got, "503 ask the API server whose token it is: ") {
+	if got := ask(t, h, far, "/debug/key", "Authorization: Bearer reader"); !strings.HasPrefix(got, "503 TokenReview failed: ") {
 		t.Error(got)
 	}
 	a.down = false
@@ -165,7 +165,7 @@ func TestTheMachineItselfIsLetInByItsOwnName(t *testing.T) {
 		"http://127.0.0.1:6060/debug/key":    "200 secret",
 		"http://[::1]:6060/debug/key":        "200 secret",
 		"http://127.0.0.1/debug/key":         "200 secret",
-		"http://evil.example:6060/debug/key": "421 this is not evil.example: ask for localhost or 127.0.0.1",
+		"http://evil.example:6060/debug/key": "421 this is not evil.example: use localhost or 127.0.0.1",
 	} {
 		if got := ask(t, h, near, url); got != want {
 			t.Errorf("%s: %s, want %s", url, got, want)

@@ -24,6 +24,10 @@ func parts(ctx context.Context, c config, bundle []byte, p v1.Platform) ([]part,
 	if err != nil {
 		return nil, err
 	}
+	cel, err := compile(ctx, c, "./entrypoint/cel", p)
+	if err != nil {
+		return nil, err
+	}
 	controller, err := compile(ctx, c, ".", p)
 	if err != nil {
 		return nil, err
@@ -38,7 +42,7 @@ func parts(ctx context.Context, c config, bundle []byte, p v1.Platform) ([]part,
 			{"/etc/passwd", 0o444, []byte(passwd)},
 			{"/etc/ssl/certs/ca-certificates.crt", 0o444, bundle},
 		}},
-		{"entrypoint", []file{{"/entrypoint", 0o555, entrypoint}}},
+		{"entrypoint", []file{{"/entrypoint", 0o555, entrypoint}, {"/cel", 0o555, cel}}},
 		{"millrace", []file{{"/millrace", 0o555, controller}}},
 	} {
 		layer, err := layerOf(c.time, each.files...)

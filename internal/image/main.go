@@ -1,6 +1,6 @@
 // Image makes Millrace's container image and pushes it, without a container
 // engine: an image is a few tar files and JSON documents, and all that goes
-// into this one is two static programs.
+// into this one is static programs: the controller, the entrypoint and its CEL evaluator.
 //
 //	go build ──▶ millrace ──┐
 //	go build ──▶ entrypoint ┼──▶ layers ──▶ image (amd64) ─┐

@@ -39,7 +39,7 @@ func (i *Inspector) serveKey(w http.ResponseWriter, r *http.Request) {
 	}
 	report, known := i.Explain(c, key)
 	if !known {
-		http.Error(w, fmt.Sprintf("parameter key=%s: controller %s knows no such key: it is neither in the cache of %s nor in the queue, and nothing is remembered of it", key, c.name, c.resource), http.StatusNotFound)
+		http.Error(w, fmt.Sprintf("parameter key=%s: controller %s knows no such key: it is neither in the cache of %s nor in the queue, and it has no history", key, c.name, c.resource), http.StatusNotFound)
 		return
 	}
 	w.Header().Set("Cache-Control", "no-store")

@@ -35,8 +35,8 @@ func TestAQuestionThatCannotBeAnsweredNamesTheParameter(t *testing.T) {
 			"/debug/key?controller=taskrun&key=a/b/c":           "400 parameter key=a/b/c: it must be namespace/name",
 			"/debug/key?controller=taskrun&key=ci/":             "400 parameter key=ci/: it must be namespace/name",
 			"/debug/key?controller=pods&key=ci/build":           "404 parameter controller=pods: there is none of that name; there are: taskrun",
-			"/debug/key?controller=taskrun&key=ci/other":        "404 parameter key=ci/other: controller taskrun knows no such key: it is neither in the cache of taskruns nor in the queue, and nothing is remembered of it",
-			"/debug/key?controller=taskrun&key=ci/%3Cscript%3E": "404 parameter key=ci/<script>: controller taskrun knows no such key: it is neither in the cache of taskruns nor in the queue, and nothing is remembered of it",
+			"/debug/key?controller=taskrun&key=ci/other":        "404 parameter key=ci/other: controller taskrun knows no such key: it is neither in the cache of taskruns nor in the queue, and it has no history",
+			"/debug/key?controller=taskrun&key=ci/%3Cscript%3E": "404 parameter key=ci/<script>: controller taskrun knows no such key: it is neither in the cache of taskruns nor in the queue, and it has no history",
 		} {
 			w := get(r.t, h, path, "")
 			if got := fmt.Sprintf("%d %s", w.Code, strings.TrimSpace(w.Body.String())); got != want {

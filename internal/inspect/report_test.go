@@ -120,7 +120,7 @@ func TestAReportTellsOfAKeyThatGoesAhead(t *testing.T) {
 		}
 		r.queue.Add(build, workqueue.Cause{Source: "test", Event: "update"})
 		synctest.Wait()
-		const ahead = "ready for 0s, ahead of what is not urgent in its namespace"
+		const ahead = "ready for 0s, high priority in its namespace"
 		for _, urgent := range []bool{false, true} {
 			ask := r.queue.Add
 			if urgent {

@@ -19,7 +19,7 @@ func (r Report) WriteText(w io.Writer) error {
 		return err
 	}
 	if len(r.Events) == 0 {
-		_, err := io.WriteString(w, "\nNothing is remembered of this key.\n")
+		_, err := io.WriteString(w, "\nThis key has no recorded history.\n")
 		return err
 	}
 	return aligned(w, r.events())
@@ -40,19 +40,19 @@ func (r Report) head() string {
 	row := func(name, format string, values ...any) { fmt.Fprintf(&out, name+"\t"+format+"\n", values...) }
 	row(r.Controller, "%s, at %s", r.Key, r.Now.Format("2006-01-02 "+clock+" MST"))
 	if !r.Leads {
-		row("replica", "does not lead: the queue of the one that does knows more")
+		row("replica", "does not lead: query the leader for the queue state")
 	}
 	row("object", "%s", r.Object)
 	if q := r.Quarantine; q != nil {
-		row("quarantine", "its newest state is not taken in since %s (%s); asked for again at %s", q.Since.Format(clock), q.Error, q.Next.Format(clock))
+		row("quarantine", "latest version rejected since %s (%s); next retry at %s", q.Since.Format(clock), q.Error, q.Next.Format(clock))
 	}
 	row("queue", "%s", r.Queue.text(r.Now))
 	list(row, "running for", r.Queue.Running)
 	list(row, "next run for", r.Queue.Next)
 	if a := r.Alarm; a != nil {
-		row("ALARM", "%s: %d runs in a row since %s; held back for %s, until %s %s", a.Kind, a.Runs, a.Since.Format(clock), short(time.Duration(a.Delay*float64(time.Second))), a.Until.Format(clock), a.Error)
+		row("ALARM", "%s: %d consecutive reconciles since %s; delayed for %s, until %s %s", a.Kind, a.Runs, a.Since.Format(clock), short(time.Duration(a.Delay*float64(time.Second))), a.Until.Format(clock), a.Error)
 	}
-	row("runs", "%d remembered, about %.1f a minute of late", r.Runs, r.PerMinute)
+	row("runs", "%d recorded, recently about %.1f per minute", r.Runs, r.PerMinute)
 	list(row, "last run for", r.Because)
 	return out.String()
 }
@@ -76,7 +76,7 @@ func (r Report) events() string {
 	var out strings.Builder
 	out.WriteString("\nTIME\tAFTER\tSTAGE\tWHAT\n")
 	if r.Lost > 0 {
-		fmt.Fprintf(&out, "\t\t\t(%d earlier ones are not remembered)\n", r.Lost)
+		fmt.Fprintf(&out, "\t\t\t(%d earlier events were discarded)\n", r.Lost)
 	}
 	before := r.Events[0].Time
 	for _, e := range r.Events {
@@ -105,10 +105,10 @@ func (s Standing) text(now time.Time) string {
 		words = append(words, fmt.Sprintf("due at %s, in %s", s.Due.Format(clock), short(s.Due.Sub(now))))
 	}
 	if s.Ahead {
-		words = append(words, "ahead of what is not urgent in its namespace")
+		words = append(words, "high priority in its namespace")
 	}
 	if s.Low {
-		words = append(words, "in the low lane")
+		words = append(words, "low priority")
 	}
 	if s.Failures > 0 {
 		words = append(words, fmt.Sprintf("%d failures in a row", s.Failures))
@@ -150,7 +150,7 @@ func (e Event) queued() string {
 	case e.Due.IsZero():
 		what += e.To + " already"
 	case e.To == workqueue.Processing.String():
-		what += "after this run"
+		what += "after this reconcile"
 	default:
 		what += e.To + " still"
 	}
@@ -158,7 +158,7 @@ func (e Event) queued() string {
 		what += ", urgent"
 	}
 	if e.Low {
-		what += ", low lane"
+		what += ", low priority"
 	}
 	if !e.Due.IsZero() {
 		what += ", not before " + e.Due.Format(clock)

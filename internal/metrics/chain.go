@@ -24,7 +24,7 @@ func (r *Registry) Chain(resource string) Chain {
 	source, watchSource := r.source(resource)
 	queue, watchStore := r.store(resource)
 	foreign := r.counter("informer_foreign_objects_total",
-		"Objects of namespaces that are another replica's, which came and were dropped: the server does not select by shard.", prometheus.Labels{"resource": resource})
+		"Objects dropped because their namespace belongs to another shard.", prometheus.Labels{"resource": resource})
 	return Chain{queue, source, foreign.Inc, func(s *reflector.Reflector, f *fifo.FIFO, x *indexer.Indexer) {
 		watchSource(s)
 		watchStore(x, f)

@@ -7,7 +7,7 @@ import "github.com/prometheus/client_golang/prometheus"
 func (r *Registry) Leader(lease string) func(leading bool) {
 	status := r.make.NewGauge(prometheus.GaugeOpts{
 		Name:        "leader_election_master_status",
-		Help:        "Whether this process leads, and has begun to work: 1 yes, 0 no.",
+		Help:        "1 if this replica is the leader and has started its workers, otherwise 0.",
 		ConstLabels: prometheus.Labels{"name": lease},
 	})
 	return func(leading bool) {

@@ -65,15 +65,18 @@ func wired(t *testing.T) *Registry {
 
 	r.Alarms("taskrun", reconcile.NewPool("taskrun", queue, nil, reconcile.PoolConfig{}))
 
-	r.RunningTaskRuns(func() int { return 3 })
-	runs := r.TaskRuns()
-	runs.Done(taskrun.Done{Status: "True", Duration: time.Second})
+	cached := CachedRuns(t, nil)
+	r.PodLatency(cached)(indexer.Change{New: scanned(t, scheduledPod)})
+	r.CloudEvents()
+	r.Pruner()
+	runs := r.TaskRuns(cached)
+	runs.Done(taskrun.Done{Key: key, Status: "True", Duration: time.Second})
 	runs.FellBack(key, "no image volumes")
-	r.RunningPipelineRuns(func() int { return 2 })
-	pipelines := r.PipelineRuns()
-	pipelines.Done(pipelinerun.Done{Status: "False", Reason: "Cancelled", Duration: time.Second})
-	runs.Done(taskrun.Done{Status: "True", Duration: time.Second, PipelineRun: "release"})
+	pipelines := r.PipelineRuns(cached)
+	pipelines.Done(pipelinerun.Done{Key: key, Status: "False", Reason: "Cancelled", Duration: time.Second})
+	runs.Done(taskrun.Done{Key: key, Status: "True", Duration: time.Second, PipelineRun: "release"})
 	r.Leader("millrace-controller")(true)
+	r.Concurrency("taskruns", func() int { return 1 })(time.Second)
 	sharing := r.Sharding()
 	sharing.Looked(4, 2)
 	sharing.Began(shard.Range{To: 1 << 62})
@@ -81,6 +84,7 @@ func wired(t *testing.T) *Registry {
 	hook.Answered(webhook.PathValidate, http.StatusOK, time.Millisecond)
 	hook.HandshakeFailed()
 	r.Certificate(func() time.Time { return time.Unix(1764500000, 0) })
+	r.Events()("final", "sent")
 	r.Settings()("config-defaults", "default-timeout-minutes", true)
 	spans := r.Tracing()
 	spans.Delivered(512)
@@ -221,7 +225,10 @@ func TestPrometheusOwnLinterHasNothingToSay(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, p := range problems {
-		t.Errorf("%s: %s", p.Metric, p.Text)
+		// Tekton chose these two names.
+		if p.Metric != tektonPrefix+"taskruns_pod_latency_milliseconds" && p.Metric != tektonPrefix+"running_taskruns_waiting_on_task_resolution_count" {
+			t.Errorf("%s: %s", p.Metric, p.Text)
+		}
 	}
 }
 

@@ -45,7 +45,7 @@ func labelsOf(family *dto.MetricFamily) []string {
 func unit(name string) string {
 	name = strings.TrimSuffix(name, "_total")
 	for _, each := range []struct{ suffix, unit string }{
-		{"_timestamp_seconds", "seconds since 1970"}, {"_seconds", "seconds"}, {"_bytes", "bytes"}, {"_ratio", "0 to 1"},
+		{"_timestamp_seconds", "seconds since 1970"}, {"_seconds", "seconds"}, {"_milliseconds", "milliseconds"}, {"_bytes", "bytes"}, {"_ratio", "0 to 1"},
 	} {
 		if strings.HasSuffix(name, each.suffix) {
 			return each.unit

@@ -1,69 +1,60 @@
 package metrics
 
 import (
-	corev1 "k8s.io/api/core/v1"
+	"cmp"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/settings"
 	"millrace/reconcile/pipelinerun"
 )
 
-// PipelineRuns returns the hooks of the PipelineRun reconciler: as those of
-// TaskRuns, Tekton's names with the label status alone.
-func (r *Registry) PipelineRuns() pipelinerun.Trace {
-	seconds := r.make.NewHistogramVec(prometheus.HistogramOpts{
-		Name:    "tekton_pipelines_controller_pipelinerun_duration_seconds",
-		Help:    "How long PipelineRuns took in seconds, from start to completion.",
-		Buckets: runBuckets(),
-	}, []string{"status"})
-	total := r.make.NewCounterVec(prometheus.CounterOpts{
-		Name: "tekton_pipelines_controller_pipelinerun_total",
-		Help: "PipelineRuns that have ended.",
-	}, []string{"status"})
+// PipelineRuns registers Tekton's PipelineRun metrics and returns the reconciler's hooks.
+func (r *Registry) PipelineRuns(in Runs) pipelinerun.Trace {
+	seconds := r.family(&family{
+		name: "pipelinerun_duration_seconds", help: "How long PipelineRuns took in seconds, from start to completion.",
+		buckets: runBuckets(), settings: in.Settings,
+		lastValue: func(cfg settings.Metrics) bool { return cfg.PipelineRunDuration == "lastvalue" },
+	})
+	completed := r.counters(tektonPrefix+"pipelinerun_total", "PipelineRuns that have completed.", nil, "status")
+	begin(completed, "success", "failed", "cancelled")
 	noop := r.noops("pipelinerun")
-	begin(total, "success", "failed", "cancelled")
+	r.registry.MustRegister(dynamic(in.runningPipelineRuns))
 	return pipelinerun.Trace{
 		Done: func(d pipelinerun.Done) {
-			status := endOfPipelineRun(d)
-			total.WithLabelValues(status).Inc()
-			seconds.WithLabelValues(status).Observe(d.Duration.Seconds())
+			run := in.names(d.Key)
+			l := runLabels{
+				namespace: d.Key.Namespace, pipeline: cmp.Or(d.Pipeline, run.pipeline()), pipelineRun: d.Key.Name,
+				status: runStatus(d.Status, d.Reason == string(crds.PipelineRunReasonCancelled)), reason: d.Reason,
+			}
+			seconds.observe(l, d.Duration.Seconds())
+			completed.WithLabelValues(l.status).Inc()
 		},
 		Noop: func(types.NamespacedName) { noop.Inc() },
 	}
 }
 
-func endOfPipelineRun(d pipelinerun.Done) string {
-	switch {
-	case d.Status == corev1.ConditionTrue:
-		return "success"
-	case d.Reason == string(crds.PipelineRunReasonCancelled):
-		return "cancelled"
-	default:
-		return "failed"
+func (in Runs) runningPipelineRuns(ch chan<- prometheus.Metric) {
+	running := counts{}
+	if cfg := in.Settings(); cfg.RunningLevel != "cluster" {
+		for _, cached := range in.Active.Unfinished() {
+			l := runLabels{namespace: cached.Key().Namespace}
+			if cfg.RunningLevel != "namespace" {
+				run := in.names(cached.Key())
+				l.pipeline = run.pipeline()
+			}
+			if cfg.RunningLevel == "pipelinerun" {
+				l.pipelineRun = cached.Key().Name
+			}
+			running[capped(l, running, cfg.MaxSeries)]++
+		}
 	}
-}
+	running[runLabels{}] = in.Active.Count() // as in Tekton, the total is exported at every level
+	running.send(ch, "running_pipelineruns", "PipelineRuns that have not completed.")
 
-// RunningPipelineRuns exports how many PipelineRuns have not ended, as count says at
-// each scrape.
-func (r *Registry) RunningPipelineRuns(count func() int) {
-	r.make.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "tekton_pipelines_controller_running_pipelineruns",
-		Help: "PipelineRuns that have not ended.",
-	}, func() float64 { return float64(count()) })
-}
-
-// noops counts what a reconciler did nothing about.
-func (r *Registry) noops(controller string) prometheus.Counter {
-	return r.make.NewCounter(prometheus.CounterOpts{
-		Name:        "reconcile_noop_total",
-		Help:        "Reconciles that found nothing to do.",
-		ConstLabels: prometheus.Labels{"controller": controller},
-	})
-}
-
-// runBuckets are seconds: a run takes a moment, or a day.
-func runBuckets() []float64 {
-	return []float64{1, 5, 10, 30, 60, 300, 900, 1800, 3600, 5400, 10800, 21600, 43200, 86400}
+	keys := in.byReason()
+	total(len(keys[string(crds.PipelineRunReasonResolvingPipelineRef)])).send(ch, "running_pipelineruns_waiting_on_pipeline_resolution", "PipelineRuns waiting for their Pipeline to resolve.")
+	total(len(keys[string(crds.PipelineRunReasonResolvingTaskRef)])).send(ch, "running_pipelineruns_waiting_on_task_resolution", "PipelineRuns waiting for a Task to resolve.")
 }

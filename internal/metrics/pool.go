@@ -28,8 +28,8 @@ func (r *Registry) Pool(controller string, workers int) reconcile.Trace {
 	}
 	gauge("controller_runtime_max_concurrent_reconciles", "Maximum number of concurrent reconciles per controller.").Set(float64(workers))
 	active := gauge("controller_runtime_active_workers", "Number of currently used workers per controller.")
-	triggers := r.counters("reconcile_trigger_total", "What reconciles were for: events, by resource or stage and kind.", labels, "cause")
-	stale := r.counter("stale_sync_waits_total", "Waits for a cache to show the key's own last writes that took too long.", labels)
+	triggers := r.counters("reconcile_trigger_total", "Events that triggered a reconcile, by source and type.", labels, "cause")
+	stale := r.counter("stale_sync_waits_total", "Timeouts while waiting for a cache to show a key's own writes.", labels)
 	begin(total, reconcile.Succeeded, reconcile.RequeuedAfter, reconcile.Requeued, reconcile.Failed, reconcile.FailedForGood)
 	return reconcile.Trace{
 		OnStart: func(types.NamespacedName) { active.Inc() },
@@ -54,9 +54,9 @@ func (r *Registry) Pool(controller string, workers int) reconcile.Trace {
 func (r *Registry) Alarms(controller string, pool *reconcile.Pool) {
 	labels := prometheus.Labels{"controller": controller}
 	desc := func(name, help string) *prometheus.Desc { return prometheus.NewDesc(name, help, nil, labels) }
-	hot := desc("reconcile_hot_loop_keys", "Keys that run again and again though nothing changes, and are held back for it.")
-	poison := desc("reconcile_poisoned_keys", "Keys whose reconcile panics again and again; they are tried ever more rarely.")
-	damped := desc("reconcile_damped_total", "How often a key in a hot loop was held back.")
+	hot := desc("reconcile_hot_loop_keys", "Keys that are throttled because they are in a hot loop.")
+	poison := desc("reconcile_poisoned_keys", "Keys that are backing off after repeated panics.")
+	damped := desc("reconcile_damped_total", "Times a key in a hot loop was throttled.")
 	r.collect(func(send func(*prometheus.Desc, prometheus.ValueType, float64)) {
 		kinds := map[reconcile.AlarmKind]float64{}
 		for _, a := range pool.Alarms() {

@@ -30,7 +30,7 @@ func Queue[K comparable](r *Registry, name string) (workqueue.Trace[K], func(*wo
 	unfinished := desc("workqueue_unfinished_work_seconds", "How many seconds of work has been done that is in progress and hasn't been observed by work_duration.")
 	longest := desc("workqueue_longest_running_processor_seconds", "How many seconds has the longest running processor for workqueue been running.")
 	in := func(state string) *prometheus.Desc {
-		return prometheus.NewDesc("workqueue_keys", "Keys in the workqueue by state: also those that wait for their time, which workqueue_depth leaves out.",
+		return prometheus.NewDesc("workqueue_keys", "Keys in the workqueue by state, including delayed keys, which workqueue_depth omits.",
 			nil, prometheus.Labels{"name": name, "state": state})
 	}
 	waiting, backingOff, ready, processing, dirty := in("waiting"), in("backing_off"), in("ready"), in("processing"), in("dirty")

@@ -5,7 +5,8 @@
 // Names that dashboards already know are theirs to the letter: client-go's
 // workqueue_* and rest_client_*, controller-runtime's controller_runtime_*,
 // Tekton's tekton_pipelines_controller_*. Labels are bounded: resources,
-// controllers, causes and codes, never names of objects.
+// controllers, causes and codes, never names of objects. Only Tekton's run
+// metrics have such names, and their series are capped.
 //
 // Nothing here is global: a Registry belongs to one run of the program, so two
 // of them in one process (as in simulations) do not meet.

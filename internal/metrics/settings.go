@@ -7,7 +7,7 @@ import "github.com/prometheus/client_golang/prometheus"
 func (r *Registry) Settings() func(configMap, key string, invalid bool) {
 	invalid := r.make.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "settings_invalid",
-		Help: "Keys of ConfigMaps whose value is not valid, 1 each: the last good value is in force, or work waits for one.",
+		Help: "1 for each ConfigMap key with an invalid value.",
 	}, []string{"configmap", "key"})
 	return func(configMap, key string, is bool) {
 		if is {

@@ -12,11 +12,11 @@ func (r *Registry) Sharding() shard.Trace {
 		return r.make.NewGauge(prometheus.GaugeOpts{Name: name, Help: help})
 	}
 	members := gauge("sharding_members", "Replicas that hold the Lease of a shard, as this one sees them.")
-	version := gauge("sharding_division_version", "How often the namespaces have been divided anew.")
-	share := gauge("sharding_share_ratio", "How much of the hashes of all namespaces this replica works on: those of all replicas add up to 1, unless a share is changing hands.")
+	version := gauge("sharding_division_version", "Times the namespaces were rebalanced between shards.")
+	share := gauge("sharding_share_ratio", "Fraction of the namespace hash space that this replica owns. The sum is 1 except during rebalancing.")
 	begun := r.make.NewCounter(prometheus.CounterOpts{
 		Name: "sharding_shares_total",
-		Help: "Shares that this replica has begun to work on, with empty caches.",
+		Help: "Shard assignments that this replica has started, each with empty caches.",
 	})
 	return shard.Trace{
 		Looked: func(n, v int) { members.Set(float64(n)); version.Set(float64(v)) },

@@ -11,14 +11,14 @@ import (
 
 func (r *Registry) source(resource string) (reflector.Trace, func(*reflector.Reflector)) {
 	labels := prometheus.Labels{"resource": resource}
-	events := r.counters("informer_events_total", "Events of watches that were given to the next stage, by type.", labels, "type")
-	relists := r.counters("informer_relists_total", "Complete lists, by what made them necessary; start is the first one.", labels, "cause")
-	failures := r.counters("informer_failures_total", "Exchanges with the server that failed, each followed by a pause, by what was being done.", labels, "state")
+	events := r.counters("informer_events_total", "Watch events passed to the FIFO, by type.", labels, "type")
+	relists := r.counters("informer_relists_total", "Completed lists, by cause. The initial list has the cause start.", labels, "cause")
+	failures := r.counters("informer_failures_total", "Failed list and watch requests, by reflector state.", labels, "state")
 	begin(events, wire.Added, wire.Modified, wire.Deleted, wire.Bookmark)
 	begin(relists, reflector.CauseStart, reflector.CauseExpired, reflector.CauseRewound, reflector.CauseSilent,
 		reflector.CauseGap, reflector.CauseStuck, reflector.CauseMissing, reflector.CauseRejected)
 	begin(failures, reflector.WatchListing.String(), reflector.Listing.String(), reflector.Watching.String(), reflector.Probing.String())
-	refused := r.counter("informer_refused_objects_total", "Objects that could not be taken in.", labels)
+	refused := r.counter("informer_refused_objects_total", "Objects rejected by the scanner or the transform.", labels)
 	trace := reflector.Trace{
 		Event:   func(t wire.EventType) { events.WithLabelValues(string(t)).Inc() },
 		Listed:  func(l reflector.List) { relists.WithLabelValues(string(l.Cause)).Inc() },
@@ -26,9 +26,9 @@ func (r *Registry) source(resource string) (reflector.Trace, func(*reflector.Ref
 		Refused: func(reflector.Refusal) { refused.Inc() },
 	}
 	age := prometheus.NewDesc("informer_last_event_age_seconds",
-		"How long ago the server was last heard in a watch. Bookmarks come once a minute.", nil, labels)
+		"Seconds since the last watch event. Bookmarks arrive once a minute.", nil, labels)
 	quarantined := prometheus.NewDesc("quarantined_keys",
-		"Objects whose newest state could not be taken in; they are asked for again one by one.", nil, labels)
+		"Objects whose latest version was rejected and will be fetched again.", nil, labels)
 	return trace, func(source *reflector.Reflector) {
 		r.collect(func(send func(*prometheus.Desc, prometheus.ValueType, float64)) {
 			status := source.Status()

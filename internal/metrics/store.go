@@ -19,12 +19,12 @@ func (r *Registry) store(resource string) (fifo.Trace, func(*indexer.Indexer, *f
 	labels := prometheus.Labels{"resource": resource}
 	latency := r.make.NewHistogram(prometheus.HistogramOpts{
 		Name:        "informer_processing_latency_seconds",
-		Help:        "How long in seconds news waited between the watch and the cache, handlers included.",
+		Help:        "Seconds from receiving a watch event until its handlers returned.",
 		ConstLabels: labels,
 		Buckets:     prometheus.ExponentialBuckets(1e-5, 10, 7), // 10 µs … 10 s
 	})
 	desc := func(name, help string) *prometheus.Desc { return prometheus.NewDesc(name, help, nil, labels) }
-	queued := desc("informer_queued_items", "Objects whose news waits to be taken into the cache.")
+	queued := desc("informer_queued_items", "Objects with events waiting in the FIFO.")
 	tiered := func(name, help, tier string) *prometheus.Desc {
 		return prometheus.NewDesc(name, help, nil, prometheus.Labels{"resource": resource, "tier": tier})
 	}
@@ -35,13 +35,13 @@ func (r *Registry) store(resource string) (fifo.Trace, func(*indexer.Indexer, *f
 		return tiered("informer_store_bytes", "Bytes that the objects in the cache take, by tier; the tables around them are not counted.", tier)
 	}
 	plainObjects, packedObjects, plainSize, packedSize := objects(plain), objects(packed), size(plain), size(packed)
-	dictionaries := desc("informer_store_dictionary_bytes", "Bytes of the dictionaries that packed objects need.")
-	packs := desc("informer_store_packs_total", "Objects that were packed, because nobody read them.")
-	unpacks := desc("informer_store_unpacks_total", "Objects that were unpacked, to be read or to be compared with their next state.")
+	dictionaries := desc("informer_store_dictionary_bytes", "Bytes of the compression dictionaries.")
+	packs := desc("informer_store_packs_total", "Idle objects that were compressed.")
+	unpacks := desc("informer_store_unpacks_total", "Objects that were decompressed for a read or a comparison.")
 	failures := desc("informer_index_failures_total", "Objects that an index function has panicked over.")
-	saved := desc("informer_transform_saved_bytes_total", "Bytes that were cut from objects before they were kept.")
+	saved := desc("informer_transform_saved_bytes_total", "Bytes stripped from objects before caching.")
 	decodes := desc("informer_decode_total", "Objects that were decoded for a reader.")
-	version := desc("informer_store_resource_version", "How far the cache has come: the last 15 digits of its resourceVersion.")
+	version := desc("informer_store_resource_version", "The last 15 digits of the cache's resourceVersion.")
 	trace := fifo.Trace{Done: func(e fifo.Entry) { observe(latency, e) }}
 	return trace, func(x *indexer.Indexer, f *fifo.FIFO) {
 		r.collect(func(send func(*prometheus.Desc, prometheus.ValueType, float64)) {

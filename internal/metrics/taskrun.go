@@ -1,69 +1,93 @@
 package metrics
 
 import (
-	corev1 "k8s.io/api/core/v1"
+	"cmp"
 
 	"github.com/prometheus/client_golang/prometheus"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/indexer"
+	"millrace/internal/settings"
 	"millrace/reconcile/taskrun"
+	"millrace/wire"
 )
 
-// TaskRuns returns the hooks of the TaskRun reconciler. Tekton's names, with
-// the label status alone: a namespace or a Task for each series has no bound.
-func (r *Registry) TaskRuns() taskrun.Trace {
-	seconds := r.make.NewHistogramVec(prometheus.HistogramOpts{
-		Name:    "tekton_pipelines_controller_taskrun_duration_seconds",
-		Help:    "How long TaskRuns took in seconds, from start to completion.",
-		Buckets: runBuckets(),
-	}, []string{"status"})
-	ofPipelines := r.make.NewHistogramVec(prometheus.HistogramOpts{
-		Name:    "tekton_pipelines_controller_pipelinerun_taskrun_duration_seconds",
-		Help:    "How long the TaskRuns of PipelineRuns took in seconds, from start to completion.",
-		Buckets: runBuckets(),
-	}, []string{"status"})
-	total := r.make.NewCounterVec(prometheus.CounterOpts{
-		Name: "tekton_pipelines_controller_taskrun_total",
-		Help: "TaskRuns that have ended.",
-	}, []string{"status"})
+// TaskRuns registers Tekton's TaskRun metrics and returns the reconciler's hooks.
+func (r *Registry) TaskRuns(in Runs) taskrun.Trace {
+	duration := func(name, help string) *family {
+		return r.family(&family{name: name, help: help, buckets: runBuckets(), settings: in.Settings,
+			lastValue: func(cfg settings.Metrics) bool { return cfg.TaskRunDuration == "lastvalue" }})
+	}
+	standalone := duration("taskrun_duration_seconds", "How long TaskRuns took in seconds, from start to completion.")
+	children := duration("pipelinerun_taskrun_duration_seconds", "How long the TaskRuns of PipelineRuns took in seconds, from start to completion.")
+	completed := r.counters(tektonPrefix+"taskrun_total", "TaskRuns that have completed.", nil, "status")
+	begin(completed, "success", "failed", "cancelled")
 	noop := r.noops("taskrun")
 	fellBack := r.make.NewCounter(prometheus.CounterOpts{
 		Name: "taskrun_entrypoint_fallbacks_total",
-		Help: "Pods that could not mount the entrypoint's image as a volume and were made again with an init container.",
+		Help: "Pods that could not mount the entrypoint's image as a volume and were recreated with an init container.",
 	})
-	begin(total, "success", "failed", "cancelled")
+	r.registry.MustRegister(dynamic(in.runningTaskRuns))
 	return taskrun.Trace{
 		Done: func(d taskrun.Done) {
-			status := endStatus(d)
-			total.WithLabelValues(status).Inc()
-			if d.PipelineRun != "" { // as in Tekton, where each is in one of the two
-				ofPipelines.WithLabelValues(status).Observe(d.Duration.Seconds())
-				return
+			run, seconds := in.names(d.Key), standalone
+			l := runLabels{
+				namespace: d.Key.Namespace, task: cmp.Or(d.Task, run.task()), taskRun: d.Key.Name,
+				status: runStatus(d.Status, d.Reason == string(crds.TaskRunReasonCancelled)), reason: d.Reason,
 			}
-			seconds.WithLabelValues(status).Observe(d.Duration.Seconds())
+			if d.PipelineRun != "" {
+				seconds, l.pipeline, l.pipelineRun = children, run.Labels[labelPipeline], d.PipelineRun
+				if l.pipeline == "" || l.pipeline == l.pipelineRun { // an embedded Pipeline is labelled with its run's name
+					l.pipeline = anonymous
+				}
+			}
+			seconds.observe(l, d.Duration.Seconds())
+			completed.WithLabelValues(l.status).Inc()
 		},
 		Noop:     func(types.NamespacedName) { noop.Inc() },
 		FellBack: func(types.NamespacedName, string) { fellBack.Inc() },
 	}
 }
 
-func endStatus(d taskrun.Done) string {
-	switch {
-	case d.Status == corev1.ConditionTrue:
-		return "success"
-	case d.Reason == string(crds.TaskRunReasonCancelled):
-		return "cancelled"
-	default:
-		return "failed"
+func (in Runs) runningTaskRuns(ch chan<- prometheus.Metric) {
+	cfg, keys := in.Settings(), in.byReason()
+	throttled := func(reason crds.TaskRunReason) counts {
+		if !cfg.ThrottleNamespace {
+			return total(len(keys[string(reason)]))
+		}
+		c := counts{}
+		for _, key := range keys[string(reason)] {
+			c[capped(runLabels{namespace: key.Namespace}, c, cfg.MaxSeries)]++
+		}
+		return c
 	}
+	total(in.Active.Count()).send(ch, "running_taskruns", "TaskRuns that have not completed.")
+	total(len(keys[string(crds.TaskRunReasonResolvingTaskRef)])).send(ch, "running_taskruns_waiting_on_task_resolution_count", "TaskRuns waiting for a resolver.")
+	throttled(crds.TaskRunReasonExceededResourceQuota).send(ch, "running_taskruns_throttled_by_quota", "TaskRuns whose pod exceeds a ResourceQuota.")
+	throttled(crds.TaskRunReasonExceededNodeResources).send(ch, "running_taskruns_throttled_by_node", "TaskRuns whose pod fits on no node.")
 }
 
-// RunningTaskRuns exports how many TaskRuns have not ended, as count says at
-// each scrape.
-func (r *Registry) RunningTaskRuns(count func() int) {
-	r.make.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "tekton_pipelines_controller_running_taskruns",
-		Help: "TaskRuns that have not ended.",
-	}, func() float64 { return float64(count()) })
+// PodLatency returns a handler that records how long a TaskRun's pod took to be scheduled.
+// The caller passes it one event for each pod.
+func (r *Registry) PodLatency(taskRuns Runs) func(indexer.Change) {
+	latency := r.family(&family{
+		name: "taskruns_pod_latency_milliseconds", help: "Time from pod creation to scheduling.",
+		buckets: []float64{5, 10, 25, 50, 100, 250, 500, 1000, 2500, 5000, 10000}, settings: taskRuns.Settings,
+	})
+	return func(c indexer.Change) {
+		owner, owned := c.New.Controller()
+		pod, err := wire.Decode[corev1.Pod](c.New)
+		if err != nil || !owned {
+			return
+		}
+		for _, condition := range pod.Status.Conditions {
+			if condition.Type == corev1.PodScheduled && condition.Status == corev1.ConditionTrue {
+				run := taskRuns.names(types.NamespacedName{Namespace: pod.Namespace, Name: owner.Name})
+				waited := max(0, condition.LastTransitionTime.Sub(pod.CreationTimestamp.Time))
+				latency.observe(runLabels{namespace: pod.Namespace, task: run.task(), taskRun: owner.Name}, float64(waited.Milliseconds()))
+			}
+		}
+	}
 }

@@ -10,11 +10,11 @@ import (
 func (r *Registry) Tracing() tracing.Trace {
 	delivered := r.make.NewCounter(prometheus.CounterOpts{
 		Name: "tracing_spans_delivered_total",
-		Help: "Spans that the collector has answered for.",
+		Help: "Spans acknowledged by the collector.",
 	})
 	dropped := r.make.NewCounterVec(prometheus.CounterOpts{
 		Name: "tracing_spans_dropped_total",
-		Help: "Spans that are lost: full, made faster than the collector takes them; undelivered, not taken though asked again; rejected, by the collector; forgotten, causes that waited with too many others.",
+		Help: "Spans dropped, by reason: full (export queue), undelivered (after retries), rejected (by the collector) or forgotten (too many pending causes).",
 	}, []string{"reason"})
 	begin(dropped, tracing.Full, tracing.Undelivered, tracing.Rejected, tracing.Forgotten)
 	return tracing.Trace{

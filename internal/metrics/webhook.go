@@ -23,7 +23,7 @@ func (r *Registry) Webhook() webhook.Trace {
 	}, []string{"webhook"})
 	handshakes := r.make.NewCounter(prometheus.CounterOpts{
 		Name: "webhook_tls_handshake_errors_total",
-		Help: "Connections to the webhook that ended before TLS was agreed on: by an API server that does not trust the certificate, or by whoever scans ports.",
+		Help: "Failed TLS handshakes, for example from an API server that does not trust the certificate.",
 	})
 	for _, path := range []string{webhook.PathDefault, webhook.PathValidate, webhook.PathConvert} {
 		requests.WithLabelValues(path, "200") // so that a rate has a beginning

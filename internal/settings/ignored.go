@@ -8,28 +8,19 @@ import "slices"
 func unserved() map[string]map[string][]string {
 	return map[string]map[string][]string{
 		FeatureFlags: {
-			"await-sidecar-readiness":                        {"true"},
-			"coschedule":                                     {"workspaces", "disabled"}, // nothing is tied to a node but by its claims
-			"disable-inline-spec":                            {},
-			"enable-artifacts":                               {"false"},
-			"enable-concise-resolver-syntax":                 {"false"},
-			"enable-kubernetes-sidecar":                      nil, // sidecars always are
-			"enable-step-actions":                            {"true"},
-			"enable-wait-exponential-backoff":                nil, // nothing waits by looking again
-			"enforce-nonfalsifiability":                      {"none"},
-			"require-git-ssh-secret-known-hosts":             {"false"},
-			"running-in-environment-with-injected-sidecars":  nil, // no step waits for them
-			"send-cloudevents-for-runs":                      nil, // there is no sink
-			"set-security-context":                           nil, // of our own containers: it is always set
-			"set-security-context-read-only-root-filesystem": nil,
-			"trusted-resources-verification-no-match-policy": {"ignore"},
+			"enable-concise-resolver-syntax":  {"false"},
+			"enable-step-actions":             {"true"},
+			"enable-tekton-oci-bundles":       nil, // Tekton ignores it too
+			"enable-wait-exponential-backoff": nil, // nothing waits by looking again
+		},
+		ConfigObservability: {
+			"metrics-protocol": {"prometheus"}, "metrics.backend-destination": {"prometheus"}, "metrics-endpoint": {}, "metrics-export-interval": nil,
+			"tracing-protocol": {"none"}, "tracing-endpoint": {}, "tracing-sampling-rate": nil,
+			"runtime-profiling": {"disabled"}, "runtime-export-interval": nil,
 		},
 		ConfigDefaults: {
-			"default-affinity-assistant-pod-template": {},
-			"default-cloud-events-sink":               {},
-			"default-maximum-resolution-timeout":      {"1m"},
-			"default-sidecar-log-polling-interval":    nil, // nobody polls
-			"default-step-ref-concurrency-limit":      nil, // they are in a cache
+			"default-sidecar-log-polling-interval": nil, // nobody polls
+			"default-step-ref-concurrency-limit":   nil, // internal/resolver has its own limits
 		},
 	}
 }

@@ -8,32 +8,34 @@ import (
 	"strings"
 	"time"
 
-	"sigs.k8s.io/yaml"
-
-	"millrace/internal/option"
+	"millrace/internal/config/option"
+	"millrace/internal/runs/coschedule"
+	"millrace/internal/trust"
 	"millrace/reconcile/taskrun"
 )
 
-// The two ConfigMaps.
+// The ConfigMaps that control runs.
 const (
 	FeatureFlags   = "feature-flags"
 	ConfigDefaults = "config-defaults"
 )
 
 // Names are those of the ConfigMaps.
-func Names() []string { return []string{FeatureFlags, ConfigDefaults} }
+func Names() []string {
+	return []string{FeatureFlags, ConfigDefaults, ConfigObservability, ConfigEvents}
+}
 
 // An Effect is when a change of a setting makes a difference, in words for people.
 type Effect string
 
 // What is frozen for whom: a run keeps what it began with, a pod what it was made with.
 const (
-	AtOnce   Effect = "at once, for runs at work as well"
-	NextRun  Effect = "for runs that start after it"
-	NextPod  Effect = "for pods that are made after it"
-	NextTask Effect = "for tasks of pipelines that begin after it"
-	Created  Effect = "for what is created after it, by the webhook"
-	Restart  Effect = "at the next start of the program"
+	AtOnce   Effect = "immediately"
+	NextRun  Effect = "for new runs"
+	NextPod  Effect = "for new pods"
+	NextTask Effect = "for new pipeline tasks"
+	Created  Effect = "at admission"
+	Restart  Effect = "after a restart"
 )
 
 // A Key is a setting that is served: a row of the table that the parser, the
@@ -58,38 +60,53 @@ func Keys() []Key { return new(Values).keys() }
 // keys is the table, of values that have their defaults then.
 func (v *Values) keys() []Key {
 	flags, defaults := FeatureFlags, ConfigDefaults
-	return []Key{
-		{flags, "enable-api-fields", NextRun, "with alpha, a task of a pipeline may be a pipeline; without, a pipeline that has one is refused", option.Choice(&v.APIFields, Beta, Alpha)},
-		{flags, "results-from", NextPod, "how results come from steps: in termination messages (4 KiB for a step, 12 KiB for a pod), or in the log of a sidecar", option.Choice(&v.ResultsFrom, taskrun.ResultsFromMessages, taskrun.ResultsFromLogs)},
-		{flags, "max-result-size", NextPod, "how many bytes one result may have, with results-from: sidecar-logs", option.Number(&v.MaxResultSize, 4096, 1, tooLarge-1)},
-		{flags, "enable-termination-message-compression", NextPod, "steps compress a termination message that would be too large", option.Boolean(&v.CompressMessages, false)},
-		{flags, "keep-pod-on-cancel", AtOnce, "the pod of a cancelled run is stopped, and stays with its logs", option.Boolean(&v.KeepPodOnCancel, false)},
-		{flags, "disable-creds-init", NextPod, "steps do not get the credentials of their ServiceAccount", option.Boolean(&v.DisableCredentials, false)},
-		{flags, "enable-provenance-in-status", NextRun, "status.provenance of a run says what it was made with", option.Boolean(&v.ProvenanceInStatus, true)},
-		{flags, "enable-param-enum", NextRun, "params may have an enum, and values are held to it; without, a task or pipeline that has one is refused", option.Boolean(&v.ParamEnum, false)},
-		{flags, "enable-cel-in-whenexpression", NextRun, "conditions may be in CEL; without, a task or pipeline that has one is refused", option.Boolean(&v.CEL, false)},
-		{flags, "enable-informer-cache-transforms", Restart, "managedFields and kubectl's last-applied annotation are cut from objects before they are cached", option.Boolean(&v.CacheTransforms, true)},
+	return append([]Key{
+		{flags, "enable-api-fields", NextRun, "alpha allows nested pipelines and breakpoints; stable rejects beta fields", choice(&v.APIFields, Beta, Alpha, Stable)},
+		{flags, "coschedule", NextRun, "which pods share a node: workspaces, pipelineruns, isolate-pipelinerun or disabled", choice(&v.Coschedule, coschedule.Workspaces, coschedule.PipelineRuns, coschedule.Isolate, coschedule.Disabled)},
+		{flags, "results-from", NextPod, "termination-message (4 KiB per step, 12 KiB per pod) or sidecar-logs", choice(&v.ResultsFrom, taskrun.ResultsFromMessages, taskrun.ResultsFromLogs)},
+		{flags, "max-result-size", NextPod, "maximum bytes per result with sidecar-logs", option.Number(&v.MaxResultSize, 4096, 1, tooLarge-1)},
+		{flags, "enable-termination-message-compression", NextPod, "compress termination messages that would exceed the limit", option.Boolean(&v.CompressMessages, false)},
+		{flags, "keep-pod-on-cancel", AtOnce, "stop the pod of a cancelled or timed-out run and keep its logs, instead of deleting it", option.Boolean(&v.KeepPodOnCancel, false)},
+		{flags, "await-sidecar-readiness", NextPod, "the first step waits until every sidecar is ready or has finished", option.Boolean(&v.AwaitSidecars, true)},
+		{flags, "running-in-environment-with-injected-sidecars", NextPod, "also wait for injected sidecars in tasks that declare none; false saves one API write per run", option.Boolean(&v.InjectedSidecars, true)},
+		{flags, "enable-kubernetes-sidecar", NextPod, "run sidecars as native Kubernetes sidecars, which start in order and restart", option.Boolean(&v.NativeSidecars, false)},
+		{flags, "disable-creds-init", NextPod, "do not give steps their ServiceAccount's credentials", option.Boolean(&v.DisableCredentials, false)},
+		{flags, "require-git-ssh-secret-known-hosts", NextPod, "fail runs with an SSH Secret that lacks known_hosts", option.Boolean(&v.RequireKnownHosts, false)},
+		{flags, "set-security-context", NextPod, "keep Millrace's containers non-root even in a root pod", option.Boolean(&v.SetSecurityContext, false)},
+		{flags, "set-security-context-read-only-root-filesystem", NextPod, "Millrace's containers are read-only with either value", option.Boolean(&v.ReadOnlyRoot, false)},
+		{flags, "enforce-nonfalsifiability", NextPod, "spire is unsupported and fails every TaskRun", choice(&v.Nonfalsifiability, "none", "spire")},
+		{flags, "trusted-resources-verification-no-match-policy", NextRun, "ignore, warn or fail if no VerificationPolicy matches", choice(&v.NoMatchPolicy, trust.NoMatchIgnore, trust.NoMatchWarn, trust.NoMatchFail)},
+		{flags, "disable-inline-spec", NextRun, "reject embedded specs in these kinds: taskrun, pipelinerun, pipeline", option.Of(&v.DisableInlineSpec, nil, "list", lowercaseWords, commas)},
+		{flags, "enable-artifacts", NextRun, "allow artifacts", option.Boolean(&v.Artifacts, false)},
+		{flags, "enable-provenance-in-status", NextRun, "record feature flags and the resolved source in status.provenance", option.Boolean(&v.ProvenanceInStatus, true)},
+		{flags, "enable-param-enum", NextRun, "allow and enforce enum on params", option.Boolean(&v.ParamEnum, false)},
+		{flags, "enable-cel-in-whenexpression", NextRun, "allow CEL in when expressions", option.Boolean(&v.CEL, false)},
+		{flags, "enable-informer-cache-transforms", Restart, "strip managedFields and kubectl's last-applied annotation before caching", option.Boolean(&v.CacheTransforms, true)},
 
-		{defaults, "default-timeout-minutes", NextRun, "how long a run may take that does not say; 0 for ever", option.Of(&v.DefaultTimeout, time.Hour, "minutes", minutes, printMinutes)},
-		{defaults, "default-service-account", NextPod, "the ServiceAccount of runs that name none; empty for what Kubernetes takes, which is default", option.Text(&v.DefaultServiceAccount, "")},
-		{defaults, "default-managed-by-label-value", NextPod, "the label app.kubernetes.io/managed-by of pods", option.Text(&v.ManagedByLabel, "tekton-pipelines")},
-		{defaults, "default-max-matrix-combinations-count", NextTask, "how many runs a matrix may make", option.Number(&v.MaxMatrix, 256, 1, math.MaxInt32)},
-		{defaults, "default-imagepullbackoff-timeout", AtOnce, "how long a run waits for an image that cannot be pulled, from its first failure; 0 for not at all", patience(&v.ImagePullBackOffTimeout)},
-		{defaults, "default-create-container-error-timeout", AtOnce, "the same for a container that cannot be created", patience(&v.CreateContainerErrorTimeout)},
-		{defaults, "default-resolver-type", Created, "the resolver of references that name neither an object nor a resolver", option.Text(&v.DefaultResolver, "")},
-		{defaults, "default-forbidden-env", NextPod, "variables that pod templates must not set, separated by commas", option.Of(&v.ForbiddenEnv, nil, "list", words, commas)},
-		{defaults, "default-pod-template", NextPod, "what pods get where the pod template of a run leaves it out, field by field", document(&v.PodTemplate)},
-		{defaults, "default-container-resource-requirements", NextPod, "resources of containers that have none, by container name, by prefix-NAME, or by default", document(&v.ContainerResources)},
-		{defaults, "default-task-run-workspace-binding", NextPod, "what workspaces get that a task needs and its run does not bind", document(&v.WorkspaceBinding)},
-	}
+		{defaults, "default-timeout-minutes", NextRun, "timeout of runs that specify none; 0 disables it", option.Of(&v.DefaultTimeout, time.Hour, "minutes", minutes, printMinutes)},
+		{defaults, "default-service-account", NextPod, "ServiceAccount of runs that specify none; empty means default", option.Text(&v.DefaultServiceAccount, "")},
+		{defaults, "default-managed-by-label-value", NextPod, "value of the app.kubernetes.io/managed-by label", option.Text(&v.ManagedByLabel, "tekton-pipelines")},
+		{defaults, "default-max-matrix-combinations-count", NextTask, "maximum runs per matrix", option.Number(&v.MaxMatrix, 256, 1, math.MaxInt32)},
+		{defaults, "default-imagepullbackoff-timeout", AtOnce, "how long to wait after the first image pull failure; 0 fails immediately", patience(&v.ImagePullBackOffTimeout)},
+		{defaults, "default-create-container-error-timeout", AtOnce, "how long to wait after a container creation error; 0 fails immediately", patience(&v.CreateContainerErrorTimeout)},
+		{defaults, "default-maximum-resolution-timeout", AtOnce, "time limit for resolving one reference", duration(&v.ResolutionTimeout, time.Minute)},
+		{defaults, "default-resolver-type", Created, "resolver for references without a name or resolver", option.Text(&v.DefaultResolver, "")},
+		{defaults, "default-forbidden-env", NextPod, "comma-separated environment variables that pod templates must not set", option.Of(&v.ForbiddenEnv, nil, "list", words, commas)},
+		{defaults, "default-pod-template", NextPod, "defaults for fields that a run's pod template omits", document(&v.PodTemplate)},
+		{defaults, "default-affinity-assistant-pod-template", NextRun, "pod template defaults for affinity assistants", document(&v.AssistantTemplate)},
+		{defaults, "default-container-resource-requirements", NextPod, "resources for containers without any, keyed by container name, prefix-NAME or default", document(&v.ContainerResources)},
+		{defaults, "default-task-run-workspace-binding", NextPod, "binding for required workspaces that a run leaves unbound", document(&v.WorkspaceBinding)},
+	}, v.observabilityKeys()...)
 }
 
 // tooLarge is the bound that Tekton has for results: what is larger than an object can
 // be is no limit that anybody means.
 const tooLarge = 1572864
 
-func patience(to *time.Duration) option.Value {
-	return option.Of(to, 0, "duration", func(text string) (time.Duration, error) {
+func patience(to *time.Duration) option.Value { return duration(to, 0) }
+
+func duration(to *time.Duration, byDefault time.Duration) option.Value {
+	return option.Of(to, byDefault, "duration", func(text string) (time.Duration, error) {
 		d, err := time.ParseDuration(text)
 		if err != nil || d < 0 {
 			return 0, errors.New("want a duration of 0 or more, as 90s or 1h30m")
@@ -124,21 +141,3 @@ func words(text string) ([]string, error) {
 }
 
 func commas(words []string) string { return strings.Join(words, ",") }
-
-// document is YAML, in which a field that nobody knows would be passed over.
-func document[T any](to *T) option.Value {
-	var none T
-	parse := func(text string) (value T, err error) {
-		if err = yaml.UnmarshalStrict([]byte(text), &value); err != nil {
-			return none, fmt.Errorf("want the YAML of %T: %w", none, err)
-		}
-		return value, nil
-	}
-	return option.Of(to, none, "YAML", parse, func(value T) string {
-		text, err := yaml.Marshal(value)
-		if err != nil || string(text) == "null\n" {
-			return ""
-		}
-		return string(text)
-	})
-}

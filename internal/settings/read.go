@@ -2,6 +2,7 @@ package settings
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 	"strings"
 
@@ -60,8 +61,9 @@ func read(from map[string]configMap, good last) reading {
 		at := id{k.ConfigMap, k.Name}
 		served[at] = true
 		given, seen := from[k.ConfigMap]
-		text := strings.TrimSpace(given.data[k.Name])
+		text := trim(k, given.data[k.Name])
 		if err := set(k, text); err != nil {
+			good.tolerate(k, text, err)
 			before, had := good[at]
 			_ = set(k, before) // which it took then
 			all = append(all, Complaint{ConfigMap: k.ConfigMap, Key: k.Name, Value: text, UID: given.uid, Fault: Invalid, Wants: err.Error(), InForce: k.Text(), NeverGood: !had})
@@ -86,6 +88,16 @@ func read(from map[string]configMap, good last) reading {
 	})
 	r.complaints = all
 	return r
+}
+
+// tolerate gives a key a last good value if Tekton starts with its rejected text.
+func (good last) tolerate(k Key, text string, err error) {
+	at := id{k.ConfigMap, k.Name}
+	if errors.Is(err, errPartlyApplied) {
+		good[at] = text
+	} else if _, had := good[at]; !had && tektonStartsWith(k, text) {
+		good[at] = ""
+	}
 }
 
 // set sets a key, of which an empty text is the default.

@@ -1,5 +1,5 @@
-// Package settings is what the administrator of the cluster says in Tekton's two
-// ConfigMaps, feature-flags and config-defaults, as far as it is served.
+// Package settings is what the administrator of the cluster says in Tekton's
+// ConfigMaps (see Names), as far as it is served.
 //
 //	              ┌ a chain for each ConfigMap ────────────────┐
 //	API server ──▶│ reflector ──▶ fifo ──▶ indexer ──▶ handler │──Take──▶ Settings ──Now──▶ each reconcile,
@@ -13,7 +13,7 @@
 //
 // # What it promises
 //
-//  1. Values are one moment of both ConfigMaps: they are made whole, and not changed
+//  1. Values are one moment of all ConfigMaps: they are made whole, and not changed
 //     any more. (TestValuesAreOneMoment)
 //  2. A key that is not there, or is empty, has Tekton's default, and so has every key
 //     of a ConfigMap that is gone. (TestWithoutConfigMapsThereAreTektonsDefaults,
@@ -22,6 +22,7 @@
 //     changes nothing about other keys. (TestAWrongValueLeavesTheLastGoodOne)
 //  4. A key that has had no good value since the program began is waited for: Good is
 //     closed when every key has had one, and not before. (TestWhatWasNeverGoodIsWaitedFor)
+//     A value that Tekton starts with is never waited for. (TestValuesValidInTektonStart)
 //  5. What is wrong, or makes no difference, is told once, and once more if it comes
 //     again after it was put right; so is that it was. (TestEachComplaintIsToldOnce)
 //  6. Tekton's own ConfigMaps, which have every key with its default, are no reason for
@@ -66,17 +67,17 @@ type Settings struct {
 	good  chan struct{}
 
 	mu sync.Mutex
-	// seen are both ConfigMaps, each from the first Take on.
+	// seen are the ConfigMaps, each from the first Take on.
 	seen map[string]configMap
 	// last have an entry for each key that has had a good value.
 	last last
-	// read is what both come to; its complaints were told, and are not righted.
+	// read is what they come to; its complaints were told, and are not righted.
 	read reading
 }
 
 // New returns settings that are the defaults, until Take says otherwise.
 func New(trace Trace) *Settings {
-	s := &Settings{trace: trace, good: make(chan struct{}), seen: map[string]configMap{}, last: last{}}
+	s := &Settings{trace: trace, good: make(chan struct{}), seen: map[string]configMap{}, last: initialValues()}
 	s.read = read(nil, last{})
 	s.now.Store(s.read.values)
 	return s
@@ -85,7 +86,7 @@ func New(trace Trace) *Settings {
 // Now are the settings of the moment. The caller must not change them.
 func (s *Settings) Now() *Values { return s.now.Load() }
 
-// Good is closed when both ConfigMaps were taken and each key has had a good value.
+// Good is closed when each key has had a good value.
 func (s *Settings) Good() <-chan struct{} { return s.good }
 
 // InForce are the values of the moment as text, in the order of Keys.
@@ -139,7 +140,7 @@ func (s *Settings) openLocked() {
 	select {
 	case <-s.good:
 	default:
-		if len(s.seen) == len(Names()) && len(s.last) == len(Keys()) {
+		if len(s.last) == len(Keys()) {
 			close(s.good)
 		}
 	}

@@ -82,12 +82,12 @@ func TestSettingsAreRead(t *testing.T) {
 		"default-timeout-minutes": "5", "default-service-account": "builder", "default-managed-by-label-value": "us", "default-max-matrix-combinations-count": "12",
 		"default-imagepullbackoff-timeout": "2m", "default-create-container-error-timeout": "3m", "default-forbidden-env": "A, B\nC",
 	})
-	if c.ResultsFrom != taskrun.ResultsFromLogs || c.MaxResultSize != 8192 || !c.KeepPodOnCancel || !c.DisableCredentials || !c.CompressMessages || !c.ParamEnum || !c.CEL || c.Provenance != nil ||
+	if c.ResultsFrom != taskrun.ResultsFromLogs || c.MaxResultSize != 8192 || !c.KeepPodOnCancel || !c.DisableCredentials || !c.CompressMessages || !c.ParamEnum || !c.CEL || c.Provenance != nil || !c.OmitRefSource ||
 		c.DefaultTimeout != 5*time.Minute || c.DefaultServiceAccount != "builder" || c.ManagedByLabel != "us" ||
 		c.ImagePullBackOffTimeout != 2*time.Minute || c.CreateContainerErrorTimeout != 3*time.Minute || len(c.ForbiddenEnv) != 3 {
 		t.Errorf("%+v", c)
 	}
-	if !p.ParamEnum || !p.CEL || p.DefaultTimeout != 5*time.Minute || p.MaxMatrix != 12 || p.Provenance != nil {
+	if !p.ParamEnum || !p.CEL || p.DefaultTimeout != 5*time.Minute || p.MaxMatrix != 12 || p.Provenance != nil || !p.OmitRefSource {
 		t.Errorf("%+v", p)
 	}
 	if len(complaints) > 0 {
@@ -238,15 +238,15 @@ func TestOneConfigMapIsNotAll(t *testing.T) {
 func TestEachComplaintIsToldOnce(t *testing.T) {
 	var d diary
 	s := settings.New(d.trace())
-	wrong := map[string]string{"enable-artifacts": "true", "enable-magic": "true", "max-result-size": "many"}
+	wrong := map[string]string{"enable-concise-resolver-syntax": "true", "enable-magic": "true", "max-result-size": "many"}
 	for range 3 {
 		s.Take(settings.FeatureFlags, "1", wrong)
 	}
-	d.told(t, `feature-flags: enable-artifacts: "true" is not served`, `feature-flags: enable-magic: "true" is not known`, `feature-flags: max-result-size: "many" is not valid`)
-	s.Take(settings.FeatureFlags, "1", map[string]string{"enable-artifacts": "false", "enable-magic": "true", "max-result-size": "few"})
-	d.told(t, `feature-flags: enable-artifacts is right`, `feature-flags: max-result-size is right`, `feature-flags: max-result-size: "few" is not valid`)
+	d.told(t, `feature-flags: enable-concise-resolver-syntax: "true" is not served`, `feature-flags: enable-magic: "true" is not known`, `feature-flags: max-result-size: "many" is not valid`)
+	s.Take(settings.FeatureFlags, "1", map[string]string{"enable-concise-resolver-syntax": "false", "enable-magic": "true", "max-result-size": "few"})
+	d.told(t, `feature-flags: enable-concise-resolver-syntax is right`, `feature-flags: max-result-size is right`, `feature-flags: max-result-size: "few" is not valid`)
 	s.Take(settings.FeatureFlags, "1", wrong)
-	d.told(t, `feature-flags: max-result-size is right`, `feature-flags: enable-artifacts: "true" is not served`, `feature-flags: max-result-size: "many" is not valid`)
+	d.told(t, `feature-flags: max-result-size is right`, `feature-flags: enable-concise-resolver-syntax: "true" is not served`, `feature-flags: max-result-size: "many" is not valid`)
 }
 
 // A setting that makes no difference is complained of by its name. One whose value
@@ -254,13 +254,13 @@ func TestEachComplaintIsToldOnce(t *testing.T) {
 func TestSettingsThatMakeNoDifferenceAreNamed(t *testing.T) {
 	_, _, complaints := of(map[string]string{
 		"_example": "words", "keep-pod-on-cancel": "true", "coschedule": "workspaces", "enable-api-fields": "stable",
-		"enable-artifacts": "true", "disable-inline-spec": "", "enable-kubernetes-sidecar": "true", "enable-magic": "true",
+		"enable-concise-resolver-syntax": "true", "disable-inline-spec": "", "enable-kubernetes-sidecar": "true", "enable-magic": "true",
 	}, map[string]string{"default-cloud-events-sink": "http://here", "default-max-matrix-combinations-count": "256", "default-timeout-minuets": "5"})
 	keys := make([]string, len(complaints))
 	for i, c := range complaints {
 		keys[i] = c.Key
 	}
-	if want := []string{"enable-api-fields", "enable-artifacts", "enable-magic", "default-cloud-events-sink", "default-timeout-minuets"}; !slices.Equal(keys, want) {
+	if want := []string{"enable-concise-resolver-syntax", "enable-magic", "default-timeout-minuets"}; !slices.Equal(keys, want) {
 		t.Errorf("complains of %v, want %v", keys, want)
 	}
 }

@@ -1,11 +1,14 @@
 package settings
 
 import (
+	"maps"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/internal/runs/coschedule"
+	"millrace/internal/trust"
 	"millrace/reconcile/pipelinerun"
 	"millrace/reconcile/taskrun"
 	"millrace/transform"
@@ -16,14 +19,25 @@ import (
 type Values struct {
 	// Of feature-flags.
 	APIFields          APIFields
+	Coschedule         string
 	ResultsFrom        taskrun.ResultsFrom
 	MaxResultSize      int
 	CompressMessages   bool
 	KeepPodOnCancel    bool
+	AwaitSidecars      bool
+	InjectedSidecars   bool
+	NativeSidecars     bool
 	DisableCredentials bool
 	ParamEnum          bool
 	CEL                bool
 	ProvenanceInStatus bool
+	Artifacts          bool
+	DisableInlineSpec  []string
+	RequireKnownHosts  bool
+	SetSecurityContext bool
+	ReadOnlyRoot       bool
+	Nonfalsifiability  string
+	NoMatchPolicy      trust.NoMatchPolicy
 	CacheTransforms    bool
 
 	// Of config-defaults.
@@ -32,34 +46,50 @@ type Values struct {
 	ManagedByLabel              string
 	MaxMatrix                   int
 	DefaultResolver             string
+	ResolutionTimeout           time.Duration
 	ImagePullBackOffTimeout     time.Duration
 	CreateContainerErrorTimeout time.Duration
 	ForbiddenEnv                []string
 	PodTemplate                 *crds.PodTemplate
+	AssistantTemplate           *coschedule.Template
 	ContainerResources          map[string]corev1.ResourceRequirements
 	WorkspaceBinding            *crds.WorkspaceBinding
+
+	Metrics Metrics
+	Events  Events
 }
 
 // APIFields are which fields of Tekton's API may be used.
 type APIFields string
 
-// Beta are all but pipelines as tasks of pipelines, whatever Tekton calls alpha; Alpha
-// are those, too.
+// The values of enable-api-fields. Each allows the fields of the one before it.
 const (
-	Beta  APIFields = "beta"
-	Alpha APIFields = "alpha"
+	Stable APIFields = "stable"
+	Beta   APIFields = "beta"
+	Alpha  APIFields = "alpha"
 )
 
 // TaskRuns fills in what the settings say about TaskRuns.
 func (v *Values) TaskRuns(c *taskrun.Config) {
+	c.ResolutionTimeout = v.ResolutionTimeout
 	c.ResultsFrom = v.ResultsFrom
 	c.MaxResultSize = v.MaxResultSize
 	c.CompressMessages = v.CompressMessages
 	c.KeepPodOnCancel = v.KeepPodOnCancel
+	c.SkipSidecarReadiness = !v.AwaitSidecars
+	c.NoInjectedSidecars = !v.InjectedSidecars
+	c.NativeSidecars = v.NativeSidecars
 	c.DisableCredentials = v.DisableCredentials
+	c.RequireKnownHosts = v.RequireKnownHosts
+	c.RequireSPIRE = v.Nonfalsifiability == "spire"
+	c.SetSecurityContext = v.SetSecurityContext
+	c.Alpha = v.APIFields == Alpha
 	c.ParamEnum = v.ParamEnum
 	c.CEL = v.CEL
-	c.Provenance = v.provenance()
+	c.Stable = v.APIFields == Stable
+	c.Artifacts = v.Artifacts
+	c.DisableInlineSpec = v.DisableInlineSpec
+	c.Provenance, c.OmitRefSource = v.provenance(), !v.ProvenanceInStatus
 	c.DefaultTimeout = v.DefaultTimeout
 	c.DefaultServiceAccount = v.DefaultServiceAccount
 	c.ManagedByLabel = v.ManagedByLabel
@@ -73,12 +103,18 @@ func (v *Values) TaskRuns(c *taskrun.Config) {
 
 // PipelineRuns fills in what they say about PipelineRuns.
 func (v *Values) PipelineRuns(c *pipelinerun.Config) {
+	c.ResolutionTimeout = v.ResolutionTimeout
 	c.Alpha = v.APIFields == Alpha
 	c.ParamEnum = v.ParamEnum
 	c.CEL = v.CEL
-	c.Provenance = v.provenance()
+	c.Stable = v.APIFields == Stable
+	c.Artifacts = v.Artifacts
+	c.DisableInlineSpec = v.DisableInlineSpec
+	c.Provenance, c.OmitRefSource = v.provenance(), !v.ProvenanceInStatus
 	c.DefaultTimeout = v.DefaultTimeout
+	c.Coschedule.Mode, c.Coschedule.Template = v.Coschedule, v.AssistantTemplate
 	c.MaxMatrix = v.MaxMatrix
+	c.ManagedByLabel = v.ManagedByLabel
 }
 
 // Transform is what is cut from objects before they are kept.
@@ -89,19 +125,41 @@ func (v *Values) Transform() transform.Func {
 	return transform.Chain()
 }
 
-// provenance is what the status of a run says it was made with: Tekton's flags, by the
-// names that they have there, as far as they are served; nil where it is to say nothing.
+// provenance returns the feature flags for a run's status under Tekton's keys, or
+// nil if that is disabled. As in Tekton, flags that are off are omitted.
 func (v *Values) provenance() *crds.Provenance {
 	if !v.ProvenanceInStatus {
 		return nil
 	}
-	return &crds.Provenance{FeatureFlags: map[string]any{
-		"enableProvenanceInStatus":  true,
-		"maxResultSize":             v.MaxResultSize,
-		"resultExtractionMethod":    string(v.ResultsFrom),
-		"disableCredsInit":          v.DisableCredentials,
-		"keepPodOnCancel":           v.KeepPodOnCancel,
-		"enableParamEnum":           v.ParamEnum,
-		"enableCELInWhenExpression": v.CEL,
-	}}
+	flags := map[string]any{
+		"awaitSidecarReadiness":               v.AwaitSidecars,
+		"coschedule":                          v.Coschedule,
+		"disableCredsInit":                    v.DisableCredentials,
+		"enableAPIFields":                     string(v.APIFields),
+		"enableCELInWhenExpression":           v.CEL,
+		"enableKeepPodOnCancel":               v.KeepPodOnCancel,
+		"enableKubernetesSidecar":             v.NativeSidecars,
+		"enableParamEnum":                     v.ParamEnum,
+		"enableProvenanceInStatus":            true,
+		"enableTerminationMessageCompression": v.CompressMessages,
+		"maxResultSize":                       v.MaxResultSize,
+		"resultExtractionMethod":              string(v.ResultsFrom),
+		"runningInEnvWithInjectedSidecars":    v.InjectedSidecars,
+
+		"disableInlineSpec":                        commas(v.DisableInlineSpec),
+		"enableArtifacts":                          v.Artifacts,
+		"enforceNonfalsifiability":                 v.Nonfalsifiability,
+		"requireGitSSHSecretKnownHosts":            v.RequireKnownHosts,
+		"sendCloudEventsForRuns":                   v.Events.CustomRuns,
+		"setSecurityContext":                       v.SetSecurityContext,
+		"setSecurityContextReadOnlyRootFilesystem": v.ReadOnlyRoot,
+		"verificationNoMatchPolicy":                string(v.NoMatchPolicy),
+
+		// Tekton's defaults for flags that cannot be changed here.
+	}
+	maps.DeleteFunc(flags, func(_ string, value any) bool {
+		on, isBool := value.(bool)
+		return isBool && !on || value == ""
+	})
+	return &crds.Provenance{FeatureFlags: flags}
 }

@@ -153,11 +153,11 @@ func trusted(file string) (*tls.Config, error) {
 	}
 	pem, err := os.ReadFile(file)
 	if err != nil {
-		return nil, fmt.Errorf("authorities of the collector: %w", err)
+		return nil, fmt.Errorf("CA certificates for the collector: %w", err)
 	}
 	roots := x509.NewCertPool()
 	if !roots.AppendCertsFromPEM(pem) {
-		return nil, fmt.Errorf("authorities of the collector: %s holds no certificate", file)
+		return nil, fmt.Errorf("CA certificates for the collector: %s holds no certificate", file)
 	}
 	return &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: roots}, nil
 }

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"net/http"
 
+	"millrace/internal/testing/tracetest"
 	"millrace/internal/tracing"
-	"millrace/internal/tracing/tracetest"
 	"millrace/reflector"
 )
 

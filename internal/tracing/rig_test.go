@@ -17,7 +17,7 @@ import (
 	"millrace/fifo"
 	"millrace/handler"
 	"millrace/indexer"
-	"millrace/internal/tracing/tracetest"
+	"millrace/internal/testing/tracetest"
 	"millrace/reconcile"
 	"millrace/wire"
 	"millrace/workqueue"

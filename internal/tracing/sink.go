@@ -118,8 +118,8 @@ func (s *sink) send(ctx context.Context) {
 func (s *sink) say(ctx context.Context, err error) {
 	log := klog.FromContext(ctx)
 	if err != nil {
-		log.Info("Spans are not delivered, and dropped", "err", err)
+		log.Info("Cannot export spans; dropping them", "err", err)
 		return
 	}
-	log.Info("Spans are delivered again")
+	log.Info("Span export recovered")
 }

@@ -18,7 +18,7 @@ import (
 	sdktest "go.opentelemetry.io/otel/sdk/trace/tracetest"
 	"go.opentelemetry.io/otel/trace"
 
-	"millrace/internal/tracing/tracetest"
+	"millrace/internal/testing/tracetest"
 )
 
 // exporter is one whose collector is what a test says.

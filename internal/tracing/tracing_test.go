@@ -17,7 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/tracing/tracetest"
+	"millrace/internal/testing/tracetest"
 	"millrace/reconcile"
 	"millrace/reconcile/pipelinerun"
 	"millrace/reconcile/taskrun"
@@ -540,7 +540,7 @@ func TestAConfigThatCannotBeReadIsRefused(t *testing.T) {
 		`endpoint "collector:4318": want http://`: {Endpoint: "collector:4318"},
 		`endpoint "ftp://x": want http://`:        {Endpoint: "ftp://x"},
 		`headers for the collector: open`:         {Endpoint: "http://x", HeadersFile: "/nowhere"},
-		`authorities of the collector: open`:      {Endpoint: "http://x", CertificateFile: "/nowhere"},
+		`CA certificates for the collector: open`: {Endpoint: "http://x", CertificateFile: "/nowhere"},
 		`endpoint "x/y": want http://`:            {Endpoint: "http://x", TracesEndpoint: "x/y"},
 		`resource attributes: pair 2: want name=`: {Endpoint: "http://x", ResourceAttributes: "a=b,c"},
 		`headers for the collector: pair 1: want`: {Endpoint: "http://x", Headers: "Bearer s3cret"},

@@ -118,18 +118,18 @@ function resource(r) {
   const events = per(r, then, (x) => x.added + x.modified + x.deleted);
   const decodes = per(r, then, "decodes"), asks = now.controllers.map((c) => [c.name, per(c, earlier("controllers", c.name), (x) => x.asked[r.name] || 0)]).filter(([c]) => now.controllers.find((x) => x.name === c).asked[r.name]);
   const hit = r.decodes > 0 ? 100 * Math.max(0, 1 - r.unpacks / r.decodes) : null;
-  const heard = r.state === "watching" ? [[`events ${rate(events)}`], [`heard ${r.lastEvent < 0 ? "—" : seconds(r.lastEvent) + " ago"}`, "faint"]]
-    : r.retryIn > 0 ? [[`again in ${seconds(r.retryIn)}`], [`${count(r.failures)} failed`, "faint"]]
+  const heard = r.state === "watching" ? [[`events ${rate(events)}`], [`last ${r.lastEvent < 0 ? "—" : seconds(r.lastEvent) + " ago"}`, "faint"]]
+    : r.retryIn > 0 ? [[`retry in ${seconds(r.retryIn)}`], [`${count(r.failures)} failed`, "faint"]]
     : [[`events ${rate(events)}`], [`for ${seconds(r.inState)}`, "faint"]];
   const late = r.oldest > 5 ? "bad" : r.oldest > .5 ? "care" : "";
   const boxes = [
     { title: "REFLECTOR", tone: tone === "well" ? "" : tone, lines: [[`${mark} ${r.state}`, "strong " + tone], ...heard] },
-    { title: "FIFO", tone: late, lines: [[`${count(r.backlog)} waiting`, r.backlog ? "strong" : ""], [r.backlog ? `oldest ${seconds(r.oldest)}` : "nothing waits", late || "faint"]] },
-    { title: "STORE", lines: [[`${terse(count(r.plainObjects))} plain ${terse(bytes(r.plainBytes))}`], [`${terse(count(r.packedObjects))} packed ${terse(bytes(r.packedBytes))}`], [`cut away ${terse(bytes(r.savedBytes))}`, "faint"]], bar: [["plain", r.plainBytes], ["packed", r.packedBytes]] },
-    { title: "READERS, QUEUES", lines: [[`decodes ${rate(decodes)}`], [hit === null ? "no reads yet" : `hits ${hit.toFixed(hit > 99 && hit < 100 ? 1 : 0)} %`, "faint"], ...(asks.length ? asks.slice(0, 2).map(([c, n]) => [`→ ${c} ${rate(n)}`, n > 0 ? "flow" : "faint"]) : [["wakes nobody", "faint"]])] },
+    { title: "FIFO", tone: late, lines: [[`${count(r.backlog)} waiting`, r.backlog ? "strong" : ""], [r.backlog ? `oldest ${seconds(r.oldest)}` : "empty", late || "faint"]] },
+    { title: "STORE", lines: [[`${terse(count(r.plainObjects))} raw ${terse(bytes(r.plainBytes))}`], [`${terse(count(r.packedObjects))} zstd ${terse(bytes(r.packedBytes))}`], [`stripped ${terse(bytes(r.savedBytes))}`, "faint"]], bar: [["plain", r.plainBytes], ["packed", r.packedBytes]] },
+    { title: "READERS, QUEUES", lines: [[`decodes ${rate(decodes)}`], [hit === null ? "no reads yet" : `hits ${hit.toFixed(hit > 99 && hit < 100 ? 1 : 0)} %`, "faint"], ...(asks.length ? asks.slice(0, 2).map(([c, n]) => [`→ ${c} ${rate(n)}`, n > 0 ? "flow" : "faint"]) : [["no enqueues", "faint"]])] },
   ];
   const flows = [events, events, Math.max(decodes || 0, ...asks.map(([, n]) => n || 0))];
-  const label = `${r.name}: ${r.state}${r.why ? ", " + r.why : ""}; ${r.backlog} waiting; ${r.plainObjects} objects plain in ${bytes(r.plainBytes)}, ${r.packedObjects} packed in ${bytes(r.packedBytes)}; events ${rate(events)}, decodes ${rate(decodes)}`;
+  const label = `${r.name}: ${r.state}${r.why ? ", " + r.why : ""}; ${r.backlog} waiting; ${r.plainObjects} objects uncompressed in ${bytes(r.plainBytes)}, ${r.packedObjects} compressed in ${bytes(r.packedBytes)}; events ${rate(events)}, decodes ${rate(decodes)}`;
   return { label, boxes, flows, note: r.why ? `${r.why}` : "", side: r.resourceVersion ? `at ${r.resourceVersion}` : "" };
 }
 
@@ -140,13 +140,13 @@ function controller(c) {
   const asked = per(c, then, (x) => sum(x.asked)), dropped = per(c, then, (x) => sum(x.dropped)), runs = per(c, then, "runs"), failed = per(c, then, "failed");
   const full = c.workers > 0 && c.busy === c.workers, shared = sum(c.asked) ? 100 * c.shared / sum(c.asked) : 0;
   const boxes = [
-    { title: "HANDLERS", lines: [[`asks ${rate(asked)}`], [`shared ${shared.toFixed(0)} %`, "faint"], [`dropped ${rate(dropped)}`, "faint"]] },
+    { title: "HANDLERS", lines: [[`enqueues ${rate(asked)}`], [`merged ${shared.toFixed(0)} %`, "faint"], [`dropped ${rate(dropped)}`, "faint"]] },
     { title: "QUEUE", tone: c.ready + c.dirty > 1000 ? "care" : "", lines: [[`${count(c.ready + c.dirty)} ready`, c.ready ? "strong" : ""], [`${count(c.waiting)} waiting`], [`${count(c.backingOff)} backing off`, c.backingOff ? "care" : "faint"]], bar: [["busy", c.ready + c.dirty], ["packed", c.waiting], ["care", c.backingOff]] },
     { title: `WORKERS ${c.busy}/${c.workers}`, tone: full ? "care" : "", dots: { n: c.workers, busy: c.busy }, lines: [["", ""], c.workers > 16 ? ["", ""] : [c.busy ? `longest ${seconds(c.longest)}` : "all idle", "faint"], [`waited ${seconds(c.waited)}`, "faint"]] },
-    { title: "RESULTS", tone: failed > 0 ? "care" : "", lines: [[`runs ${rate(runs)}`], [`failed ${rate(failed)}`, failed > 0 ? "care" : "faint"], [c.panicked ? `${count(c.panicked)} panics` : `${count(c.runs)} in all`, c.panicked ? "bad" : "faint"]] },
+    { title: "RESULTS", tone: failed > 0 ? "care" : "", lines: [[`reconciles ${rate(runs)}`], [`failed ${rate(failed)}`, failed > 0 ? "care" : "faint"], [c.panicked ? `${count(c.panicked)} panics` : `${count(c.runs)} in all`, c.panicked ? "bad" : "faint"]] },
   ];
-  const label = `${c.name}: ${c.ready + c.dirty} ready, ${c.waiting} waiting, ${c.backingOff} backing off; ${c.busy} of ${c.workers} workers busy; runs ${rate(runs)}, failed ${rate(failed)}`;
-  return { label, boxes, flows: [asked, runs, runs], side: `remembers ${count(c.memory.keys)} keys in ${bytes(c.memory.bytes)}`, note: "" };
+  const label = `${c.name}: ${c.ready + c.dirty} ready, ${c.waiting} waiting, ${c.backingOff} backing off; ${c.busy} of ${c.workers} workers busy; reconciles ${rate(runs)}, failed ${rate(failed)}`;
+  return { label, boxes, flows: [asked, runs, runs], side: `history of ${count(c.memory.keys)} keys in ${bytes(c.memory.bytes)}`, note: "" };
 }
 
 // panel finds the part of the page for a chain or queue, or makes it.
@@ -184,7 +184,7 @@ function hottest(p, c) {
     list = document.createElement("div");
     list.className = "keys";
     list.setAttribute("role", "group");
-    list.setAttribute("aria-label", `hottest keys of ${c.name}`);
+    list.setAttribute("aria-label", `busiest keys of ${c.name}`);
     p.append(list);
   }
   const there = new Map([...list.children].map((b) => [b.dataset.key, b]));
@@ -213,7 +213,7 @@ function keyButton(name, key) {
 function alarms() {
   const list = [];
   for (const c of now.controllers) {
-    for (const a of c.alarms || []) list.push([`${c.name} ${a.key}`, a.kind, `${a.key} of ${c.name}: ${a.runs} runs in a row, held back for ${seconds(a.delay)}${a.error ? ": " + a.error : ""}`, "", c.name, a.key]);
+    for (const a of c.alarms || []) list.push([`${c.name} ${a.key}`, a.kind, `${a.key} of ${c.name}: ${a.runs} consecutive reconciles, delayed for ${seconds(a.delay)}${a.error ? ": " + a.error : ""}`, "", c.name, a.key]);
     if (c.alarmed > (c.alarms || []).length) list.push([c.name + " more", "and", `${c.alarmed - c.alarms.length} more of ${c.name}`, ""]);
   }
   for (const r of now.resources) {
@@ -292,16 +292,16 @@ function report(r) {
   $("report").hidden = false;
   $("hint").hidden = true;
   $("report-title").textContent = `${r.controller} ${r.key}`;
-  const q = r.queue, facts = [["queue", q.state + (q.failures ? `, ${q.failures} failures in a row` : "") + (q.ahead ? ", ahead in its namespace" : "") + (q.low ? ", low lane" : "")]];
+  const q = r.queue, facts = [["queue", q.state + (q.failures ? `, ${q.failures} failures in a row` : "") + (q.ahead ? ", ahead in its namespace" : "") + (q.low ? ", low priority" : "")]];
   if (q.due) facts.push(["due", `${clock(q.due)}, in ${seconds(Math.max(0, (Date.parse(q.due) - Date.parse(r.now)) / 1000))}`]);
   if (r.object.cached) facts.push(["object", `${r.object.resource}, version ${r.object.resourceVersion}, ${bytes(r.object.bytes)} ${r.object.tier}`]);
   else facts.push(["object", `${r.object.resource}: not in the cache`]);
   if (r.quarantine) facts.push(["quarantine", r.quarantine.error]);
-  if (r.alarm) facts.push(["alarm", `${r.alarm.kind}: ${r.alarm.runs} runs in a row ${r.alarm.error || ""}`]);
-  if (q.running) facts.push(["runs for", because(q.running)]);
-  if (q.next) facts.push(["next for", because(q.next)]);
-  if (r.because) facts.push(["last for", because(r.because)]);
-  facts.push(["runs", `${r.runs}, about ${r.perMinute.toFixed(1)} a minute`]);
+  if (r.alarm) facts.push(["alarm", `${r.alarm.kind}: ${r.alarm.runs} consecutive reconciles ${r.alarm.error || ""}`]);
+  if (q.running) facts.push(["current cause", because(q.running)]);
+  if (q.next) facts.push(["next cause", because(q.next)]);
+  if (r.because) facts.push(["last cause", because(r.because)]);
+  facts.push(["reconciles", `${r.runs}, about ${r.perMinute.toFixed(1)} a minute`]);
   $("facts").replaceChildren(...facts.flatMap(([name, value]) => {
     const dt = document.createElement("dt"), dd = document.createElement("dd");
     dt.textContent = name;
@@ -321,9 +321,9 @@ function report(r) {
 // standing is what this replica has of the work. Of a share that is above 0 it is told when
 // the caches are there.
 function standing() {
-  if (now.share === undefined) return now.leads ? "leads" : "stands by: its caches are warm, its queues empty";
-  if (now.share === 0) return "has no share of the namespaces now: its caches are empty";
-  return `${now.leads ? "works on" : "fills its caches for"} its share, ${(100 * now.share).toFixed(1)} % of the namespaces' hashes`;
+  if (now.share === undefined) return now.leads ? "is the leader" : "is a standby with warm caches and empty queues";
+  if (now.share === 0) return "has no shard assignment and empty caches";
+  return `${now.leads ? "reconciles" : "is syncing"} its shard, ${(100 * now.share).toFixed(1)} % of the namespace hash space`;
 }
 
 function render() {

@@ -1,0 +1,43 @@
+#!/usr/bin/env bash
+# make release: writes the CLI archives, the image, release.yaml and checksums to dist/.
+#   IMAGE=NAME          the image in release.yaml (default: millrace:VERSION)
+#   PLATFORM=OS/ARCH,…  build only these platforms; the image gets the Linux ones
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/.."
+
+version=${1:?usage: release.sh VERSION}
+platforms=$(tr , '\n' <<<"${PLATFORM:-linux/amd64,linux/arm64,darwin/amd64,darwin/arm64}")
+linux=$(grep ^linux/ <<<"$platforms" | paste -sd, -) || {
+  echo "PLATFORM must include a Linux platform for the image, such as linux/amd64" >&2
+  exit 1
+}
+
+# archive DIR FILE... writes a tar stream that depends only on the files' names and contents.
+archive() {
+  tar --create --sort=name --mtime="@${SOURCE_DATE_EPOCH:-0}" --owner=0 --group=0 --numeric-owner \
+    --mode=u=rwX,go=rX --directory "$@"
+}
+
+# dist/ is replaced only after everything has been built.
+work=.build/release
+rm -rf "$work"
+mkdir -p "$work"/{cli,dist}
+
+make image manifests VERSION="$version" PLATFORM="$linux"
+archive .build/image oci-layout index.json blobs >"$work/dist/image.tar"
+cp .build/manifests/single.yaml "$work/dist/release.yaml"
+cp examples/pipeline.yaml "$work/dist/example.yaml"
+
+cp LICENSE docs/millrace.1 "$work/cli"
+for platform in $platforms; do
+  echo "building the CLI for $platform"
+  CGO_ENABLED=0 GOOS=${platform%/*} GOARCH=${platform#*/} \
+    go build -trimpath -buildvcs=false -ldflags "-s -w -X main.version=$version" -o "$work/cli/millrace" .
+  archive "$work/cli" millrace millrace.1 LICENSE | gzip --no-name >"$work/dist/millrace_${version}_${platform/\//_}.tar.gz"
+done
+
+(cd "$work/dist" && sha256sum -- *) >"$work/SHA256SUMS"
+mv "$work/SHA256SUMS" "$work/dist"
+rm -rf dist
+mv "$work/dist" dist
+ls -lh dist

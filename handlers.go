@@ -1,0 +1,88 @@
+package main
+
+import (
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+	"millrace/handler"
+	"millrace/indexer"
+	"millrace/internal/runs"
+	"millrace/predicate"
+	"millrace/reconcile/pipelinerun"
+	"millrace/wire"
+)
+
+// enqueueParent enqueues the PipelineRun that owns a run, if the event matters to the
+// PipelineRun or the run was created after the PipelineRun completed.
+func (a *app) enqueueParent(resource string, facets pipelinerun.Facets) func(indexer.Change) {
+	enqueue := func(q handler.Queue) func(indexer.Change) {
+		return handler.EnqueueOwner(resource, tektonKind(crds.KindPipelineRun), q, facets.IsNews)
+	}
+	return handler.WhenElse(predicate.Or(facets.IsNews, a.activePipelineRuns.CreatedLate),
+		enqueue(a.pipelineRunController.queue), enqueue(a.pipelineRunController.hooks.Dropped("no relevant change in a child")))
+}
+
+func (a *app) batcher(succeeded wire.Facet) runs.Batcher {
+	return runs.Batcher{
+		TaskRuns: a.taskRunController.queue, PipelineRuns: a.pipelineRunController.queue, Succeeded: succeeded,
+		Unfinished: func(run types.UID) []types.NamespacedName { return a.pipelineRunReconciler.UnfinishedTaskRuns(run) },
+	}
+}
+
+// completedBeforeChild passes the completion of a PipelineRun that still has a running
+// child. The child may have reached the cache after the last reconcile.
+func (a *app) completedBeforeChild(c indexer.Change) bool {
+	return a.activePipelineRuns.Completed(c) && a.pipelineRunReconciler.HasUnended(c.New.UID())
+}
+
+// runOrOwnerActive reports whether a run, or the PipelineRun that owns it, is running.
+func (a *app) runOrOwnerActive(run *wire.Object) bool {
+	return a.activePipelineRuns.Running(run) || a.activePipelineRuns.OwnerRunning(run)
+}
+
+// recordDeletedPod passes a pod's last state to the reconciler, which would otherwise miss
+// a pod that started and was deleted between two reconciles. A standby skips the pods of
+// completed runs, because no reconcile would free those records.
+func (a *app) recordDeletedPod(c indexer.Change) {
+	cached := a.activeTaskRuns.OwnerCached(c.Old)
+	if cached && !a.Leading(c) && !a.activeTaskRuns.OwnerRunning(c.Old) {
+		return
+	}
+	if pod, err := wire.Decode[corev1.Pod](c.Old); err == nil {
+		a.taskRunReconciler.PodGone(&pod, cached)
+	}
+}
+
+func (a *app) forgetCompletedTaskRun(c indexer.Change) {
+	if c.New == nil || !a.activeTaskRuns.Running(c.New) {
+		a.taskRunReconciler.RunEnded(c.Key)
+	}
+}
+
+func deleted(c indexer.Change) bool { return c.Type == indexer.Deleted }
+
+// podCompleted passes the event in which a pod reaches a terminal phase.
+func podCompleted(phase wire.Facet) predicate.Func {
+	terminal := func(pod *wire.Object) bool {
+		value, _ := pod.Facet(phase)
+		return value == string(corev1.PodSucceeded) || value == string(corev1.PodFailed)
+	}
+	return func(c indexer.Change) bool {
+		return c.New != nil && terminal(c.New) && (c.Old == nil || !terminal(c.Old))
+	}
+}
+
+// podLeftPending passes the event in which a pod leaves the phase Pending.
+func podLeftPending(phase wire.Facet) predicate.Func {
+	pending := func(pod *wire.Object) bool {
+		value, _ := pod.Facet(phase)
+		return value == "" || value == string(corev1.PodPending)
+	}
+	return func(c indexer.Change) bool {
+		return !c.Initial && c.New != nil && !pending(c.New) && (c.Old == nil || pending(c.Old))
+	}
+}
+
+func tektonKind(kind string) schema.GroupKind { return schema.GroupKind{Group: crds.Group, Kind: kind} }

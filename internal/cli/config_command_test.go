@@ -1,0 +1,56 @@
+package cli
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"millrace/internal/config"
+)
+
+const header = "apiVersion: " + config.APIVersion + "\nkind: " + config.Kind + "\n"
+
+// An empty value is from who has emptied it.
+func TestWhatGivesWayToAFlagIsFromThatFlag(t *testing.T) {
+	traces := map[string]string{"OTEL_EXPORTER_OTLP_TRACES_ENDPOINT": "http://a/x", "KUBECONFIG": "/nowhere"}
+	for want, c := range map[string]struct {
+		env  map[string]string
+		args []string
+	}{
+		`--tracing-traces-endpoint "" flag --tracing-endpoint`:                                         {traces, []string{"config", "--tracing-endpoint=http://b:1"}},
+		`--tracing-traces-endpoint "" default`:                                                         {nil, []string{"config", "--tracing-endpoint=http://b:1"}},
+		`--tracing-traces-endpoint http://a/x environment variable OTEL_EXPORTER_OTLP_TRACES_ENDPOINT`: {traces, []string{"config"}},
+	} {
+		code, out, errOut := called(t, c.env, c.args...)
+		if out = regexp.MustCompile(" +").ReplaceAllString(out, " "); code != 0 || !strings.Contains(out, want+"\n") {
+			t.Errorf("%d, %q: want %s in\n%s", code, errOut, want, out)
+		}
+	}
+}
+
+// Whoever asks what is in force learns that there are headers, and where they are from.
+func TestSecretsAreNotShown(t *testing.T) {
+	env := map[string]string{"OTEL_EXPORTER_OTLP_HEADERS": "Authorization=s3cret", "KUBECONFIG": "/nowhere"}
+	for _, format := range []string{"table", "json", "yaml"} {
+		code, out, errOut := called(t, env, "config", "-o", format)
+		if code != 0 || strings.Contains(out+errOut, "s3cret") || !strings.Contains(out, "(secret)") || !strings.Contains(out, "environment variable OTEL_EXPORTER_OTLP_HEADERS") {
+			t.Errorf("%s: %d\n%s%s", format, code, out, errOut)
+		}
+	}
+}
+
+// In the form of a map, or of a list, people write headers elsewhere.
+func TestASecretInTheWrongFormIsNotShown(t *testing.T) {
+	for _, headers := range []string{`{Authorization: "Bearer s3cr3t"}`, `["Authorization=Bearer s3cr3t"]`} {
+		file := filepath.Join(t.TempDir(), "millrace.yaml")
+		if err := os.WriteFile(file, []byte(header+"tracing: {headers: "+headers+"}\n"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		code, out, errOut := called(t, nil, "config", "--config="+file)
+		if code != exitUsage || strings.Contains(out+errOut, "s3cr3t") || !strings.Contains(errOut, "tracing.headers is secret, and not shown: want a string") {
+			t.Errorf("%s: %d\n%s%s", headers, code, out, errOut)
+		}
+	}
+}

@@ -1,0 +1,95 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"runtime/debug"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"millrace/internal/cli/lint"
+	"millrace/internal/config"
+	"millrace/internal/config/option"
+	"millrace/internal/manager"
+	"millrace/internal/settings"
+)
+
+func lintCommand() *cobra.Command {
+	var format string
+	var strict bool
+	var assignments []string
+	c := &cobra.Command{
+		Use:   "lint FILE|DIR|-... [flags]",
+		Short: "check Tekton YAML without a cluster",
+		Long: "millrace lint applies admission's checks to Tekton objects, and checks params, workspaces and\n" +
+			"results against the definitions in the same files. It searches directories recursively, reads\n" +
+			"stdin for -, and skips other kinds. It exits with 1 if there are errors.",
+		RunE: func(c *cobra.Command, paths []string) error {
+			if len(paths) == 0 {
+				return &usageError{errors.New("nothing to check: specify files, directories, or - for stdin")}
+			}
+			cfg, err := lintConfig(assignments)
+			if err != nil {
+				return &usageError{err}
+			}
+			cfg.Strict = strict
+			defer debug.SetGCPercent(debug.SetGCPercent(200)) // the controller's setting trades time for memory
+			report, err := lint.Check(paths, c.InOrStdin(), cfg)
+			if err != nil {
+				return &usageError{err}
+			}
+			if report.Objects+report.Errors == 0 {
+				c.PrintErrln("millrace: warning: found no Tekton objects")
+			}
+			if err := printFindings(c.OutOrStdout(), format, report); err != nil || report.Errors == 0 {
+				return err
+			}
+			return errTold
+		},
+	}
+	c.Flags().VarP(option.Choice(&format, "text", "json"), "output", "o", "text or json")
+	c.Flags().BoolVar(&strict, "strict", false, "treat unknown fields as errors, as kubectl does")
+	c.Flags().StringArrayVar(&assignments, "set", nil, "KEY=VALUE from feature-flags or config-defaults to assume; repeatable (default: Tekton's defaults)")
+	return c
+}
+
+func lintConfig(assignments []string) (lint.Config, error) {
+	keys, data := settings.Keys(), map[string]map[string]string{}
+	for _, name := range settings.Names() {
+		data[name] = map[string]string{}
+	}
+	for _, assignment := range assignments {
+		key, value, ok := strings.Cut(assignment, "=")
+		i := slices.IndexFunc(keys, func(k settings.Key) bool { return k.Name == key })
+		if !ok || i < 0 {
+			return lint.Config{}, fmt.Errorf("--set %s: want a supported setting and its value, such as enable-api-fields=alpha", assignment)
+		}
+		data[keys[i].ConfigMap][key] = value
+	}
+	s := settings.New(settings.Trace{})
+	for name, values := range data {
+		s.Take(name, "", values)
+	}
+	if invalid := s.Complaints(); len(invalid) > 0 {
+		return lint.Config{}, fmt.Errorf("--set %s=%s: %s", invalid[0].Key, invalid[0].Value, invalid[0].Wants)
+	}
+	return lint.Config{Admission: manager.AdmissionOptions(config.Config{}, s.Now()), DefaultWorkspace: s.Now().WorkspaceBinding != nil}, nil
+}
+
+func printFindings(out io.Writer, format string, report lint.Report) error {
+	if format != "text" {
+		return printAs(out, format, report)
+	}
+	for _, f := range report.Findings {
+		if f.Message = onOneLine(f.Message); f.Field != "" {
+			f.Field = onOneLine(f.Field)
+		}
+		if _, err := fmt.Fprintln(out, f); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,36 @@
+package cli
+
+import (
+	"os"
+	"strings"
+	"testing"
+)
+
+func TestLintAndPruneExitCodes(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const task = "apiVersion: tekton.dev/v1\nkind: Task\nmetadata: {name: t}\nspec:\n  steps: [{image: i}]\n  params: [{name: p, enum: [a]}]\n  typo: 1\n"
+	if err := os.WriteFile("task.yaml", []byte(task), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		args string
+		code int
+		want string
+	}{
+		{"lint .", 1, "task.yaml:6:22: spec.params[0].enum: "},
+		{"lint task.yaml -o json", 1, `"column": 22`},
+		{"lint . -o json --set enable-param-enum=true", 0, `"severity": "warning"`},
+		{"lint . --strict --set enable-param-enum=true", 1, "task.yaml:7:3: spec.typo: "},
+		{"lint . --set enable-param-enum=maybe", 2, "enable-param-enum=maybe"},
+		{"lint . --set nonsense=1", 2, "nonsense"},
+		{"lint missing.yaml", 2, "missing.yaml"},
+		{"lint", 2, "nothing to check"},
+		{"prune", 2, "--dry-run"},
+	} {
+		var out strings.Builder
+		code := App{}.Execute(t.Context(), strings.Fields(c.args), func(string) string { return "" }, &out, &out)
+		if code != c.code || !strings.Contains(out.String(), c.want) {
+			t.Errorf("%s: exit code %d with %q, want %d with %q", c.args, code, &out, c.code, c.want)
+		}
+	}
+}

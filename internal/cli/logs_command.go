@@ -1,0 +1,52 @@
+package cli
+
+import (
+	"io"
+	"os"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/term"
+
+	"millrace/internal/cli/logs"
+)
+
+// logsCommand prints what the steps of a run print.
+func logsCommand(getenv func(string) string) *cobra.Command {
+	var cluster access
+	var cfg logs.Config
+	c := &cobra.Command{
+		Use:   "logs NAMESPACE/NAME [flags]",
+		Short: "print the logs of a run",
+		Long: "millrace logs prints the step logs of a TaskRun in order, or those of all tasks of a\n" +
+			"PipelineRun. With -f it waits for steps to start and follows them until the run completes.\n" +
+			"After a lost connection it retries for five minutes and resumes where it stopped.\n" +
+			"Logs that could not be read are reported at the end.",
+		Args: cobra.ExactArgs(1), ValidArgsFunction: completeRun,
+		RunE: func(c *cobra.Command, args []string) error {
+			key, err := keyOf(args[0])
+			if err != nil {
+				return &usageError{err}
+			}
+			rc, err := cluster.rest()
+			if err != nil {
+				return err
+			}
+			api, err := logs.NewAPI(rc)
+			if err != nil {
+				return err
+			}
+			cfg.Colour = getenv("NO_COLOR") == "" && isTerminal(c.OutOrStdout())
+			return logs.Print(c.Context(), api, key, cfg, c.OutOrStdout())
+		},
+	}
+	c.Flags().BoolVarP(&cfg.Follow, "follow", "f", false, "follow the logs until the run completes")
+	c.Flags().BoolVar(&cfg.Sidecars, "sidecars", false, "include sidecar logs: interleaved with -f, otherwise after the steps")
+	cluster.addFlags(c.Flags())
+	return c
+}
+
+// isTerminal tells whether somebody reads along, and no program.
+func isTerminal(out io.Writer) bool {
+	file, ok := out.(*os.File)
+	return ok && term.IsTerminal(int(file.Fd()))
+}

@@ -1,0 +1,46 @@
+package cli
+
+import (
+	"github.com/spf13/cobra"
+
+	"millrace/internal/cli/preflight"
+	"millrace/internal/config/option"
+)
+
+func preflightCommand() *cobra.Command {
+	var cluster access
+	var format string
+	var options preflight.Options
+	c := &cobra.Command{
+		Use:   "preflight [flags]",
+		Short: "check whether Millrace can replace Tekton on a cluster",
+		Long: "millrace preflight reads a cluster's Tekton installation, settings, definitions and runs, and\n" +
+			"reports what would block a migration or change after it, each with its fix. It writes nothing.\n" +
+			"The exit code is 1 if there is a blocker.",
+		Args: cobra.NoArgs,
+		RunE: func(c *cobra.Command, _ []string) error {
+			rc, err := cluster.rest()
+			if err != nil {
+				return err
+			}
+			report, err := preflight.Check(c.Context(), rc, options)
+			if err != nil {
+				return err
+			}
+			if format == "text" {
+				err = report.Print(c.OutOrStdout())
+			} else {
+				err = printAs(c.OutOrStdout(), format, report)
+			}
+			if err == nil && report.Blockers > 0 {
+				return errTold
+			}
+			return err
+		},
+	}
+	c.Flags().VarP(option.Choice(&format, "text", "json", "yaml"), "output", "o", "text, json or yaml")
+	c.Flags().Var(option.Text(&options.Namespace, "tekton-pipelines"), "namespace", "namespace where Millrace will be installed")
+	c.Flags().StringSliceVar(&options.Resolvers, "resolvers", nil, "external resolvers that the controller's --resolvers will list (default: none)")
+	cluster.addFlags(c.Flags())
+	return c
+}

@@ -1,0 +1,46 @@
+package manager
+
+import (
+	"context"
+	"encoding/json"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/klog/v2"
+
+	"millrace/internal/settings"
+)
+
+// infoConfigMap is where tkn and the Dashboard read the version.
+const infoConfigMap = "pipelines-info"
+
+// publishConfigMaps creates the settings ConfigMaps that are missing, so that users can
+// patch them, and records the version. Runs need neither, so errors are only logged.
+//
+// The manifests cannot contain the settings ConfigMaps: kubectl apply would delete
+// the keys of every earlier apply, whether that was Tekton's release or a user's file.
+func (p *program) publishConfigMaps(ctx context.Context) {
+	if p.cfg.WebhookBind == "" {
+		return // another installation may own the API and these ConfigMaps
+	}
+	log, client := klog.FromContext(ctx), p.api.CoreV1.ConfigMaps(p.cfg.Namespace)
+	for _, name := range []string{settings.FeatureFlags, settings.ConfigDefaults} {
+		if p.api.configMaps[name] != nil {
+			continue
+		}
+		// Without the annotation, a user's first kubectl apply prints a warning.
+		empty := metav1.ObjectMeta{Name: name, Annotations: map[string]string{corev1.LastAppliedConfigAnnotation: "{}"}}
+		if _, err := client.Create(ctx, &corev1.ConfigMap{ObjectMeta: empty}, metav1.CreateOptions{}); err != nil && !apierrors.IsAlreadyExists(err) {
+			log.Error(err, "Cannot create the ConfigMap; create it yourself to change a setting", "configMap", name)
+		}
+	}
+	patch, err := json.Marshal(map[string]any{"data": map[string]string{"version": p.cfg.Version}})
+	if err == nil {
+		_, err = client.Patch(ctx, infoConfigMap, types.MergePatchType, patch, metav1.PatchOptions{})
+	}
+	if err != nil {
+		log.Error(err, "Cannot publish the version; apply this version's manifests and restart", "configMap", infoConfigMap)
+	}
+}

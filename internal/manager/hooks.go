@@ -1,0 +1,140 @@
+package manager
+
+import (
+	"slices"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/fifo"
+	"millrace/handler"
+	"millrace/indexer"
+	"millrace/internal/inspect"
+	"millrace/internal/metrics"
+	"millrace/internal/runs"
+	"millrace/internal/tracing"
+	"millrace/reconcile"
+	"millrace/reconcile/pipelinerun"
+	"millrace/reconcile/taskrun"
+	"millrace/reflector"
+	"millrace/shard"
+	"millrace/workqueue"
+)
+
+// InformerHooks connect the stages of one informer to metrics, tracing, the
+// debug page and sharding.
+type InformerHooks struct {
+	scope    *Scope
+	resource string
+	trace    metrics.Chain
+}
+
+// InformerHooks returns the hooks for a resource. If the resource has a
+// controller, call [Scope.ControllerHooks] first.
+func (s *Scope) InformerHooks(resource string) InformerHooks {
+	return InformerHooks{s, resource, observe(s.Metrics, s.program.shown, s.Tracer, resource)}
+}
+
+// FIFO adds the hooks to a FIFO's configuration.
+func (h InformerHooks) FIFO(cfg fifo.Config) fifo.Config {
+	cfg.Trace = h.trace.FIFO
+	return cfg
+}
+
+// Sink drops objects outside the scope's namespaces before they reach the FIFO.
+// An API server that cannot select by shard sends all objects.
+func (h InformerHooks) Sink(deltas *fifo.FIFO) reflector.Sink {
+	return shard.Over(deltas, h.scope.of, h.trace.Foreign)
+}
+
+// Reflector adds the hooks and the scope's namespaces to a reflector's configuration.
+func (h InformerHooks) Reflector(cfg reflector.Config) reflector.Config {
+	s := h.scope
+	cfg.Namespace, cfg.ShardSelector, cfg.ShardFiltered = s.Config.WatchNamespace, s.of.Selector(), true
+	cfg.Pulse, cfg.Rand, cfg.Trace = s.API.pulse, s.program.on.Random(h.resource), h.trace.Source
+	for _, c := range s.controllers {
+		if c.resource == h.resource {
+			cfg.Facets = slices.Concat(cfg.Facets, c.tracing.Facets(), s.pruneFacets(h.resource))
+		}
+	}
+	return cfg
+}
+
+// Register hands the stages to the manager, which runs them and checks their health.
+func (h InformerHooks) Register(source *reflector.Reflector, deltas *fifo.FIFO, store *indexer.Indexer) *Informer {
+	h.trace.Watch(source, deltas, store)
+	informer := &Informer{Indexer: store, FIFO: deltas, Reflector: source}
+	h.scope.informers = append(h.scope.informers, informer)
+	return informer
+}
+
+// Queue is a work queue of object keys.
+type Queue = workqueue.Queue[types.NamespacedName]
+
+// ControllerHooks connect one work queue and its worker pool to metrics, tracing,
+// the debug page and leader election.
+type ControllerHooks struct {
+	scope          *Scope
+	name, resource string
+	debug          *inspect.Controller
+	tracing        *tracing.Controller // nil if tracing is off
+	watchQueue     func(*Queue)
+
+	// Set by Register.
+	queue  *Queue
+	pool   *reconcile.Pool
+	active runs.Active
+}
+
+// ControllerHooks returns the hooks for the controller that reconciles a resource.
+// The wiring must call their Queue and Register methods.
+func (s *Scope) ControllerHooks(name, resource string) *ControllerHooks {
+	h := &ControllerHooks{scope: s, name: name, resource: resource,
+		debug: s.program.shown.Controller(name, resource), tracing: s.Tracer.Controller(name)}
+	s.controllers = append(s.controllers, h)
+	return h
+}
+
+// Name returns the controller's name, as used in metrics and logs.
+func (h *ControllerHooks) Name() string { return h.name }
+
+// Queue adds the name and the hooks to a queue's configuration.
+func (h *ControllerHooks) Queue(cfg workqueue.Config[types.NamespacedName]) workqueue.Config[types.NamespacedName] {
+	cfg.Trace, h.watchQueue = metrics.Queue[types.NamespacedName](h.scope.Metrics, h.name)
+	cfg.Name, cfg.Trace = h.name, h.tracing.Queue(h.debug.Queue(cfg.Trace))
+	return cfg
+}
+
+// Dropped returns a queue that only records, for `millrace why`, that an event was
+// filtered out.
+func (h *ControllerHooks) Dropped(reason string) handler.Queue { return h.debug.Dropped(reason) }
+
+// Func traces each reconcile and cancels it if the Lease is lost.
+func (h *ControllerHooks) Func(fn reconcile.Func) reconcile.Func {
+	return h.tracing.Func(h.scope.whileLeader(fn))
+}
+
+// Pool adds the hooks to a worker pool's configuration.
+func (h *ControllerHooks) Pool(cfg reconcile.PoolConfig) reconcile.PoolConfig {
+	cfg.Trace = h.tracing.Pool(h.debug.Pool(h.scope.Metrics.Pool(h.name, cfg.Workers)))
+	return cfg
+}
+
+// TaskRuns returns the hooks of the TaskRun reconciler.
+func (h *ControllerHooks) TaskRuns(active runs.Active) taskrun.Trace {
+	return h.tracing.TaskRuns(h.scope.Metrics.TaskRuns(h.scope.RunMetrics(active)))
+}
+
+// PipelineRuns returns the hooks of the PipelineRun reconciler.
+func (h *ControllerHooks) PipelineRuns(active runs.Active) pipelinerun.Trace {
+	return h.tracing.PipelineRuns(h.scope.Metrics.PipelineRuns(h.scope.RunMetrics(active)))
+}
+
+// Register hands the queue and pool to the manager, which runs the pool while this
+// replica leads.
+func (h *ControllerHooks) Register(queue *Queue, pool *reconcile.Pool, active runs.Active) {
+	h.queue, h.pool, h.active = queue, pool, active
+	h.watchQueue(queue)
+	h.tracing.Attach(active.Store())
+	h.debug.Attach(queue, pool)
+	h.scope.Metrics.Alarms(h.name, pool)
+}

@@ -1,0 +1,132 @@
+package manager
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"golang.org/x/sync/errgroup"
+	"k8s.io/client-go/rest"
+
+	"millrace/indexer"
+	"millrace/internal/config"
+	"millrace/internal/leader"
+	"millrace/internal/metrics"
+	"millrace/internal/runs"
+	"millrace/internal/runs/cloudevents"
+	"millrace/internal/settings"
+	"millrace/internal/tracing"
+	"millrace/reconcile"
+	"millrace/shard"
+	"millrace/transform"
+)
+
+// Wiring builds informers and controllers in a scope. It must not start them.
+// The manager calls it once, or with sharding each time the replica's range changes.
+type Wiring func(*Scope)
+
+// A Scope holds the informers and controllers for one range of namespaces, which is
+// all namespaces unless sharding is on. Its caches start empty and its metrics at zero.
+type Scope struct {
+	Config      config.Config
+	API         *Clients
+	Transform   transform.Func // strips the fields that no reconciler reads
+	Metrics     *metrics.Registry
+	Tracer      *tracing.Tracer // nil if tracing is off
+	CloudEvents *cloudevents.Sender
+
+	program     *program
+	of          shard.Range
+	whileLeader func(reconcile.Func) reconcile.Func
+	standby     runs.Standby
+	informers   []*Informer
+	controllers []*ControllerHooks
+}
+
+// newScope wires a scope. Its reconciles are cancelled when mayWork ends.
+func newScope(mayWork context.Context, p *program, of shard.Range) *Scope {
+	s := &Scope{
+		Config: p.cfg, API: p.api, Transform: p.api.Settings.Now().Transform(), Metrics: p.registry.Part(), Tracer: p.traces,
+		program: p, of: of,
+		whileLeader: func(fn reconcile.Func) reconcile.Func { return leader.While(mayWork, fn) },
+	}
+	s.CloudEvents = s.newEventSender()
+	p.wiring(s)
+	return s
+}
+
+// NewTestScope wires a scope with default settings and starts no stage, so that a
+// test can drive the stages itself. The clients are closed when ctx ends.
+func NewTestScope(ctx context.Context, cfg config.Config, rc *rest.Config, wiring Wiring) (*Scope, error) {
+	p, err := newProgram(cfg, rc, Host{}, wiring)
+	if err != nil {
+		return nil, err
+	}
+	context.AfterFunc(ctx, p.api.close)
+	p.api.Settings = settings.New(settings.Trace{})
+	return newScope(ctx, p, shard.Range{}), nil
+}
+
+// Leading is a predicate that passes events once this replica has workers.
+// A standby keeps its caches warm and its queues empty.
+func (s *Scope) Leading(c indexer.Change) bool { return s.standby.IsOver(c) }
+
+// Informers returns the registered informers.
+func (s *Scope) Informers() []Informer {
+	all := make([]Informer, len(s.informers))
+	for i, informer := range s.informers {
+		all[i] = *informer
+	}
+	return all
+}
+
+func (s *Scope) pools() []*reconcile.Pool {
+	all := make([]*reconcile.Pool, len(s.controllers))
+	for i, c := range s.controllers {
+		all[i] = c.pool
+	}
+	return all
+}
+
+// interpose calls handling before the handlers of every informer that has any.
+func (s *Scope) interpose(handling func(resource string)) {
+	for _, c := range s.informers {
+		if handling != nil && len(c.Handlers) > 0 {
+			c.Handlers = slices.Insert(c.Handlers, 0, func(indexer.Change) { handling(c.Name()) })
+		}
+	}
+}
+
+// keep runs the informers until ctx ends.
+func (s *Scope) keep(ctx context.Context, parts *errgroup.Group) {
+	for _, c := range s.informers {
+		c.runPacked(ctx, parts, s.Config.PackAfter)
+	}
+}
+
+// TakeOver ends standby and enqueues every cached run.
+func (s *Scope) TakeOver() {
+	for _, c := range s.controllers {
+		s.standby.TakeOver(c.active, c.queue)
+	}
+}
+
+// Work takes over and runs the worker pools until ctx ends and they have drained.
+// It also runs cleanup, and sends CloudEvents until the last worker has stopped.
+func (s *Scope) Work(ctx context.Context) error {
+	s.TakeOver()
+	sending, stopSending := context.WithCancel(context.WithoutCancel(ctx))
+	var sender errgroup.Group
+	sender.Go(func() error { return s.CloudEvents.Run(sending) })
+	group, ctx := errgroup.WithContext(ctx)
+	group.Go(func() error {
+		s.prune(ctx)
+		return nil
+	})
+	for _, pool := range s.pools() {
+		group.Go(func() error { return pool.Run(ctx) })
+	}
+	err := group.Wait()
+	stopSending()
+	return errors.Join(err, sender.Wait())
+}

@@ -1,0 +1,38 @@
+package manager
+
+import (
+	"fmt"
+	"maps"
+	"testing"
+	"time"
+
+	"millrace/fifo"
+	"millrace/indexer"
+	"millrace/shard"
+	"millrace/wire"
+)
+
+// A replica that has just been replaced has all of its share plain, the others have
+// packed theirs: it is no reason to divide anything anew.
+func TestWhatIsPackedWeighsAsMuchAsWhatIsNot(t *testing.T) {
+	store := indexer.New("taskruns")
+	for i := range 100 {
+		o, err := wire.Scan(wire.JSON, fmt.Appendf(nil, `{"metadata":{"namespace":"ci","name":"run-%[1]d","uid":"u%[1]d","resourceVersion":"%[1]d"}}`, i+1))
+		if err != nil {
+			t.Fatal(err)
+		}
+		store.Apply(fifo.Entry{Key: o.Key(), Deltas: []fifo.Delta{{Type: fifo.Added, Object: o, UID: o.UID()}}})
+	}
+	was, is := shard.Weights{}, shard.Weights{}
+	addWeights(was, store)
+	packer := indexer.NewPacker(store, indexer.PackConfig{After: time.Minute})
+	for range 3 {
+		if err := packer.Sweep(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	addWeights(is, store)
+	if n := store.Stats().Packed.Objects; n != 100 || len(was) != 1 || !maps.Equal(was, is) {
+		t.Errorf("plain it weighs %v, with %d objects packed %v", was, n, is)
+	}
+}

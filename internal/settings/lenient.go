@@ -1,0 +1,80 @@
+package settings
+
+import (
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"sigs.k8s.io/yaml"
+
+	"millrace/internal/config/option"
+)
+
+// No value that Tekton starts with may keep Millrace from starting.
+
+type anyCase struct{ option.Value }
+
+func (v anyCase) Set(text string) error { return v.Value.Set(strings.ToLower(text)) }
+
+// choice is option.Choice, ignoring case.
+func choice[T ~string](to *T, words ...T) option.Value { return anyCase{option.Choice(to, words...)} }
+
+func lowercaseWords(text string) ([]string, error) { return words(strings.ToLower(text)) }
+
+// errPartlyApplied is returned for a value that took effect without its unknown fields.
+var errPartlyApplied = errors.New("unknown or duplicate fields are ignored")
+
+type yamlValue[T any] struct{ option.Value }
+
+func (v yamlValue[T]) Set(text string) error {
+	if err := v.Value.Set(text); err != nil {
+		return err
+	}
+	if err := yaml.UnmarshalStrict([]byte(text), new(T)); err != nil {
+		return fmt.Errorf("%w: %w", errPartlyApplied, err)
+	}
+	return nil
+}
+
+// document is a setting in YAML.
+func document[T any](to *T) option.Value {
+	var none T
+	parse := func(text string) (value T, err error) {
+		if err = yaml.Unmarshal([]byte(text), &value); err != nil {
+			return none, fmt.Errorf("want the YAML of %T: %w", none, err)
+		}
+		return value, nil
+	}
+	return yamlValue[T]{option.Of(to, none, "YAML", parse, func(value T) string {
+		text, err := yaml.Marshal(value)
+		if err != nil || string(text) == "null\n" {
+			return ""
+		}
+		return string(text)
+	})}
+}
+
+// trim removes surrounding white space, but keeps the indentation of YAML.
+func trim(k Key, text string) string {
+	if k.Type() == "YAML" {
+		return strings.TrimRight(text, " \t\r\n")
+	}
+	return strings.TrimSpace(text)
+}
+
+// tektonStartsWith reports whether Tekton loads an unusable value, such as a negative limit.
+func tektonStartsWith(k Key, text string) bool {
+	switch k.Type() {
+	case "integer", "minutes":
+		n, err := strconv.Atoi(text)
+		return err == nil && (k.Name != "max-result-size" || n < tooLarge)
+	case "duration":
+		_, err := time.ParseDuration(text)
+		return err == nil
+	default:
+		// Tekton parses the first only for a run, and defaults the second.
+		return k.Name == "default-task-run-workspace-binding" || k.Name == "enable-informer-cache-transforms"
+	}
+}

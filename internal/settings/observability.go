@@ -1,0 +1,80 @@
+package settings
+
+import (
+	"cmp"
+	"errors"
+	"math"
+	"net/url"
+	"strconv"
+
+	"millrace/internal/config/option"
+)
+
+// The ConfigMaps for metrics and CloudEvents.
+const (
+	ConfigObservability = "config-observability"
+	ConfigEvents        = "config-events"
+)
+
+// Metrics holds the settings of config-observability.
+type Metrics struct {
+	TaskRunLevel, PipelineRunLevel, RunningLevel string
+	TaskRunDuration, PipelineRunDuration         string
+	Reason, ThrottleNamespace                    bool
+	MaxSeries                                    int
+}
+
+// Events holds the settings for CloudEvents.
+type Events struct {
+	CustomRuns bool
+
+	sink, defaultSink, format string
+}
+
+// Sink returns the URL that receives CloudEvents, or "" if they are disabled.
+func (e Events) Sink() string { return cmp.Or(e.sink, e.defaultSink) }
+
+// observabilityKeys returns the settings that cannot affect the outcome of a run.
+// An invalid value in one of them never delays startup.
+func (v *Values) observabilityKeys() []Key {
+	m, e := &v.Metrics, &v.Events
+	return []Key{
+		{FeatureFlags, "send-cloudevents-for-runs", AtOnce, "send CloudEvents for CustomRuns", option.Boolean(&e.CustomRuns, true)},
+		{ConfigDefaults, "default-cloud-events-sink", AtOnce, "used if config-events has no sink", sink(&e.defaultSink)},
+
+		{ConfigObservability, "metrics.taskrun.level", AtOnce, "most specific label: namespace, task or taskrun", choice(&m.TaskRunLevel, "task", "taskrun", "namespace")},
+		{ConfigObservability, "metrics.pipelinerun.level", AtOnce, "most specific label: namespace, pipeline or pipelinerun", choice(&m.PipelineRunLevel, "pipeline", "pipelinerun", "namespace")},
+		{ConfigObservability, "metrics.running-pipelinerun.level", AtOnce, "the same for running PipelineRuns, or cluster", choice(&m.RunningLevel, "cluster", "namespace", "pipeline", "pipelinerun")},
+		{ConfigObservability, "metrics.taskrun.duration-type", AtOnce, "histogram or lastvalue", choice(&m.TaskRunDuration, "histogram", "lastvalue")},
+		{ConfigObservability, "metrics.pipelinerun.duration-type", AtOnce, "histogram or lastvalue", choice(&m.PipelineRunDuration, "histogram", "lastvalue")},
+		{ConfigObservability, "metrics.count.enable-reason", AtOnce, "label durations with the reason", unlessFalse(&m.Reason)},
+		{ConfigObservability, "metrics.taskrun.throttle.enable-namespace", AtOnce, "label throttled TaskRuns with the namespace", unlessFalse(&m.ThrottleNamespace)},
+		{ConfigObservability, "metrics.max-series", AtOnce, "label sets per run metric; Millrace only", option.Number(&m.MaxSeries, 2000, 1, math.MaxInt32)},
+
+		{ConfigEvents, "sink", AtOnce, "URL that receives CloudEvents", sink(&e.sink)},
+		{ConfigEvents, "formats", AtOnce, "must be tektonv1", choice(&e.format, "tektonv1")},
+	}
+}
+
+// initialValues treats the default of each observability key as its last valid value.
+func initialValues() last {
+	initial := last{}
+	for _, k := range new(Values).observabilityKeys() {
+		initial[id{k.ConfigMap, k.Name}] = ""
+	}
+	return initial
+}
+
+// unlessFalse is a boolean as Tekton's metrics read it: any text but "false" is true.
+func unlessFalse(to *bool) option.Value {
+	return option.Of(to, false, "boolean", func(text string) (bool, error) { return text != "false", nil }, strconv.FormatBool)
+}
+
+func sink(to *string) option.Value {
+	return option.Of(to, "", "URL", func(text string) (string, error) {
+		if u, err := url.Parse(text); err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
+			return "", errors.New("want a URL that starts with http:// or https://")
+		}
+		return text, nil
+	}, func(text string) string { return text })
+}

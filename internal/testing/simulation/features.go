@@ -1,0 +1,180 @@
+package simulation
+
+import (
+	"fmt"
+	"maps"
+	"strconv"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/crds"
+	"millrace/internal/testing/simulation/apiserver"
+)
+
+// Features is the randomized workload of the opt-in features.
+const Features = "features"
+
+func featureUsers(w *World) {
+	queueUsers(w)
+	rerunUsers(w)
+	cleanupUsers(w)
+}
+
+// featureWorkloads are short enough for a fault at every write.
+func featureWorkloads() []Workload {
+	return []Workload{
+		{Name: "concurrency group", Users: func(w *World) {
+			w.account("blue")
+			for i := range 3 {
+				w.joins(soon+time.Duration(i)*time.Second, "blue", fmt.Sprint("q", i), i == 1, group(1, crds.ConcurrencyQueue))
+			}
+		}},
+		{Name: "concurrency group: cancel in progress", Users: func(w *World) {
+			w.account("blue")
+			w.does(soon, "user run", "blue/old", func() {
+				expect := Expect{Reason: "Cancelled", Runs: map[string]int{"a": 1, "clean": 1}}
+				_, _ = w.user.Create("pipelineruns", &crds.PipelineRun{ObjectMeta: runMeta("blue", "old", expect, group(1, crds.ConcurrencyCancel)), Spec: executes(crds.PipelineSpec{
+					Tasks: []crds.PipelineTask{pipelineTask("a", "sleep=30m")}, Finally: []crds.PipelineTask{pipelineTask("clean")},
+				})})
+			})
+			w.joins(100*time.Second, "blue", "new", false, group(1, crds.ConcurrencyCancel))
+		}},
+		{Name: "rerun", Users: func(w *World) {
+			w.account("blue")
+			w.reruns(soon, "blue", "p")
+		}},
+		{Name: "PVC cleanup", Users: func(w *World) {
+			w.account("blue")
+			w.cleansUp(soon, "blue", "p")
+		}},
+	}
+}
+
+func group(limit int, policy string) map[string]string {
+	return map[string]string{
+		crds.AnnotationConcurrencyGroup: fmt.Sprint(policy, "-", limit), crds.AnnotationConcurrencyLimit: strconv.Itoa(limit), crds.AnnotationConcurrencyPolicy: policy,
+	}
+}
+
+func runMeta(ns, name string, expect Expect, annotations map[string]string) metav1.ObjectMeta {
+	meta := metav1.ObjectMeta{Namespace: ns, Name: name, Annotations: expect.annotation()}
+	maps.Copy(meta.Annotations, annotations)
+	return meta
+}
+
+// queueUsers create bursts of runs in a few groups, and cancel or delete some.
+func queueUsers(w *World) {
+	seed, namespaces := w.Plan.Seed, []string{"queues", "queues-2"}
+	groups := []map[string]string{group(1, crds.ConcurrencyQueue), group(2, crds.ConcurrencyQueue), group(1, crds.ConcurrencyCancel)}
+	for _, ns := range namespaces {
+		w.account(ns)
+	}
+	for i := range 28 {
+		burst, name := i/4, fmt.Sprint("q-", i)
+		ns, pipeline := namespaces[burst%2], seed.Happens(0.4, "pipeline", name)
+		at := seed.Between(0, storm-2*time.Minute, "burst", strconv.Itoa(burst)) + seed.Between(0, 6*time.Second, "created", name)
+		w.joins(at, ns, name, pipeline, groups[burst%3])
+		at += seed.Between(0, 20*time.Second, "soon", name)
+		switch then := seed.Below(10, "then", name); {
+		case then == 0 && pipeline:
+			w.cancelsPipeline(at, ns, name, crds.PipelineRunSpecStatusCancelledRunFinally)
+		case then == 0:
+			w.cancels(at, ns, name)
+		case then == 1 && pipeline:
+			w.deletesA("pipelineruns", at, ns, name)
+		case then == 1:
+			w.deletes(at, ns, name)
+		}
+	}
+}
+
+// joins creates a run in a group. The task of a PipelineRun names its parent's group.
+func (w *World) joins(at time.Duration, ns, name string, pipeline bool, annotations map[string]string) {
+	meta := func(expect Expect) metav1.ObjectMeta {
+		if w.Plan.Workload == Features {
+			expect.Work += 8 * time.Minute // for the runs ahead of it; I18 limits the gaps between them
+			if annotations[crds.AnnotationConcurrencyPolicy] == crds.ConcurrencyCancel {
+				expect.Reason = ""
+			}
+		}
+		return runMeta(ns, name, expect, annotations)
+	}
+	w.does(at, "user run", ns+"/"+name, func() {
+		draw := drawer(w.Plan.Seed, ns+"/"+name)
+		if pipeline {
+			spec, expect := cleanedUp(draw)
+			spec.PipelineSpec.Tasks[0].TaskSpec.Metadata.Annotations = annotations
+			_, _ = w.user.Create("pipelineruns", &crds.PipelineRun{ObjectMeta: meta(expect), Spec: spec})
+			return
+		}
+		kinds := []recipe{oneStep, thirdTime}
+		if w.Plan.Workload == Features { // systematic plans compare pod counts, which a short timeout changes
+			kinds = append(kinds, tooSlow)
+		}
+		spec, expect := kinds[w.Plan.Seed.Below(len(kinds), "kind", name)](draw)
+		_, _ = w.user.Create("taskruns", &crds.TaskRun{ObjectMeta: meta(expect), Spec: spec})
+	})
+}
+
+func rerunUsers(w *World) {
+	w.account("reruns")
+	for _, name := range []string{"a", "b", "c"} {
+		w.reruns(w.Plan.Seed.Between(0, storm-5*time.Minute, "rerun", name), "reruns", name)
+	}
+	w.cleansUp(w.Plan.Seed.Between(0, storm-time.Minute, "cleanup"), "reruns", "tidy")
+}
+
+func withVolume(spec crds.PipelineSpec) crds.PipelineRunSpec {
+	for i := range spec.Tasks {
+		spec.Tasks[i].Workspaces = []crds.WorkspacePipelineTaskBinding{{Name: "w"}}
+	}
+	run := executes(spec)
+	run.Workspaces = []crds.WorkspaceBinding{{Name: "w", VolumeClaimTemplate: &corev1.PersistentVolumeClaim{Spec: aGibibyte()}}}
+	return run
+}
+
+func (w *World) cleansUp(at time.Duration, ns, name string) {
+	w.does(at, "user run", ns+"/"+name, func() {
+		_, _ = w.user.Create("pipelineruns", &crds.PipelineRun{
+			ObjectMeta: runMeta(ns, name, Expect{Reason: succeeded, Runs: map[string]int{"a": 1, "b": 1}}, map[string]string{crds.AnnotationAutoCleanupPVC: "true"}),
+			Spec:       withVolume(crds.PipelineSpec{Tasks: []crds.PipelineTask{pipelineTask("a"), after(pipelineTask("b"), "a")}}),
+		})
+	})
+}
+
+// reruns creates a PipelineRun in which one matrix combination fails, and reruns it. It
+// deletes the source as soon as the rerun has a status.
+func (w *World) reruns(at time.Duration, ns, name string) {
+	each := after(pipelineTask("each", "sleep=2s", "exit=$(params.code)"), "top")
+	each.TaskSpec.Params = crds.ParamSpecs{{Name: "code"}}
+	each.Matrix = &crds.Matrix{Params: crds.Params{{Name: "code", Value: crds.NewArray("0", "3")}}}
+	spec := withVolume(crds.PipelineSpec{
+		Tasks:   []crds.PipelineTask{pipelineTask("top", "result=r=t"), each},
+		Finally: []crds.PipelineTask{withParam(pipelineTask("clean", "result=r=$(params.p)"), "$(tasks.top.results.r) $(tasks.each.reason)")},
+		Results: []crds.PipelineResult{{Name: "told", Value: crds.NewString("$(finally.clean.results.r)")}},
+	})
+	expect := Expect{Reason: "Failed", Work: 2 * time.Minute, Runs: map[string]int{"top": 1, "each": 2, "clean": 1}, Results: "told=t " + failed}
+	written := func(e apiserver.Exchange, name string) bool {
+		_, _, ok := changesOf(e)
+		return ok && e.Key.Namespace == ns && e.Key.Name == name
+	}
+	w.does(at, "user run", ns+"/"+name, func() {
+		_, _ = w.user.Create("pipelineruns", &crds.PipelineRun{ObjectMeta: runMeta(ns, name, expect, nil), Spec: spec})
+	})
+	w.afterNext(func(e apiserver.Exchange) bool { return written(e, name) && isDone[crds.PipelineRun](e.After) }, 7*time.Second, func(e apiserver.Exchange) {
+		_, _ = w.user.Create("pipelineruns", &crds.PipelineRun{ObjectMeta: runMeta(ns, name+"-again", w.expectOfRerun(expect), map[string]string{crds.AnnotationRerunOf: name}), Spec: spec})
+		w.afterNext(func(e apiserver.Exchange) bool { return written(e, name+"-again") }, time.Millisecond, func(apiserver.Exchange) {
+			_, _ = w.user.Delete("pipelineruns", e.Key, metav1.DeleteOptions{})
+		})
+	})
+}
+
+func (w *World) expectOfRerun(source Expect) Expect {
+	if w.Plan.Chaos > 0 { // any task of the source may have failed; I19 compares with what happened
+		return Expect{Runs: source.Runs}
+	}
+	source.Runs = map[string]int{"each": 1, "clean": 1}
+	return source
+}

@@ -1,0 +1,89 @@
+package simulation
+
+import (
+	"millrace/internal/testing/simulation/apiserver"
+)
+
+// An Invariant is what must hold whatever goes wrong. To add one, write its New
+// and put it into Invariants; and plant a violation in invariant_test.go.
+type Invariant struct {
+	ID   string
+	Says string
+	New  func(*Facts, report) Check
+}
+
+// report tells of a violation.
+type report func(format string, args ...any)
+
+// A Check watches one simulation. See is called after each exchange, Told before
+// each event of a watch, End when all is over; each may be nil. It is told things one after the other.
+type Check struct {
+	See  func(apiserver.Exchange)
+	Told func(apiserver.Event) // of a watch, when it is sent
+	End  func()
+}
+
+// Invariants are all there are, by the numbers that docs/reliability.md gives them.
+func Invariants() []Invariant {
+	return []Invariant{
+		{"I1", "an attempt has at most one live pod and never adopts another run's pod", onePod},
+		{"I2", "every accepted run completes soon after the faults stop", together(nothingLost, noPipelineLost)},
+		{"I3", "a pod seen to start is never recreated, nor is its PVC; pipeline tasks run once, in dependency order", together(nothingTwice, oneClaim, eachTaskOnceInItsTurn)},
+		{"I4", "a status never regresses", together(monotone, pipelinesGoForward)},
+		{"I5", "a completed run gets no writes or new children; a PipelineRun completes after its tasks", together(completedIsOver, pipelinesEndLast)},
+		{"I6", "an idle controller writes nothing", quiescence},
+		{"I7", "caches converge to the server's state, and queues drain", cachesAreTrue},
+		{"I8", "only the leader writes, using UID or resourceVersion preconditions", writesInsist},
+		{"I9", "a stopped process leaks no goroutines", nothingLeaks},
+		{"I10", "cache and queue sizes are bounded by the number of objects", bounded},
+		{"I11", "requests back off during an outage", backsOff},
+		{"I12", "Secret contents are never disclosed", secretsAreKept},
+		{"I13", "the shipped RBAC rules permit every request", onlyWhatIsGranted},
+		{"I16", "a run has the same outcome as without faults", together(sameEnds, samePipelineEnds)},
+		{"I17", "a concurrency group never exceeds its limit", withinLimit},
+		{"I18", "no queued run starves", noStarvation},
+		{"I19", "a rerun repeats no reused task and keeps the source's PVC", reusedOnce},
+		{"I20", "cleanup deletes exactly the runs that its policy selects", cleanupFollowsPolicy},
+		{"fault 5", "a silent watch is dropped within 90 s", silenceIsNoticed},
+		{"fault 17", "a temporarily rejected pod is retried", waitsForOthers},
+		{"I4b", "timestamps match state changes, results appear at completion, and no timeout fires early", inItsTime},
+		{"I5b", "the pod of a completed run stops", nothingGoesOn},
+		{"I5c", "a started pod and its logs are kept unless the run is cancelled or times out", logsStay},
+		{"I6b", "without faults, an attempt takes at most 20 reconciles", littleWork},
+		{"I9b", "a process exits only on request or after losing its Lease", nobodyGivesUp},
+		{"I11b", "a rejected request is retried at most once per second", retriesWait},
+	}
+}
+
+// together checks several things under one number.
+func together(all ...func(*Facts, report) Check) func(*Facts, report) Check {
+	return func(f *Facts, report report) Check {
+		parts := make([]Check, 0, len(all))
+		for _, one := range all {
+			parts = append(parts, one(f, report))
+		}
+		return Check{
+			See: func(e apiserver.Exchange) {
+				for _, p := range parts {
+					if p.See != nil {
+						p.See(e)
+					}
+				}
+			},
+			Told: func(e apiserver.Event) {
+				for _, p := range parts {
+					if p.Told != nil {
+						p.Told(e)
+					}
+				}
+			},
+			End: func() {
+				for _, p := range parts {
+					if p.End != nil {
+						p.End()
+					}
+				}
+			},
+		}
+	}
+}

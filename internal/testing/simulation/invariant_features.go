@@ -1,0 +1,135 @@
+package simulation
+
+import (
+	"slices"
+	"strconv"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+	"millrace/internal/testing/simulation/apiserver"
+)
+
+// A groupRun is a user's TaskRun or PipelineRun in a concurrency group.
+type groupRun struct {
+	*apiserver.Object
+
+	group            string
+	running, waiting bool
+}
+
+func asGroupRun(resource string, o *apiserver.Object) groupRun {
+	if o == nil || resource != "taskruns" && resource != "pipelineruns" {
+		return groupRun{}
+	}
+	name := o.GetAnnotations()[crds.AnnotationConcurrencyGroup]
+	if name == "" || metav1.GetControllerOf(o) != nil {
+		return groupRun{}
+	}
+	r := groupRun{Object: o, group: o.GetNamespace() + "/" + name}
+	if resource == "taskruns" {
+		run := apiserver.As[crds.TaskRun](o)
+		r.running, r.waiting = run.Status.TaskSpec != nil && !run.IsDone(), run.Succeeded().Reason == crds.ReasonQueued && run.Spec.Status == ""
+	} else {
+		run := apiserver.As[crds.PipelineRun](o)
+		r.running, r.waiting = run.Status.PipelineSpec != nil && !run.IsDone(), run.Succeeded().Reason == crds.ReasonQueued && run.Spec.Status == ""
+	}
+	return r
+}
+
+// groupRuns returns the existing runs of all groups. A run whose labels were removed has left its group.
+func (f *Facts) groupRuns() (all []groupRun) {
+	add := func(resource string, run *Run) {
+		if r := asGroupRun(resource, run.Last); r.group != "" && !run.Gone && len(r.GetLabels()) > 0 {
+			all = append(all, r)
+		}
+	}
+	for _, run := range f.Runs {
+		add("taskruns", run)
+	}
+	for _, run := range f.PipelineRuns {
+		add("pipelineruns", &run.Run)
+	}
+	return all
+}
+
+// withinLimit is I17.
+func withinLimit(f *Facts, report report) Check {
+	return Check{See: func(e apiserver.Exchange) {
+		run := asGroupRun(e.Resource, e.After)
+		if !e.Committed() || !run.running || asGroupRun(e.Resource, e.Before).running {
+			return
+		}
+		limit, _ := strconv.Atoi(run.GetAnnotations()[crds.AnnotationConcurrencyLimit])
+		if running := slices.DeleteFunc(f.groupRuns(), func(r groupRun) bool { return r.group != run.group || !r.running }); len(running) > limit {
+			report("%s is run %d of group %s, whose limit is %d", e.Key, len(running), run.group, limit)
+		}
+	}}
+}
+
+// noStarvation is I18: once the faults have stopped, a free slot is used promptly.
+func noStarvation(f *Facts, report report) Check {
+	freed := map[string]time.Time{}
+	return Check{
+		See: func(e apiserver.Exchange) {
+			switch was, is := asGroupRun(e.Resource, e.Before), asGroupRun(e.Resource, e.After); {
+			case !e.Committed():
+			case was.running && !is.running:
+				freed[was.group] = e.At
+			case was.waiting && is.running && !f.Calm.IsZero() && e.At.Sub(f.Calm) > healing && e.At.Sub(freed[is.group]) > 10*time.Second:
+				report("%s started %s after a slot became free", e.Key, e.At.Sub(freed[is.group]))
+			}
+		},
+		End: func() {
+			for _, r := range f.groupRuns() {
+				if r.waiting {
+					report("%s is still queued", r.Key())
+				}
+			}
+		},
+	}
+}
+
+// reusedOnce is I19.
+func reusedOnce(f *Facts, report report) Check {
+	reusable := map[types.UID][]string{} // by rerun, as of the controller's first write to it
+	return Check{See: func(e apiserver.Exchange) {
+		if _, run, ok := changesOf(e); ok && run.Annotations[crds.AnnotationRerunOf] != "" {
+			if _, known := reusable[run.UID]; !known {
+				reusable[run.UID] = f.succeededWork(types.NamespacedName{Namespace: run.Namespace, Name: run.Annotations[crds.AnnotationRerunOf]})
+			}
+		}
+		if parent, ok := born(e, "taskruns"); ok && len(reusable[parent]) > 0 && slices.Contains(reusable[parent], workOf(f.PipelineRuns[parent].Children[e.After.GetUID()], e.After)) {
+			report("%s repeats a task that succeeded in the source", e.Key)
+		}
+		if owner, ok := born(e, "persistentvolumeclaims"); ok && len(reusable[owner]) > 0 {
+			report("%s replaces the PVC of the source", e.Key)
+		}
+	}}
+}
+
+// succeededWork lists the existing, succeeded TaskRuns of a PipelineRun outside finally.
+func (f *Facts) succeededWork(key types.NamespacedName) (work []string) {
+	for _, p := range f.PipelineRuns {
+		if p.Key != key {
+			continue
+		}
+		for uid, c := range p.Children {
+			run := f.Runs[uid]
+			if run.Gone {
+				return nil // it and the tasks that depend on it run again
+			}
+			final := slices.ContainsFunc(specOf(p).Finally, func(t crds.PipelineTask) bool { return t.Name == c.Task })
+			if !final && apiserver.As[crds.TaskRun](run.Last).Succeeded().Reason == succeeded {
+				work = append(work, workOf(c, run.Last))
+			}
+		}
+	}
+	return work
+}
+
+func workOf(c *Child, run *apiserver.Object) string {
+	return c.Task + text(apiserver.As[crds.TaskRun](run).Spec.Params)
+}

@@ -1,0 +1,26 @@
+package kubelet
+
+import (
+	"slices"
+	"time"
+
+	"millrace/internal/testing/simulation/apiserver"
+)
+
+func markedReady(pod *apiserver.Object) bool { return pod.GetAnnotations()["tekton.dev/ready"] != "" }
+
+// projectReady updates the downward API volume at the pod's next sync.
+func (k *Kubelet) projectReady(m *machine) {
+	k.later(m, 5*time.Millisecond, 500*time.Millisecond, "ready", func(m *machine) {
+		m.ready = true
+		k.awaitTurn(m, 0)
+	})
+}
+
+// gated reports whether a step still waits for the ready annotation or for the
+// container of another step.
+func (m *machine) gated(s step) bool {
+	return s.awaitsReady && !m.ready || slices.ContainsFunc(m.main, func(c *container) bool {
+		return c.waiting() && slices.Contains(s.steps, c.spec.Name)
+	})
+}

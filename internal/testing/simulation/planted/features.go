@@ -1,0 +1,27 @@
+package planted
+
+// ofFeatures are faults in concurrency groups and reruns.
+func ofFeatures() []Fault {
+	return []Fault{
+		{
+			Name: "slot-not-counted", Says: "a running member of a group is not counted", Caught: "I17",
+			In: "internal/runs/concurrency", Plans: quiet("concurrency group"),
+			Old: `(other.holdsSlot() ||`, New: `(other.holdsSlot() && !planted("slot-not-counted") ||`,
+		},
+		{
+			Name: "group-not-listed", Says: "a new leader admits runs from its caches alone", Caught: "I17",
+			In: "internal/runs/concurrency", Plans: staleRestarts("concurrency group", "taskruns", 3),
+			Old: `case !g.synced[group] &&`, New: `case !planted("group-not-listed") && !g.synced[group] &&`,
+		},
+		{
+			Name: "head-not-enqueued", Says: "a free slot does not enqueue the next run", Caught: "I18",
+			In: "internal/runs/concurrency", Plans: quiet("concurrency group"),
+			Old: `q.head(); head != nil`, New: `q.head(); head != nil && !planted("head-not-enqueued")`,
+		},
+		{
+			Name: "matrix-not-reused", Says: "a rerun repeats succeeded matrix combinations", Caught: "I19",
+			In: "reconcile/pipelinerun", Plans: quiet("rerun"),
+			Old: `|| t.reused != nil {`, New: `|| t.reused != nil || t.Matrix != nil && planted("matrix-not-reused") {`,
+		},
+	}
+}

@@ -1,0 +1,530 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/json"
+	"errors"
+	"io"
+	"math/rand/v2"
+	"net"
+	"net/http"
+	"os"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	admissionv1 "k8s.io/api/admission/v1"
+	coordinationv1 "k8s.io/api/coordination/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/yaml"
+	"k8s.io/client-go/rest"
+
+	"millrace/crds"
+	"millrace/internal/config"
+	"millrace/internal/manager"
+	"millrace/internal/testing/race"
+	"millrace/internal/testing/simulation/apiserver"
+	"millrace/shard"
+)
+
+// pipes is a listener that is dialed without a network, so that time may stand still.
+type pipes struct {
+	conns chan net.Conn
+	over  chan struct{}
+}
+
+func newPipes() *pipes { return &pipes{make(chan net.Conn), make(chan struct{})} }
+
+func (p *pipes) Accept() (net.Conn, error) {
+	select {
+	case c := <-p.conns:
+		return c, nil
+	case <-p.over:
+		return nil, net.ErrClosed
+	}
+}
+
+func (p *pipes) Close() error {
+	select {
+	case <-p.over:
+	default:
+		close(p.over)
+	}
+	return nil
+}
+
+func (p *pipes) Addr() net.Addr { return &net.UnixAddr{Name: "pipes"} }
+
+func (p *pipes) dial(ctx context.Context, _, _ string) (net.Conn, error) {
+	here, there := net.Pipe()
+	select {
+	case p.conns <- there:
+		return here, nil
+	case <-p.over:
+		return nil, errors.New("connection refused")
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}
+
+// installed is the program with its webhook on, in a cluster that has its manifests.
+type installed struct {
+	t          *testing.T
+	server     *apiserver.Server
+	link       *apiserver.Link // the program's
+	actor      apiserver.Actor
+	flags      []string // besides
+	random     func(resource string) rand.Source
+	ops, hooks *pipes
+	seen       []apiserver.Exchange
+}
+
+// install tells a story of it, in a bubble, and returns what the server was asked.
+func install(t *testing.T, cfg apiserver.Config, story func(*installed)) (seen []apiserver.Exchange) {
+	t.Helper()
+	return installAmid(t, cfg, func(*installed) {}, story)
+}
+
+// installAmid has trouble begin before the program does.
+func installAmid(t *testing.T, cfg apiserver.Config, trouble, story func(*installed)) (seen []apiserver.Exchange) {
+	t.Helper()
+	hush(t)
+	synctest.Test(t, func(t *testing.T) {
+		i := &installed{t: t, ops: newPipes(), hooks: newPipes()}
+		cfg.Seen = func(e apiserver.Exchange) { i.seen = append(i.seen, e) }
+		i.server = apiserver.New(cfg)
+		i.actor = i.server.Actor("admin")
+		i.apply("manifests/base/namespace.yaml", "manifests/base/info.yaml", "manifests/base/webhook.yaml",
+			"crds/tekton.dev_tasks.yaml", "crds/tekton.dev_taskruns.yaml", "crds/tekton.dev_pipelines.yaml", "crds/tekton.dev_pipelineruns.yaml")
+		ctx, stop := context.WithCancel(t.Context())
+		ended := make(chan error, 2)
+		serving, stopServer := context.WithCancel(context.WithoutCancel(ctx))
+		go func() { _ = i.server.Run(serving); ended <- nil }()
+		i.link = i.server.Connect("millrace")
+		trouble(i)
+		transport := &http.Transport{DialContext: i.link.Dial}
+		go func() { ended <- i.program(ctx, &rest.Config{Host: "http://apiserver", Transport: transport}) }()
+		defer func() {
+			stop()
+			if err := <-ended; err != nil {
+				t.Errorf("the program ended: %v", err)
+			}
+			i.link.Cut()
+			transport.CloseIdleConnections()
+			stopServer()
+			if err := <-ended; err != nil {
+				t.Errorf("the server ended: %v", err)
+			}
+			seen = i.seen
+			time.Sleep(24 * time.Hour) // what only sleeps goes in the end, and the bubble with it
+		}()
+		story(i)
+	})
+	return seen
+}
+
+func (i *installed) program(ctx context.Context, rc *rest.Config) error {
+	flags := []string{"--pod-name=millrace-1", "--entrypoint-image=registry.example.com/millrace", "--leader-elect=false"}
+	cfg, err := config.Parse(append(flags, i.flags...), func(string) string { return "" })
+	if err != nil {
+		return err
+	}
+	cfg.Version = "v1.2.3"
+	return manager.Run(ctx, cfg, rc, manager.Host{Random: i.random, Listen: func(_ context.Context, _, address string) (net.Listener, error) {
+		switch address {
+		case cfg.Bind:
+			return i.ops, nil
+		case cfg.WebhookBind:
+			return i.hooks, nil
+		default:
+			return newPipes(), nil
+		}
+	}}, wiring)
+}
+
+// apply creates what is in manifests, as far as the model has it.
+func (i *installed) apply(files ...string) {
+	i.t.Helper()
+	resources := map[string]string{
+		"Namespace": "namespaces", "ConfigMap": "configmaps", "CustomResourceDefinition": "customresourcedefinitions",
+		"MutatingWebhookConfiguration": "mutatingwebhookconfigurations", "ValidatingWebhookConfiguration": "validatingwebhookconfigurations",
+	}
+	for _, file := range files {
+		raw, err := os.ReadFile(file)
+		if err != nil {
+			i.t.Fatal(err)
+		}
+		for documents := yaml.NewYAMLOrJSONDecoder(bytes.NewReader(raw), 4096); ; {
+			var object map[string]any
+			if err := documents.Decode(&object); errors.Is(err, io.EOF) {
+				break
+			} else if err != nil {
+				i.t.Fatal(err)
+			}
+			kind, _ := object["kind"].(string)
+			if resources[kind] == "" {
+				continue
+			}
+			if _, err := i.actor.Create(resources[kind], object); err != nil {
+				i.t.Fatalf("%s: %v", file, err)
+			}
+		}
+	}
+}
+
+func (i *installed) ready() string { return i.probed("/readyz") }
+
+// probed is what the port of the probes answers.
+func (i *installed) probed(path string) string {
+	i.t.Helper()
+	client := http.Client{Transport: &http.Transport{DialContext: i.ops.dial, DisableKeepAlives: true}, Timeout: time.Second}
+	resp, err := client.Get("http://millrace" + path)
+	if err != nil {
+		i.t.Fatal(err)
+	}
+	defer resp.Body.Close()
+	body, err := io.ReadAll(resp.Body)
+	if err != nil {
+		i.t.Fatal(err)
+	}
+	return resp.Status + " " + strings.TrimSpace(string(body))
+}
+
+// bundles are those of all six holders.
+func (i *installed) bundles() map[string][]byte {
+	i.t.Helper()
+	bundles := map[string][]byte{}
+	for _, name := range []string{"pipelineruns.tekton.dev", "pipelines.tekton.dev", "taskruns.tekton.dev", "tasks.tekton.dev"} {
+		o := i.object("customresourcedefinitions", name)
+		spec := o["spec"].(map[string]any)["conversion"].(map[string]any)["webhook"].(map[string]any)["clientConfig"].(map[string]any)
+		bundles[name] = i.decoded(spec["caBundle"])
+	}
+	for _, resource := range []string{"mutatingwebhookconfigurations", "validatingwebhookconfigurations"} {
+		o := i.object(resource, "millrace-webhook")
+		first := o["webhooks"].([]any)[0].(map[string]any)["clientConfig"].(map[string]any)
+		bundles[resource] = i.decoded(first["caBundle"])
+	}
+	return bundles
+}
+
+func (i *installed) object(resource, name string) map[string]any {
+	i.t.Helper()
+	o, there := i.server.Object(resource, types.NamespacedName{Name: name})
+	if !there {
+		i.t.Fatalf("there is no %s/%s", resource, name)
+	}
+	var fields map[string]any
+	if err := json.Unmarshal(o.JSON(), &fields); err != nil {
+		i.t.Fatal(err)
+	}
+	return fields
+}
+
+func (i *installed) decoded(base64 any) (raw []byte) {
+	i.t.Helper()
+	text, err := json.Marshal(base64)
+	if err == nil {
+		err = json.Unmarshal(text, &raw)
+	}
+	if err != nil {
+		i.t.Fatal(err)
+	}
+	return raw
+}
+
+// validate asks the webhook as an API server would that trusts a bundle.
+func (i *installed) validate(bundle []byte, object string) (*admissionv1.AdmissionResponse, error) {
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM(bundle)
+	client := http.Client{Transport: &http.Transport{
+		DialContext: i.hooks.dial, DisableKeepAlives: true,
+		TLSClientConfig: &tls.Config{RootCAs: roots, ServerName: "millrace-webhook.tekton-pipelines.svc", MinVersion: tls.VersionTLS12},
+	}}
+	body := `{"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview","request":{"uid":"1","operation":"CREATE","kind":{"group":"tekton.dev","version":"v1","kind":"Task"},"object":` + object + `}}`
+	resp, err := client.Post("https://millrace/validate", "application/json", strings.NewReader(body))
+	if err != nil {
+		return nil, err
+	}
+	defer resp.Body.Close()
+	var review admissionv1.AdmissionReview
+	if err := json.NewDecoder(resp.Body).Decode(&review); err != nil {
+		return nil, err
+	}
+	return review.Response, nil
+}
+
+func TestTheWebhookIsTrustedByTheTimeThatTheProgramIsReady(t *testing.T) {
+	install(t, apiserver.Config{}, func(i *installed) {
+		time.Sleep(5 * time.Second)
+		if got := i.ready(); got != "200 OK ok" {
+			t.Fatalf("after five seconds: %s", got)
+		}
+		for holder, bundle := range i.bundles() {
+			r, err := i.validate(bundle, `{"spec":{"steps":[{"name":"UPPER","image":"x"}]}}`)
+			if err != nil || r.Allowed || r.Result.Details.Causes[0].Field != "spec.steps[0].name" {
+				t.Errorf("by what %s trusts: %+v, %v", holder, r, err)
+			}
+		}
+		if _, err := i.validate(nil, `{}`); err == nil {
+			t.Error("a client that trusts nobody was served")
+		}
+	})
+}
+
+// The news come through the program's own chains: nobody polls for a minute.
+func TestWhatSomebodyOverwroteIsRepairedAtOnce(t *testing.T) {
+	install(t, apiserver.Config{}, func(i *installed) {
+		time.Sleep(5 * time.Second)
+		want := i.bundles()
+		if _, err := i.actor.Patch("customresourcedefinitions", "", types.NamespacedName{Name: "tasks.tekton.dev"}, `{"spec":{"conversion":{"webhook":{"clientConfig":{"caBundle":"eA=="}}}}}`); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(5 * time.Second)
+		if got := i.bundles()["tasks.tekton.dev"]; !bytes.Equal(got, want["tasks.tekton.dev"]) {
+			t.Errorf("five seconds later the CRD holds %q", got)
+		}
+		if _, err := i.actor.Delete("secrets", types.NamespacedName{Namespace: "tekton-pipelines", Name: "millrace-webhook-certs"}, metav1.DeleteOptions{}); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(5 * time.Second)
+		if got := i.bundles()["tasks.tekton.dev"]; bytes.Equal(got, want["tasks.tekton.dev"]) || !bytes.HasPrefix(got, want["tasks.tekton.dev"]) {
+			t.Error("after the Secret was deleted, the new authority does not stand beside the old one")
+		}
+	})
+}
+
+// Requests are answered for some seconds after the program was told to stop: its
+// address is still known.
+func TestAStoppingWebhookServesThoseWhoHaveNotHeardOfIt(t *testing.T) {
+	install(t, apiserver.Config{}, func(i *installed) {
+		time.Sleep(5 * time.Second)
+		bundle := i.bundles()["tasks.tekton.dev"]
+		go func() { // the story's end is the stop
+			time.Sleep(3 * time.Second)
+			if _, err := i.validate(bundle, `{}`); err != nil {
+				t.Errorf("three seconds after the stop: %v", err)
+			}
+		}()
+		synctest.Wait()
+	})
+}
+
+func TestTheCertificateIsReplacedBeforeItExpires(t *testing.T) {
+	if race.Enabled {
+		t.Skip("too slow under the race detector; make sim-few runs it")
+	}
+	install(t, apiserver.Config{}, func(i *installed) {
+		for day := range 6 { // the first is replaced on the fifth
+			time.Sleep(24 * time.Hour)
+			if got := i.ready(); got != "200 OK ok" {
+				t.Fatalf("on day %d: %s", day+1, got)
+			}
+			for holder, bundle := range i.bundles() {
+				if _, err := i.validate(bundle, `{}`); err != nil {
+					t.Fatalf("on day %d, by what %s trusts: %v", day+1, holder, err)
+				}
+			}
+		}
+	})
+}
+
+// wants fails the test if what a probe answers does not begin so, or lacks a word.
+func (i *installed) wants(path, begin string, words ...string) {
+	i.t.Helper()
+	got := i.probed(path)
+	if !strings.HasPrefix(got, begin) {
+		i.t.Errorf("%s: %q, want %s", path, got, begin)
+	}
+	for _, word := range words {
+		if !strings.Contains(got, word) {
+			i.t.Errorf("%s: %q does not say %q", path, got, word)
+		}
+	}
+}
+
+// A kubelet that got no answer, or a bad one, would begin anew, and later each time: up to
+// five minutes after the server is back.
+func TestAServerThatIsAwayAtTheStartIsWaitedFor(t *testing.T) {
+	for name, c := range map[string]struct {
+		away, back func(*installed)
+		says       string // by the first failure
+	}{
+		"it refuses":              {func(i *installed) { i.server.Down() }, func(i *installed) { i.server.Up() }, "connection refused"},
+		"nobody answers the call": {func(i *installed) { i.link.Partition() }, func(i *installed) { i.link.Heal() }, "i/o timeout"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			installAmid(t, apiserver.Config{}, c.away, func(i *installed) {
+				synctest.Wait()
+				i.wants("/healthz", "200 OK ok")
+				i.wants("/readyz", "503", "waiting for the API server")
+				time.Sleep(time.Minute)
+				i.wants("/readyz", "503", "read ConfigMap tekton-pipelines/feature-flags", c.says)
+				time.Sleep(time.Hour)
+				i.wants("/healthz", "200 OK ok")
+				i.wants("/readyz", "503", "read ConfigMap tekton-pipelines/feature-flags", c.says)
+				c.back(i)
+				time.Sleep(15 * time.Second)
+				i.wants("/readyz", "200 OK ok")
+			})
+		})
+	}
+}
+
+// Between the last answer and the swap of the probes all the chains and the webhook are
+// wired, one after the other: a kubelet that asks just then would send the webhook requests.
+func TestWhoIsBeingWiredIsNotReady(t *testing.T) {
+	asked, wired := "", ""
+	trouble := func(i *installed) {
+		i.random = func(resource string) rand.Source {
+			if resource == crds.ResourceTaskRuns {
+				asked, wired = i.probed("/readyz"), resource
+			}
+			return nil
+		}
+	}
+	installAmid(t, apiserver.Config{}, trouble, func(i *installed) {
+		time.Sleep(time.Minute)
+		i.wants("/readyz", "200 OK ok")
+	})
+	if wired == "" || !strings.HasPrefix(asked, "503") || !strings.Contains(asked, "starting informers") {
+		t.Errorf("while the chain of %q is wired: %q", wired, asked)
+	}
+}
+
+// Nobody leads who waits, and an alert goes by that.
+func TestWhoWaitsForTheServerAtTheStartIsCountedAsNoLeader(t *testing.T) {
+	trouble := func(i *installed) {
+		i.flags = []string{"--leader-elect=true"}
+		i.server.Down()
+	}
+	installAmid(t, apiserver.Config{}, trouble, func(i *installed) {
+		const leads = `leader_election_master_status{name="millrace-controller"} `
+		time.Sleep(time.Minute)
+		i.wants("/metrics", "200 OK", leads+"0\n")
+		i.server.Up()
+		time.Sleep(time.Minute)
+		i.wants("/metrics", "200 OK", leads+"1\n")
+	})
+}
+
+// unlisted is a server that lets nobody list Leases, as one with the Role of an older
+// Millrace does.
+type unlisted struct {
+	apiserver.Calm
+
+	over *atomic.Bool
+}
+
+func (u unlisted) Request(r apiserver.Request) apiserver.Verdict {
+	if r.Verb != "list" || r.Resource != "leases" || u.over.Load() {
+		return apiserver.Verdict{}
+	}
+	return apiserver.Verdict{Refuse: apierrors.NewForbidden(schema.GroupResource{Group: "coordination.k8s.io", Resource: "leases"}, "", errors.New("no right"))}
+}
+
+// It leads and never works; the alert goes by the metric, and whoever looks asks /readyz.
+func TestALeaderThatMayNotSeeTheLeasesIsNoneAndNotReady(t *testing.T) {
+	var over atomic.Bool
+	trouble := func(i *installed) { i.flags = []string{"--leader-elect=true"} }
+	installAmid(t, apiserver.Config{Interference: unlisted{over: &over}}, trouble, func(i *installed) {
+		const leads = `leader_election_master_status{name="millrace-controller"} `
+		time.Sleep(5 * time.Minute)
+		i.wants("/metrics", "200 OK", leads+"0\n")
+		i.wants("/readyz", "503", "acquired leadership but cannot read shard Leases", "no right")
+		i.wants("/healthz", "200 OK ok")
+		over.Store(true)
+		time.Sleep(10 * time.Second)
+		i.wants("/metrics", "200 OK", leads+"1\n")
+		i.wants("/readyz", "200 OK ok")
+	})
+}
+
+// Those who share end when they are told to, and not before the new one is ready.
+func TestALeaderThatWaitsForAClaimIsReadyAndDoesNotLeadYet(t *testing.T) {
+	trouble := func(i *installed) {
+		i.flags = []string{"--leader-elect=true"}
+		holder, lasts, now := "b", int32(3600), metav1.NowMicro()
+		claim := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{
+			Namespace: "tekton-pipelines", Name: "millrace-shard-0",
+			Labels:      map[string]string{"app.kubernetes.io/component": "sharding", "app.kubernetes.io/part-of": "millrace"},
+			Annotations: map[string]string{"millrace/claim": shard.Range{}.String()},
+		}}
+		claim.Spec.HolderIdentity, claim.Spec.LeaseDurationSeconds, claim.Spec.RenewTime = &holder, &lasts, &now
+		if _, err := i.actor.Create("leases", claim); err != nil {
+			i.t.Fatal(err)
+		}
+	}
+	installAmid(t, apiserver.Config{}, trouble, func(i *installed) {
+		time.Sleep(5 * time.Minute)
+		i.wants("/metrics", "200 OK", `leader_election_master_status{name="millrace-controller"} 0`)
+		i.wants("/readyz", "200 OK ok")
+		time.Sleep(time.Hour) // it has gone
+		i.wants("/metrics", "200 OK", `leader_election_master_status{name="millrace-controller"} 1`)
+	})
+}
+
+// The end of each story is a SIGTERM: the program has to return, and without an error.
+func TestToBeToldToStopWhileTheServerIsAwayIsNoFailure(t *testing.T) {
+	installAmid(t, apiserver.Config{}, func(i *installed) { i.server.Down() }, func(*installed) { time.Sleep(time.Minute) })
+	installAmid(t, apiserver.Config{}, func(i *installed) { i.link.Partition() }, func(*installed) { time.Sleep(time.Minute) })
+}
+
+// failingTasks rejects every request for Tasks.
+type failingTasks struct {
+	apiserver.Calm
+	err atomic.Pointer[apierrors.StatusError]
+}
+
+func (f *failingTasks) Request(r apiserver.Request) (v apiserver.Verdict) {
+	if r.Resource == crds.ResourceTasks {
+		v.Refuse = f.err.Load()
+	}
+	return v
+}
+
+func TestAListThatNeedsConversionDoesNotBlockReadiness(t *testing.T) {
+	other := apierrors.NewInternalError(errors.New("etcd is unavailable"))
+	conversion := apierrors.NewTooManyRequests("storage is (re)initializing: conversion webhook for tekton.dev/v1beta1, Kind=Task failed", 1)
+	var tasks failingTasks
+	tasks.err.Store(other)
+	install(t, apiserver.Config{Interference: &tasks}, func(i *installed) {
+		time.Sleep(time.Minute)
+		i.wants("/readyz", "503", "first list of tasks")
+		for _, err := range []*apierrors.StatusError{conversion, other} {
+			tasks.err.Store(err)
+			time.Sleep(5 * time.Minute)
+			i.wants("/readyz", "200 OK ok")
+		}
+	})
+}
+
+func TestStartupCreatesMissingSettingsAndPublishesTheVersion(t *testing.T) {
+	existing := func(i *installed) {
+		if _, err := i.actor.Create("configmaps", map[string]any{
+			"apiVersion": "v1", "kind": "ConfigMap", "data": map[string]any{"enable-api-fields": "stable"},
+			"metadata": map[string]any{"namespace": "tekton-pipelines", "name": "feature-flags"},
+		}); err != nil {
+			i.t.Fatal(err)
+		}
+	}
+	installAmid(t, apiserver.Config{}, existing, func(i *installed) {
+		time.Sleep(time.Minute)
+		for name, want := range map[string]string{
+			"feature-flags": `{"enable-api-fields":"stable"}`, "config-defaults": "", "pipelines-info": `{"version":"v1.2.3"}`,
+		} {
+			var got struct{ Data json.RawMessage }
+			o, found := i.server.Object("configmaps", types.NamespacedName{Namespace: "tekton-pipelines", Name: name})
+			if !found || json.Unmarshal(o.JSON(), &got) != nil || string(got.Data) != want {
+				i.t.Errorf("ConfigMap %s: found %t with data %s, want %s", name, found, got.Data, want)
+			}
+		}
+	})
+}

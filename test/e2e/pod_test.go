@@ -1,0 +1,74 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+)
+
+func scenario(t *testing.T, name string) string {
+	t.Helper()
+	text, err := os.ReadFile("scenarios/" + name + ".yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+func TestInjectedSidecar(t *testing.T) {
+	s := newSpace(t)
+	s.create(strings.ReplaceAll(scenario(t, "injected-sidecar.setup"), "spec-mesh", s.ns))
+	t.Cleanup(func() { s.kubectl("delete", "mutatingadmissionpolicy,mutatingadmissionpolicybinding", s.ns) })
+	eventually(t, "the injection policy to apply", func() bool {
+		out, err := kubectl("", "-n", s.ns, "run", "probe", "--image=busybox", "--dry-run=server", "-o", "jsonpath={.spec.containers[*].name}",
+			`--overrides={"spec":{"volumes":[{"name":"tekton-internal-workspace"}]}}`)
+		return err == nil && strings.Contains(out, "proxy")
+	})
+	s.create(strings.ReplaceAll(scenario(t, "injected-sidecar"), "spec-mesh", s.ns))
+	pod := s.untilReason("waits", "Succeeded").Status.PodName
+	if r := s.untilReason("cut", "TaskRunResultLargerThanAllowedLimit"); !strings.Contains(r.Status.Conditions[0].Message, `result "r"`) {
+		t.Errorf("the condition does not name the result: %s", r)
+	}
+	eventually(t, "the injected sidecar to stop", func() bool {
+		return s.must("get", "pod", pod, "-o", "jsonpath={.status.containerStatuses[*].state.running}") == ""
+	})
+}
+
+func TestFeatureFlagsThatChangeThePod(t *testing.T) {
+	s := newSpace(t)
+	s.configure("feature-flags", "enable-cel-in-whenexpression=true", "enable-kubernetes-sidecar=true", "results-from=sidecar-logs")
+	eventually(t, "the webhook to accept CEL", func() bool {
+		_, err := kubectl(scenario(t, "feature-flags"), "-n", s.ns, "create", "-f", "-")
+		return err == nil
+	})
+	r := s.untilReason("flags", "Succeeded")
+	if got := fmt.Sprint(r.Status.Results); got != "[{linked it's} {ran yes}]" {
+		t.Errorf("results: %s", got)
+	}
+	if got := s.must("get", "pod", r.Status.PodName, "-o", "jsonpath={.spec.initContainers[*].name}"); !strings.Contains(got, "sidecar-slow") {
+		t.Errorf("init containers: %q, want the sidecar", got)
+	}
+}
+
+func TestEvictedPodIsRetried(t *testing.T) {
+	s := newSpace(t)
+	s.create(scenario(t, "pod-drained"))
+	names := []string{"graceful", "continues", "plain"}
+	for _, name := range names {
+		pod := s.until(name, "running its first step", firstStepRuns).Status.PodName
+		eventually(t, "the script to start", func() bool { return strings.Contains(s.must("logs", pod), "started") })
+		eviction := `{"apiVersion":"policy/v1","kind":"Eviction","metadata":{"name":"` + pod + `"}}`
+		if _, err := kubectl(eviction, "create", "--raw", "/api/v1/namespaces/"+s.ns+"/pods/"+pod+"/eviction", "-f", "-"); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, name := range names {
+		s.untilReason(name, "Succeeded")
+		if got := s.must("get", "taskrun", name, "-o", "jsonpath={.status.retriesStatus[*].conditions[0].reason}"); got != "PodDeleted" {
+			t.Errorf("%s: earlier attempts ended with %q, want PodDeleted", name, got)
+		}
+	}
+}

@@ -1,0 +1,83 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+)
+
+// floor measures the pods of n TaskRuns, created directly and with no controller.
+func floor(ctx context.Context, s stage, n int) (numbers, error) {
+	where := spread("pods")
+	if err := s.namespaces(ctx, where); err != nil {
+		return nil, err
+	}
+	spec, err := s.samplePod(ctx, where[0])
+	if err != nil {
+		return nil, err
+	}
+	before, err := s.apiServerUsage()
+	if err != nil {
+		return nil, err
+	}
+	start := time.Now()
+	err = inParallel(ctx, n, func(ctx context.Context, i int) error {
+		body, err := encodePod(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint("pod-", i)}, Spec: spec})
+		if err != nil {
+			return err
+		}
+		return s.core.Post().Namespace(where[i%len(where)]).Resource("pods").Body(body).
+			SetHeader("Content-Type", runtime.ContentTypeProtobuf).SetHeader("Accept", runtime.ContentTypeProtobuf).Do(ctx).Error()
+	})
+	if err != nil {
+		return nil, err
+	}
+	err = poll(ctx, "all pods to succeed", func() (bool, error) {
+		var left corev1.PodList
+		err := s.core.Get().Resource("pods").Param("fieldSelector", "status.phase!=Succeeded").Param("limit", "1").Do(ctx).Into(&left)
+		return len(left.Items) == 0, err
+	})
+	if err != nil {
+		return nil, err
+	}
+	took := time.Since(start)
+	after, err := s.apiServerUsage()
+	if err != nil {
+		return nil, err
+	}
+	return numbers{"rate": float64(n) / took.Seconds(), "api-cpu-each": millisecondsEach(after.cpu-before.cpu, n)}, s.clear(ctx, where)
+}
+
+// samplePod runs one TaskRun and returns its pod's spec, without what the cluster added.
+func (s stage) samplePod(ctx context.Context, namespace string) (spec corev1.PodSpec, err error) {
+	p, err := s.startShipped(ctx, "pods")
+	if err != nil {
+		return spec, err
+	}
+	defer p.end(syscall.SIGTERM)
+	run, err := s.createOne(ctx, "sample", namespace)
+	if err != nil {
+		return spec, err
+	}
+	if err := s.hasPod(ctx, p, namespace, run); err != nil {
+		return spec, err
+	}
+	var pod corev1.Pod
+	if err := s.core.Get().Namespace(namespace).Resource("pods").Name(run + "-pod").Do(ctx).Into(&pod); err != nil {
+		return spec, err
+	}
+	const token = "kube-api-access-"
+	spec, spec.NodeName = pod.Spec, ""
+	spec.Volumes = slices.DeleteFunc(spec.Volumes, func(v corev1.Volume) bool { return strings.HasPrefix(v.Name, token) })
+	for i, c := range spec.Containers {
+		spec.Containers[i].VolumeMounts = slices.DeleteFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return strings.HasPrefix(m.Name, token) })
+	}
+	return spec, s.clear(ctx, []string{namespace})
+}

@@ -1,0 +1,141 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+)
+
+// load measures a flood of runs. The rate counts until the last run completes. CPU time
+// also includes the events and conversions that follow.
+func load(ctx context.Context, s stage, w workload) (n numbers, err error) {
+	if err := s.namespaces(ctx, w.namespaces()); err != nil {
+		return nil, err
+	}
+	p, err := s.startShipped(ctx, w.name)
+	if err != nil {
+		return nil, err
+	}
+	defer p.end(syscall.SIGTERM)
+	before, serverBefore, err := s.whenIdle(ctx, p)
+	if err != nil {
+		return nil, err
+	}
+	began := time.Now()
+	if err := w.play(ctx, s, p); err != nil {
+		return nil, err
+	}
+	took := time.Since(began)
+	after, serverAfter, err := s.whenIdle(ctx, p)
+	if err != nil {
+		return nil, err
+	}
+	if err := w.verify(ctx, s.tekton); err != nil {
+		return nil, err
+	}
+	n = difference(w, before, after, took)
+	n["api-cpu-each"] = millisecondsEach(serverAfter.cpu-serverBefore.cpu, w.taskRuns)
+	if err := s.countEvents(ctx, w, n); err != nil {
+		return nil, err
+	}
+	s.progress.done(w.name, fmt.Sprintf("all %s succeeded, %.1f a second, %.1f ms of API server CPU each", thousands(w.taskRuns), n["rate"], n["api-cpu-each"]))
+	return n, s.clear(ctx, w.namespaces())
+}
+
+// whenIdle reads the controller and the API server after their background work is done.
+func (s stage) whenIdle(ctx context.Context, p *process) (controller reading, server usage, err error) {
+	if err := errors.Join(p.drained(ctx), s.converted(ctx)); err != nil {
+		return controller, server, err
+	}
+	if controller, err = p.reading(ctx); err == nil {
+		server, err = s.apiServerUsage()
+	}
+	return controller, server, err
+}
+
+// A reading is what a process is measured by, at one moment.
+type reading struct {
+	usage
+
+	metrics samples
+}
+
+func (p *process) reading(ctx context.Context) (r reading, err error) {
+	if r.usage, err = p.usage(); err == nil {
+		r.metrics, err = p.scrape(ctx)
+	}
+	return r, err
+}
+
+// play asks for the runs, and returns when all of them have ended.
+func (w workload) play(ctx context.Context, s stage, p *process) error {
+	var asked atomic.Int64
+	both, ctx := errgroup.WithContext(ctx)
+	both.Go(func() error { return w.ask(ctx, s.tekton, &asked) })
+	both.Go(func() error {
+		began, news, last := time.Now(), time.Now(), 0
+		return p.until(ctx, "end all runs", func() (bool, error) {
+			all, err := p.scrape(ctx)
+			if err != nil {
+				return false, err
+			}
+			ended := int(all.sum("tekton_pipelines_controller_taskrun_total"))
+			if ended > last {
+				news, last = time.Now(), ended
+			}
+			if time.Since(news) > stalled {
+				return false, fmt.Errorf("no run has ended for %s: %d were asked for, %d TaskRuns of %d have ended", stalled, asked.Load(), ended, w.taskRuns)
+			}
+			s.progress.at(w.name, ended, w.taskRuns, fmt.Sprintf("TaskRuns, %.1f a second, %s asked for",
+				float64(ended)/time.Since(began).Seconds(), thousands(int(asked.Load()))))
+			over := ended >= w.taskRuns
+			if w.pipelines {
+				over = over && int(all.sum("tekton_pipelines_controller_pipelinerun_total")) >= w.runs
+			}
+			if over {
+				return true, nil
+			}
+			// A scrape costs more than a run, so poll quickly only near the end.
+			return false, pause(ctx, min(5*time.Second, time.Duration(w.taskRuns-ended)*10*time.Millisecond))
+		})
+	})
+	return both.Wait()
+}
+
+const webhookCalls = "controller_runtime_webhook_requests_total"
+
+// difference is what the runs have cost.
+func difference(w workload, before, after reading, took time.Duration) numbers {
+	n := numbers{
+		"rate":     float64(w.taskRuns) / took.Seconds(),
+		"cpu":      (after.cpu - before.cpu).Seconds(),
+		"cpu-each": (after.cpu - before.cpu).Seconds() * 1000 / float64(w.taskRuns),
+		"rss-peak": after.peak,
+	}
+	sent := after.metrics.by("rest_client_requests_total", "method")
+	for method, before := range before.metrics.by("rest_client_requests_total", "method") {
+		sent[method] -= before
+	}
+	all := 0.0
+	for method, count := range sent {
+		n["requests-"+strings.ToLower(method)] = count
+		all += count
+	}
+	n["requests-each"] = all / float64(w.taskRuns)
+	n["webhook-each"] = (after.metrics.sum(webhookCalls) - before.metrics.sum(webhookCalls)) / float64(w.taskRuns)
+	if dropped := after.metrics.by("kubernetes_events_dropped_total", "priority"); len(dropped) > 0 {
+		n["events-progress-dropped"] = dropped["progress"]
+	}
+	const waited = "workqueue_queue_duration_seconds"
+	n["wait-p50"], n["wait-p99"] = after.metrics.within(0.5, waited, "name", "taskrun"), after.metrics.within(0.99, waited, "name", "taskrun")
+	if w.pipelines {
+		n["pipelines-wait-p50"], n["pipelines-wait-p99"] = after.metrics.within(0.5, waited, "name", "pipelinerun"), after.metrics.within(0.99, waited, "name", "pipelinerun")
+	}
+	return n
+}

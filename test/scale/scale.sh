@@ -1,0 +1,121 @@
+#!/usr/bin/env bash
+# make bench-scale: a cluster of its own, nodes of kwok's in it, and the program beside
+# it, measured. Ends the cluster that it started; KEEP=1 leaves it, and a later call goes
+# on with it.
+#   ONLY=PATTERN   only the parts whose names match: baseline, taskruns-few, floor,
+#                  taskruns-many, pipelineruns, completed
+#   BASELINE=REV   the version to compare with, on a cluster of its own (383e0e7)
+#   ROUNDS=3       how often the compared floods are repeated
+#   RUNS=200       so many runs in each part, to try it
+#   SHARDS=1       nothing but one, two and four replicas that share 200 namespaces, on a
+#                  cluster whose API server selects by shard (make bench-shards);
+#                  FEATURE_GATES=ShardedListAndWatch=false for one that does not
+#   WRITE=1        the numbers go into test/scale/results.json and docs/performance.md
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+. test/e2e/lib.sh
+unset KUBECONFIG # never somebody's own cluster
+export NAME=scale AUDIT=0
+if [ -n "${SHARDS:-}" ]; then
+  export NAME=shards PORT=${PORT:-7743} AUDIT=1 FEATURE_GATES=${FEATURE_GATES:-ShardedListAndWatch=true}
+fi
+export PORT=${PORT:-7643}
+
+[ "$(id -u)" = 0 ] || die "make bench-scale starts a cluster, and that needs root"
+
+dir=.build/scale
+mkdir -p $dir
+baseline=
+if [ -z "${SHARDS:-}" ] && [[ baseline =~ ${ONLY:-.} ]]; then baseline=$(git rev-parse --short "${BASELINE:-383e0e7}"); fi
+
+build() {
+  make build
+  go build -o .build/bin/scale ./test/scale
+  if [ -n "$baseline" ] && ! [ -x "$dir/$baseline/.build/bin/millrace" ]; then
+    mkdir -p "$dir/$baseline"
+    git archive "$baseline" | tar -x -C "$dir/$baseline"
+    make -C "$dir/$baseline" build VERSION="$baseline"
+  fi
+  if ! [ .build/bin/kwok -nt hack/tools/kwok/go.sum ]; then
+    say "kwok (a minute or two, once)"
+    go -C hack/tools/kwok build -o "$PWD/.build/bin/kwok" sigs.k8s.io/kwok/cmd/kwok
+  fi
+}
+
+started=no kwok=
+stop_kwok() {
+  if [ -n "$kwok" ]; then kill "$kwok" && wait "$kwok" || true; fi
+  kwok=
+}
+
+clean_up() {
+  local status=$?
+  trap - EXIT
+  trap '' INT TERM HUP # impatience would leave half of it behind
+  stop_kwok
+  if [ "$started" = yes ] && [ "${KEEP:-}" != 1 ]; then devcluster/down.sh >&2; fi
+  exit $status
+}
+
+# install_shipped CHECKOUT applies its manifests unchanged. The benchmark then starts the
+# controller in place of the Deployment, with a token of its ServiceAccount.
+install_shipped() {
+  kubectl apply -k "$1/manifests/overlays/single" >/dev/null
+  kubectl -n tekton-pipelines scale deployment millrace-controller --replicas=0 >/dev/null
+  cp $dir/admin.kubeconfig $dir/controller.kubeconfig
+  local config=(kubectl --kubeconfig "$dir/controller.kubeconfig" config)
+  "${config[@]}" set-credentials controller --token="$(kubectl -n tekton-pipelines create token millrace-controller --duration=24h)" >/dev/null
+  "${config[@]}" set-context --current --user=controller >/dev/null
+}
+
+# The sharding benchmark compares caches and runs no webhook, so it turns conversion off.
+install_crds() {
+  kubectl apply -k crds >/dev/null
+  for crd in $(kubectl get -k crds -o name); do
+    kubectl patch "$crd" --type=json -p '[{"op":"replace","path":"/spec/conversion","value":{"strategy":"None"}}]' >/dev/null
+  done
+  kubectl patch crd taskruns.tekton.dev --type=json -p '[
+    {"op":"test","path":"/spec/versions/1/name","value":"v1beta1"},{"op":"replace","path":"/spec/versions/1/served","value":false}]' >/dev/null
+  kubectl create namespace tekton-pipelines --dry-run=client -o yaml | kubectl apply -f - >/dev/null
+}
+
+# cluster CHECKOUT: the cluster's own node takes no pods, so that all of them are kwok's.
+cluster() {
+  [ "${KEEP:-}" = 1 ] && [ -z "$baseline" ] || KEEP='' devcluster/down.sh # what an earlier run left
+  started=yes
+  devcluster/up.sh
+  eval "$(devcluster/env.sh)"
+  state=$(dirname "$KUBECONFIG")
+  (umask 077 && kubectl config view --flatten | sed "s/127.0.0.1:$PORT/127.0.0.1:6443/" >$dir/admin.kubeconfig)
+  in_node=(nsenter --net="/proc/$(cut -d' ' -f1 "$state/pid/node")/ns/net" env "KUBECONFIG=$dir/admin.kubeconfig")
+  kubectl cordon localhost >/dev/null
+  if [ -n "${SHARDS:-}" ]; then install_crds; else install_shipped "$1"; fi
+  kubectl apply -f test/scale/nodes.yaml >/dev/null
+  local nodes
+  nodes=$(kubectl get node -l type=kwok -o jsonpath='{.items[*].metadata.name}')
+  # A kwok leaves the nodes of another alone until its Leases have run out, and gives up
+  # none when it ends: pods would wait 40 seconds for the first one after KEEP=1, and the
+  # controller would be measured at telling why.
+  # shellcheck disable=SC2086 # these are separated by spaces
+  kubectl -n kube-node-lease delete lease $nodes --ignore-not-found >/dev/null
+  "${in_node[@]}" .build/bin/kwok --kubeconfig $dir/admin.kubeconfig --config test/scale/kwok.yaml -v WARN >>.build/scale/kwok.log 2>&1 &
+  kwok=$!
+  for node in $nodes; do # with several missing names, kubectl fails instead of waiting
+    kubectl -n kube-node-lease wait --for=create lease "$node" --timeout=60s >/dev/null
+  done
+  kubectl wait --for=condition=Ready node -l type=kwok --timeout=60s >/dev/null
+}
+
+scale() { "${in_node[@]}" .build/bin/scale -state "$state" ${RUNS:+-runs "$RUNS"} ${ROUNDS:+-rounds "$ROUNDS"} "$@"; }
+
+build
+trap clean_up EXIT
+rm -f $dir/baseline.json
+if [ -n "$baseline" ]; then
+  cluster "$dir/$baseline"
+  scale -is-baseline -program "$dir/$baseline/.build/bin/millrace" -results $dir/baseline.json >/dev/null
+  stop_kwok
+fi
+cluster .
+scale -baseline $dir/baseline.json ${SHARDS:+-shards} ${ONLY:+-only "$ONLY"} \
+  ${WRITE:+-results test/scale/results.json -write-docs docs/performance.md}

@@ -1,0 +1,160 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"math"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+)
+
+// A row is one quantity, of each part that measures it.
+type row struct {
+	id, title string
+	show      func(float64) string
+	target    target
+}
+
+// A target is a bound that a number must keep, of the parts that it is for.
+type target struct {
+	text  string // empty: none
+	parts string // a part whose name begins so
+	met   func(float64) bool
+}
+
+func none() target { return target{} }
+
+// most is a target beside many completed runs.
+func most(n float64, text string) target {
+	return target{"≤ " + text, "completed", func(got float64) bool { return got <= n }}
+}
+
+func atLeast(n float64, parts string) target {
+	return target{"≥ " + short(n), parts, func(got float64) bool { return got >= n }}
+}
+
+func atMost(n float64, parts string) target {
+	return target{"≤ " + short(n), parts, func(got float64) bool { return got <= n }}
+}
+
+// rows are all that there are, in the order of the table.
+func rows() []row {
+	seconds := func(n float64) string { return short(n) + " s" }
+	milliseconds := func(n float64) string { return short(n) + " ms" }
+	mebibytes := func(n float64) string { return short(n/(1<<20)) + " MiB" }
+	return []row{
+		{"rate", "TaskRuns per second", short, target{"≥ 30", "taskruns", func(got float64) bool { return got >= 30 }}},
+		{"rate-to-baseline", "… relative to released", short, atLeast(1.6, "taskruns")},
+		{"rate-to-few", "… relative to plain TaskRuns", short, atLeast(0.8, "pipelineruns")},
+		{"api-cpu-each", "API server CPU per TaskRun", milliseconds, none()},
+		{"api-cpu-to-baseline", "… relative to released", short, atMost(0.5, "taskruns")},
+		{"api-cpu-to-few", "… relative to the small flood", short, atMost(1.2, "taskruns")},
+		{"cpu", "Controller CPU time", seconds, none()},
+		{"cpu-each", "Controller CPU per TaskRun", milliseconds, none()},
+		{"rss-peak", "Peak memory", mebibytes, none()},
+		{"requests-post", "POST requests", count, none()},
+		{"requests-put", "PUT requests", count, none()},
+		{"requests-patch", "PATCH requests", count, none()},
+		{"requests-get", "GET requests", count, none()},
+		{"requests-each", "Requests per TaskRun", short, none()},
+		{"webhook-each", "Webhook calls per TaskRun", short, none()},
+		{"events", "Events delivered", count, none()},
+		{"events-progress-dropped", "Progress events dropped", count, none()},
+		{"events-final-missing", "Final events missing", count, atMost(0, "taskruns")},
+		{"wait-p50", "TaskRun queue wait, p50", within, none()},
+		{"wait-p99", "… p99", within, none()},
+		{"pipelines-wait-p50", "PipelineRun queue wait, p50", within, none()},
+		{"pipelines-wait-p99", "… p99", within, none()},
+		{"start-ready", "Startup to synced caches", seconds, none()},
+		{"start-steady", "Startup to all runs reconciled", seconds, none()},
+		{"rss-rest", "Idle memory", mebibytes, most(160<<20, "160 MiB")},
+		{"rest-after", "Time to idle", seconds, none()},
+		{"after-crash", "Recovery from SIGKILL", seconds, most(20, "20 s")},
+		{"after-stop", "Recovery from SIGTERM", seconds, most(5, "5 s")},
+		{"standby-crash", "Recovery from SIGKILL, with standby", seconds, most(20, "20 s")},
+		{"standby-stop", "Recovery from SIGTERM, with standby", seconds, most(5, "5 s")},
+		{"reconverted", "v1beta1 cache rebuilt after a restart", seconds, none()},
+		{"api-restart", "Recovery from an API server restart", seconds, none()},
+		{"api-restart-converted", "… until the v1beta1 cache is built", seconds, none()},
+		{"api-rss-peak", "… API server peak memory", mebibytes, none()},
+		{"outage-cpu", "API server CPU in a 60 s webhook outage", seconds, none()},
+		{"outage-rss", "… memory growth", mebibytes, none()},
+	}
+}
+
+// count is a whole number.
+func count(n float64) string { return thousands(int(n)) }
+
+// short has three digits that count.
+func short(n float64) string {
+	if n >= 100 {
+		return thousands(int(math.Round(n)))
+	}
+	return strconv.FormatFloat(n, 'g', 3, 64)
+}
+
+// within is a bound of a histogram, in seconds.
+func within(n float64) string {
+	switch {
+	case n < 0.001:
+		return fmt.Sprintf("≤ %s µs", short(n*1e6))
+	case n < 1:
+		return fmt.Sprintf("≤ %s ms", short(n*1e3))
+	}
+	return fmt.Sprintf("≤ %s s", short(n))
+}
+
+// cells are the table as text: a line for the head, and one for each row that a part
+// has measured.
+func cells(measured []result) [][]string {
+	head := append(make([]string, 0, len(measured)+3), "")
+	for _, r := range measured {
+		head = append(head, r.Title)
+	}
+	lines := [][]string{append(head, "target", "")}
+	for _, row := range rows() {
+		line, some := []string{row.title}, false
+		verdict := ""
+		for _, r := range measured {
+			n, known := r.Numbers[row.id]
+			if !known {
+				line = append(line, "–")
+				continue
+			}
+			some = true
+			line = append(line, row.show(n))
+			if row.target.text != "" && strings.HasPrefix(r.Part, row.target.parts) && verdict != "missed" {
+				verdict = "met"
+				if !row.target.met(n) {
+					verdict = "missed"
+				}
+			}
+		}
+		if some {
+			lines = append(lines, append(line, row.target.text, verdict))
+		}
+	}
+	return lines
+}
+
+// printTable prints the table aligned, numbers to the right.
+func printTable(w io.Writer, lines [][]string) {
+	widths := make([]int, len(lines[0]))
+	for _, line := range lines {
+		for i, cell := range line {
+			widths[i] = max(widths[i], utf8.RuneCountInString(cell))
+		}
+	}
+	for _, line := range lines {
+		var b strings.Builder
+		for i, cell := range line {
+			space := strings.Repeat(" ", widths[i]-utf8.RuneCountInString(cell))
+			if number := i > 0 && i < len(line)-2; number {
+				cell, space = space+cell, ""
+			}
+			b.WriteString(cell + space + "  ")
+		}
+		_, _ = fmt.Fprintln(w, strings.TrimRight(b.String(), " "))
+	}
+}
