@@ -28,3 +28,26 @@ rules:
 - apiGroups: [tekton.dev]
   resources: [tasks, taskruns, pipelines, pipelineruns, stepactions, customruns]
   verbs: [create, update, patch, delete, deletecollection]
+---
+# The Tekton Dashboard binds the next two roles by name.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: tekton-aggregate-view
+  labels:
+    app.kubernetes.io/part-of: millrace
+rules:
+- apiGroups: [tekton.dev]
+  resources: [tasks, taskruns, pipelines, pipelineruns, stepactions, customruns]
+  verbs: [get, list, watch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: tekton-aggregate-edit
+  labels:
+    app.kubernetes.io/part-of: millrace
+rules:
+- apiGroups: [tekton.dev]
+  resources: [tasks, taskruns, pipelines, pipelineruns, stepactions, customruns]
+  verbs: [get, list, watch, create, update, patch, delete, deletecollection]

@@ -14,17 +14,21 @@ spec:
     metadata:
       labels: *labels
       annotations:
+        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: git-packs
         prometheus.io/scrape: "true"
         prometheus.io/port: "9090"
     spec:
       serviceAccountName: millrace-controller
       # Longer than the workers' own drain, so that the lease is given back and not waited for.
       terminationGracePeriodSeconds: 40
+      nodeSelector: {kubernetes.io/os: linux}
+      # No runAsUser: the image's user applies, unless the platform assigns a UID as OpenShift does.
       securityContext:
         runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
         seccompProfile: {type: RuntimeDefault}
+      volumes:
+      - {name: config-registry-cert, configMap: {name: config-registry-cert, optional: true}}
+      - {name: git-packs, emptyDir: {}}
       containers:
       - name: controller
         # Set by the overlay that you apply, or with: kustomize edit set image millrace=NAME
@@ -44,6 +48,11 @@ spec:
         - name: MEMORY_LIMIT_MIB
           valueFrom: {resourceFieldRef: {resource: limits.memory, divisor: 1Mi}}
         - {name: GOMEMLIMIT, value: $(MEMORY_LIMIT_MIB)000000}
+        # An optional CA for registries and resolvers. /etc/ssl/certs is trusted as well.
+        - {name: SSL_CERT_FILE, value: /etc/config-registry-cert/cert}
+        volumeMounts:
+        - {name: config-registry-cert, mountPath: /etc/config-registry-cert, readOnly: true}
+        - {name: git-packs, mountPath: /tmp}
         ports:
         - {name: metrics, containerPort: 9090}
         - {name: webhook, containerPort: 8443}
@@ -56,7 +65,7 @@ spec:
           httpGet: {path: /readyz, port: metrics}
           periodSeconds: 2
         # With little to do it takes 56 MB, half of which are the program's own file. What
-        # objects take beside: docs/operating.md#how-much-memory.
+        # objects take beside: docs/sizing.md#memory.
         resources:
           requests: {cpu: 50m, memory: 64Mi}
           limits: {memory: 512Mi}

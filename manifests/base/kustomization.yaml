@@ -7,6 +7,7 @@ resources:
 - rbac.yaml
 - debug.yaml
 - aggregate.yaml
+- info.yaml
 - deployment.yaml
 - service.yaml
 - webhook.yaml

@@ -24,7 +24,7 @@ spec:
     - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}
     - namespaceSelector: {matchLabels: {metrics: enabled}}
     ports: [{port: metrics, protocol: TCP}]
-  # Out it goes to DNS, to the API server, and to whatever registry a run names: any host,
+  # Out it goes to DNS, to the API server, and to whatever server a run names: any host,
   # any port. A rule of ports would be a guess at yours (API servers alone have 443, 6443,
   # 8443 and 16443), and some network plugins do not count the API server among the
   # addresses of an ipBlock, not even of 0.0.0.0/0. It is said and not left out, so that

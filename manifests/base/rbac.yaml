@@ -22,10 +22,20 @@ rules:
 - apiGroups: [tekton.dev]
   resources: [taskruns/status, pipelineruns/status]
   verbs: [patch]
-# What is not an object of the cluster is asked of resolvers (see --resolvers).
+# Settings of the built-in resolvers, read on demand.
+- apiGroups: [""]
+  resources: [configmaps]
+  resourceNames: [resolvers-feature-flags, resolver-cache-config, git-resolver-config, bundleresolver-config,
+    http-resolver-config, hubresolver-config, cluster-resolver-config]
+  verbs: [get]
+# For external resolvers (see --resolvers).
 - apiGroups: [resolution.tekton.dev]
   resources: [resolutionrequests]
   verbs: [get, create]
+# To verify the signatures of resolved Tasks and Pipelines.
+- apiGroups: [tekton.dev]
+  resources: [verificationpolicies]
+  verbs: [list]
 # Pods, and the runs of a PipelineRun, name their owner as one that blocks
 # deletion; servers with the
 # OwnerReferencesPermissionEnforcement plugin ask for this verb then.
@@ -38,7 +48,11 @@ rules:
 # For workspaces that are bound to a template.
 - apiGroups: [""]
   resources: [persistentvolumeclaims]
-  verbs: [get, create]
+  verbs: [get, create, patch, delete] # patch and delete are for reruns and cleanup
+# Affinity assistants: those of the per-run coschedule modes, and those that Tekton left.
+- apiGroups: [apps]
+  resources: [statefulsets]
+  verbs: [get, create, delete]
 # Which credentials and pull secrets a ServiceAccount has, and what is in those.
 - apiGroups: [""]
   resources: [serviceaccounts]
@@ -76,6 +90,10 @@ kind: ClusterRole
 metadata:
   name: millrace-cluster
 rules:
+# To move an affinity assistant off a cordoned node.
+- apiGroups: [""]
+  resources: [nodes]
+  verbs: [get]
 # Whose token it is, and what they may, where somebody looks at /debug: see debug.yaml.
 - apiGroups: [authentication.k8s.io]
   resources: [tokenreviews]
@@ -122,10 +140,10 @@ rules:
   resources: [leases]
   resourceNames: [millrace-controller]
   verbs: [get, update]
-# Read at the start, then watched by name, each by itself: no other ConfigMap is seen.
+# Read at the start, then watched by name, each by itself.
 - apiGroups: [""]
   resources: [configmaps]
-  resourceNames: [feature-flags, config-defaults]
+  resourceNames: [feature-flags, config-defaults, config-observability, config-events]
   verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -142,7 +160,7 @@ subjects:
   name: millrace-controller
   namespace: tekton-pipelines
 ---
-# There, too: the webhook's certificate.
+# There, too: the webhook's certificate, and the ConfigMaps that Tekton's tools expect.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -157,6 +175,13 @@ rules:
   resources: [secrets]
   resourceNames: [millrace-webhook-certs]
   verbs: [get, list, watch, update]
+- apiGroups: [""]
+  resources: [configmaps]
+  verbs: [create]
+- apiGroups: [""]
+  resources: [configmaps]
+  resourceNames: [pipelines-info]
+  verbs: [patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -39,6 +39,11 @@ webhooks:
     resources: [stepactions, customruns]
     operations: [CREATE, UPDATE]
     scope: Namespaced
+  - apiGroups: [tekton.dev]
+    apiVersions: [v1alpha1]
+    resources: [verificationpolicies]
+    operations: [CREATE, UPDATE]
+    scope: Namespaced
   - apiGroups: [resolution.tekton.dev]
     apiVersions: [v1beta1]
     resources: [resolutionrequests]
@@ -46,7 +51,7 @@ webhooks:
     scope: Namespaced
   # An object that is written in an older version is shown to us in one of those above.
   matchPolicy: Equivalent
-  # A cluster goes on working without us: see docs/decisions/0018.
+  # A cluster goes on working without us: see docs/admission.md.
   failurePolicy: Ignore
   timeoutSeconds: 5
   sideEffects: None
@@ -83,6 +88,11 @@ webhooks:
   - apiGroups: [tekton.dev]
     apiVersions: [v1beta1]
     resources: [stepactions, customruns]
+    operations: [CREATE, UPDATE]
+    scope: Namespaced
+  - apiGroups: [tekton.dev]
+    apiVersions: [v1alpha1]
+    resources: [verificationpolicies]
     operations: [CREATE, UPDATE]
     scope: Namespaced
   - apiGroups: [resolution.tekton.dev]

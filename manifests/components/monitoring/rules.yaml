@@ -1,7 +1,5 @@
-# What is worth somebody's attention. Each alert has a heading in docs/operating.md that
-# says what to look at; each fires, and each keeps still, in a test (internal/tools/manifests).
-# Where that page can be read is for you to say, since no two have it at the same place: see
-# there how runbook_url becomes a link.
+# Each alert has a runbook in docs/operating.md and tests in hack/tools/manifests.
+# That page also explains how to turn runbook_url into a link.
 #   critical  runs are not worked on, or will not be soon
 #   warning   something is wrong, and goes on being wrong by itself
 #   info      somebody's runs, or nodes, rather than the controller
@@ -22,40 +20,40 @@ spec:
       for: 5m
       labels: {severity: critical}
       annotations:
-        summary: Nothing is heard of Millrace.
-        description: No replica has been scraped for five minutes. Either none runs, or Prometheus cannot reach port 9090. Look at the pods of the Deployment, then at the NetworkPolicy.
+        summary: No Millrace replica is being scraped.
+        description: No replica has been scraped for five minutes. Check that the pods are running and that the NetworkPolicy lets Prometheus reach port 9090.
         runbook_url: docs/operating.md#millraceabsent
     - alert: MillraceNoLeader
       expr: sum by (namespace) (leader_election_master_status{job="millrace"}) == 0
       for: 2m
       labels: {severity: critical}
       annotations:
-        summary: No replica of Millrace leads, so no run is worked on.
-        description: 'Replicas in {{ $labels.namespace }} are up, and for two minutes none has worked. Look at the Lease (kubectl get lease millrace-controller -o yaml), and at the log and /readyz of who holds it.'
+        summary: Millrace has no leader, so no run is reconciled.
+        description: Replicas in {{ $labels.namespace }} are up, but none has been an active leader for two minutes. Check the millrace-controller Lease, then its holder's log and /readyz.
         runbook_url: docs/operating.md#millracenoleader
     - alert: MillraceTwoLeaders
       expr: sum by (namespace) (leader_election_master_status{job="millrace"}) > 1
       for: 2m
       labels: {severity: critical}
       annotations:
-        summary: '{{ $value }} replicas of Millrace say that they lead.'
-        description: 'In {{ $labels.namespace }} more than one replica has said for two minutes that it holds the Lease. Look at whether two installs are scraped as one, and at the clocks of their nodes.'
+        summary: '{{ $value }} Millrace replicas report leadership.'
+        description: More than one replica in {{ $labels.namespace }} has reported holding the Lease for two minutes. Check whether two installations are scraped as one, and check the node clocks.
         runbook_url: docs/operating.md#millracetwoleaders
     - alert: MillraceNamespacesUnserved
       expr: sum by (namespace) (sharding_share_ratio{job="millrace"}) < 0.999
       for: 5m
       labels: {severity: critical}
       annotations:
-        summary: Some namespaces are nobody's to work on.
-        description: 'The replicas in {{ $labels.namespace }} that share the work have had only {{ $value | humanizePercentage }} of it among them for five minutes. Look at the Leases millrace-shard-* and at the log of each replica, which says what its share waits for.'
+        summary: Some namespaces have no shard.
+        description: The shards in {{ $labels.namespace }} have covered only {{ $value | humanizePercentage }} of the namespace hash range for five minutes. Check the millrace-shard-* Leases and each replica's log.
         runbook_url: docs/operating.md#millracenamespacesunserved
     - alert: MillraceMemoryNearLimit
       expr: process_resident_memory_bytes{job="millrace"} / go_gc_gomemlimit_bytes{job="millrace"} > 0.9
       for: 15m
       labels: {severity: warning}
       annotations:
-        summary: '{{ $labels.pod }} needs {{ $value | humanizePercentage }} of the memory that it may have.'
-        description: Near its limit the garbage collector takes more and more of the CPU, and then the kernel ends the process. Look at how many objects are cached, by resource, and raise the limit by the formula.
+        summary: '{{ $labels.pod }} uses {{ $value | humanizePercentage }} of its memory limit.'
+        description: Near the limit, garbage collection uses more CPU and the process may be OOM-killed. Check the cache size by resource and raise the limit.
         runbook_url: docs/operating.md#millracememorynearlimit
   - name: millrace-chain
     rules:
@@ -64,46 +62,46 @@ spec:
       for: 5m
       labels: {severity: warning}
       annotations:
-        summary: '{{ $labels.pod }} has heard nothing of {{ $labels.resource }} for {{ $value | humanizeDuration }}.'
-        description: The server sends a bookmark each minute even when nothing changes. Look at /debug/pipeline for the state of this resource's reflector, and at the log for why its watch ends.
+        summary: '{{ $labels.pod }} has received no watch event for {{ $labels.resource }} in {{ $value | humanizeDuration }}.'
+        description: A healthy watch receives a bookmark every minute. Check the reflector state on /debug/pipeline and the log for watch errors.
         runbook_url: docs/operating.md#millracewatchsilent
     - alert: MillraceListsAgain
       expr: sum by (namespace, pod, resource) (increase(informer_relists_total{job="millrace",cause!="start"}[1h])) > 6
       labels: {severity: warning}
       annotations:
-        summary: '{{ $labels.pod }} has listed all {{ $labels.resource }} {{ $value | humanize }} times in an hour.'
-        description: A watch that breaks goes on where it was; a list is for when the server cannot. Look at the label cause of informer_relists_total.
+        summary: '{{ $labels.pod }} relisted {{ $labels.resource }} {{ $value | humanize }} times in an hour.'
+        description: A relist means that a watch could not resume. Check the cause label of informer_relists_total.
         runbook_url: docs/operating.md#millracelistsagain
     - alert: MillraceWatchFails
       expr: sum by (namespace, pod, resource) (increase(informer_failures_total{job="millrace"}[15m])) > 10
       for: 15m
       labels: {severity: warning}
       annotations:
-        summary: '{{ $labels.pod }} fails to list or watch {{ $labels.resource }}, again and again.'
-        description: What is cached grows old meanwhile. Look at the log of the pod for what the server answers; 403 is a missing right, 404 a missing CRD.
+        summary: '{{ $labels.pod }} repeatedly fails to list or watch {{ $labels.resource }}.'
+        description: The cache is becoming stale. Check the log for the response; 403 means a missing RBAC permission, and 404 a missing CRD.
         runbook_url: docs/operating.md#millracewatchfails
     - alert: MillraceQuarantine
       expr: quarantined_keys{job="millrace"} > 0
       for: 15m
       labels: {severity: warning}
       annotations:
-        summary: '{{ $value }} objects of {{ $labels.resource }} cannot be taken in.'
-        description: Their newest state is not known, and runs that need it wait. Look at the log of {{ $labels.pod }} for their names and what is wrong with them.
+        summary: '{{ $value }} {{ $labels.resource }} are quarantined.'
+        description: Their latest versions cannot be cached, and runs that need them wait. Check the log of {{ $labels.pod }} for the names and errors.
         runbook_url: docs/operating.md#millracequarantine
     - alert: MillraceIndexFails
       expr: increase(informer_index_failures_total{job="millrace"}[1h]) > 0
       labels: {severity: warning}
       annotations:
-        summary: An index function of Millrace has panicked over an object of {{ $labels.resource }}.
-        description: The object is cached, and is not found by that index. It is a bug of ours; look at the log of {{ $labels.pod }} for the stack, and report it.
+        summary: An index function for {{ $labels.resource }} panicked.
+        description: An object is cached but missing from that index. Report this bug with the stack from the log of {{ $labels.pod }}.
         runbook_url: docs/operating.md#millraceindexfails
     - alert: MillraceCacheLags
       expr: increase(stale_sync_waits_total{job="millrace"}[15m]) > 5
       for: 15m
       labels: {severity: warning}
       annotations:
-        summary: The cache of {{ $labels.pod }} is slow to show what it wrote itself.
-        description: Reconciles of {{ $labels.controller }} wait for their own writes to come back by the watch, and that takes more than ten seconds. Look at informer_processing_latency_seconds, then at the API server and etcd.
+        summary: The cache of {{ $labels.pod }} lags behind its own writes.
+        description: The {{ $labels.controller }} controller waits more than ten seconds for watches to deliver its writes. Check informer_processing_latency_seconds, then the API server and etcd.
         runbook_url: docs/operating.md#millracecachelags
   - name: millrace-queue
     rules:
@@ -115,32 +113,32 @@ spec:
       for: 5m
       labels: {severity: critical}
       annotations:
-        summary: '{{ $value }} keys wait in the queue {{ $labels.name }}, and none is worked on.'
-        description: No reconcile has ended for ten minutes. Look at /debug/pipeline of {{ $labels.pod }} for what its workers do, and at /healthz.
+        summary: '{{ $value }} keys are waiting in the {{ $labels.name }} queue, and none is being processed.'
+        description: No reconcile has completed for ten minutes. Check /debug/pipeline and /healthz on {{ $labels.pod }}.
         runbook_url: docs/operating.md#millracequeuestuck
     - alert: MillraceQueueSlow
       expr: histogram_quantile(0.99, sum by (namespace, name, le) (rate(workqueue_queue_duration_seconds_bucket{job="millrace"}[10m]))) > 10
       for: 15m
       labels: {severity: warning}
       annotations:
-        summary: One key in a hundred waits more than ten seconds in the queue {{ $labels.name }}.
-        description: There is more to do than the workers get done. Look at whether all of them are busy, and how long a reconcile takes.
+        summary: The p99 wait in the {{ $labels.name }} queue exceeds ten seconds.
+        description: Keys arrive faster than workers process them. Check worker utilization and reconcile duration.
         runbook_url: docs/operating.md#millracequeueslow
     - alert: MillraceWorkersBusy
       expr: avg_over_time(controller_runtime_active_workers{job="millrace"}[15m]) / controller_runtime_max_concurrent_reconciles{job="millrace"} > 0.9
       for: 15m
       labels: {severity: warning}
       annotations:
-        summary: Nearly all workers of {{ $labels.controller }} have been busy for half an hour.
-        description: Keys will begin to wait. Look at controller_runtime_reconcile_time_seconds and rest_client_request_duration_seconds for whether it is the server that is slow, before you raise --workers.
+        summary: Nearly all {{ $labels.controller }} workers have been busy for half an hour.
+        description: Queue waits will grow. Before raising --workers, check controller_runtime_reconcile_time_seconds and rest_client_request_duration_seconds for a slow API server.
         runbook_url: docs/operating.md#millraceworkersbusy
     - alert: MillraceWorkerStuck
       expr: workqueue_longest_running_processor_seconds{job="millrace"} > 240
       for: 5m
       labels: {severity: critical}
       annotations:
-        summary: A worker of {{ $labels.name }} has been at one key for {{ $value | humanizeDuration }}.
-        description: A reconcile is told to stop after three minutes; this one does not. Look at /debug/pprof/goroutine of {{ $labels.pod }}, then delete the pod.
+        summary: A {{ $labels.name }} worker has been processing one key for {{ $value | humanizeDuration }}.
+        description: The reconcile outlived its three-minute timeout. Save /debug/pprof/goroutine from {{ $labels.pod }}, then delete the pod.
         runbook_url: docs/operating.md#millraceworkerstuck
     - alert: MillraceReconcilesFail
       expr: |
@@ -149,24 +147,24 @@ spec:
       for: 15m
       labels: {severity: warning}
       annotations:
-        summary: '{{ $value | humanizePercentage }} of the reconciles of {{ $labels.controller }} fail.'
-        description: They are tried again, ever more rarely. Look at the log for the error, and at /debug/key for one of the keys.
+        summary: '{{ $value | humanizePercentage }} of {{ $labels.controller }} reconciles fail.'
+        description: Failed keys are retried with backoff. Check the log for the error, and /debug/key for an affected key.
         runbook_url: docs/operating.md#millracereconcilesfail
     - alert: MillraceKeyPanics
       expr: reconcile_poisoned_keys{job="millrace"} > 0
       for: 5m
       labels: {severity: warning}
       annotations:
-        summary: The reconcile of {{ $value }} keys of {{ $labels.controller }} panics each time.
-        description: Others are not held up by it. It is a bug of ours; look at the log of {{ $labels.pod }} for the stack, and report it with the YAML of the run.
+        summary: '{{ $value }} {{ $labels.controller }} keys panic on every reconcile.'
+        description: Other keys are unaffected. Report this bug with the run's YAML and the stack from the log of {{ $labels.pod }}.
         runbook_url: docs/operating.md#millracekeypanics
     - alert: MillraceHotLoop
       expr: reconcile_hot_loop_keys{job="millrace"} > 0
       for: 15m
       labels: {severity: warning}
       annotations:
-        summary: '{{ $value }} keys of {{ $labels.controller }} run again and again, though nothing changes.'
-        description: They are damped, so others are not held up. Look at /debug/pipeline for which they are, and at /debug/key for what brings them.
+        summary: '{{ $value }} {{ $labels.controller }} keys are in a hot loop.'
+        description: The keys are rate-limited, so others are unaffected. Find them on /debug/pipeline, and their causes on /debug/key.
         runbook_url: docs/operating.md#millracehotloop
   - name: millrace-server
     rules:
@@ -177,16 +175,16 @@ spec:
       for: 10m
       labels: {severity: warning}
       annotations:
-        summary: '{{ $value | humanizePercentage }} of the requests of {{ $labels.pod }} to the API server fail.'
-        description: Work goes on as far as the server lets it, and catches up by itself. Look at the API server, at etcd, and at the network between.
+        summary: '{{ $value | humanizePercentage }} of API requests from {{ $labels.pod }} fail.'
+        description: Runs are delayed and will catch up automatically. Check the API server, etcd and the network.
         runbook_url: docs/operating.md#millraceservererrors
     - alert: MillraceServerThrottles
       expr: sum by (namespace, pod) (rate(rest_client_requests_total{job="millrace",code="429"}[10m])) > 0.1
       for: 15m
       labels: {severity: warning}
       annotations:
-        summary: The API server turns requests of {{ $labels.pod }} away (429).
-        description: Its priority and fairness has no room for us, and runs take longer. Look at apiserver_flowcontrol_rejected_requests_total, by flow schema and reason.
+        summary: The API server is throttling {{ $labels.pod }} (429).
+        description: API Priority and Fairness is rejecting requests, which delays runs. Check apiserver_flowcontrol_rejected_requests_total by flow schema and reason.
         runbook_url: docs/operating.md#millraceserverthrottles
   - name: millrace-webhook
     rules:
@@ -195,16 +193,16 @@ spec:
       for: 10m
       labels: {severity: critical}
       annotations:
-        summary: '{{ $labels.pod }} has no certificate to serve the webhook with.'
-        description: What users create is not checked, and older API versions cannot be converted. Look at the Secret millrace-webhook-certs and the log of the pod.
+        summary: '{{ $labels.pod }} has no webhook certificate.'
+        description: Admission and v1beta1 conversion are unavailable. Check the millrace-webhook-certs Secret and the pod's log.
         runbook_url: docs/operating.md#millracenocertificate
     - alert: MillraceCertificateExpires
       expr: (webhook_certificate_expiry_timestamp_seconds{job="millrace"} > 0) - time() < 86400
       for: 15m
       labels: {severity: critical}
       annotations:
-        summary: The webhook's certificate of {{ $labels.pod }} expires in {{ $value | humanizeDuration }}.
-        description: It should have been replaced more than a day ago. Look at the log of the pod for why the Secret millrace-webhook-certs is not written.
+        summary: The webhook certificate of {{ $labels.pod }} expires in {{ $value | humanizeDuration }}.
+        description: Renewal is more than a day overdue. Check the pod's log for errors writing the millrace-webhook-certs Secret.
         runbook_url: docs/operating.md#millracecertificateexpires
     - alert: MillraceWebhookFails
       expr: |
@@ -213,24 +211,24 @@ spec:
       for: 10m
       labels: {severity: warning}
       annotations:
-        summary: '{{ $value | humanizePercentage }} of what the API server asks of {{ $labels.webhook }} is not answered as it should be.'
-        description: A verdict, also one that refuses, is a 200; this is requests that could not be read or were too much. Look at the label code, and at the log.
+        summary: '{{ $value | humanizePercentage }} of webhook requests to {{ $labels.webhook }} fail.'
+        description: The requests were malformed or exceeded a limit; admission denials are not counted. Check the code label and the log.
         runbook_url: docs/operating.md#millracewebhookfails
     - alert: MillraceWebhookSlow
       expr: histogram_quantile(0.99, sum by (namespace, webhook, le) (rate(controller_runtime_webhook_latency_seconds_bucket{job="millrace"}[10m]))) > 1
       for: 15m
       labels: {severity: warning}
       annotations:
-        summary: One request in a hundred to {{ $labels.webhook }} takes longer than a second.
-        description: Every kubectl apply of a run waits for it, and after five seconds the API server goes on without. Look at the CPU of the pods and at their limit.
+        summary: The p99 latency of {{ $labels.webhook }} exceeds one second.
+        description: Creating a run waits for the webhook, and the API server skips it after five seconds. Check the pods for CPU throttling.
         runbook_url: docs/operating.md#millracewebhookslow
     - alert: MillraceWebhookDistrusted
       expr: increase(webhook_tls_handshake_errors_total{job="millrace"}[15m]) > 10
       for: 15m
       labels: {severity: warning}
       annotations:
-        summary: Connections to the webhook of {{ $labels.pod }} end before TLS is agreed on.
-        description: Most likely the API server does not trust the certificate. Look at whether the caBundle of the webhook configurations is that of the Secret millrace-webhook-certs, and who else takes the former for theirs.
+        summary: TLS handshakes with the webhook on {{ $labels.pod }} are failing.
+        description: The API server probably does not trust the certificate. Compare each caBundle with the millrace-webhook-certs Secret, and check whether another controller overwrites it.
         runbook_url: docs/operating.md#millracewebhookdistrusted
   - name: millrace-runs
     rules:
@@ -239,15 +237,15 @@ spec:
       for: 5m
       labels: {severity: warning}
       annotations:
-        summary: The key {{ $labels.key }} of the ConfigMap {{ $labels.configmap }} has no valid value.
-        description: The last good value is in force; if there never was one, no run is worked on. Look at the events of the ConfigMap for what is wanted.
+        summary: The key {{ $labels.key }} in ConfigMap {{ $labels.configmap }} is invalid.
+        description: The last valid value stays in effect; without one, no run is reconciled. Check the ConfigMap's events for the expected format.
         runbook_url: docs/operating.md#millracesettinginvalid
     - alert: MillraceEntrypointFallsBack
       expr: sum by (namespace) (increase(taskrun_entrypoint_fallbacks_total{job="millrace"}[1h])) > 0
       labels: {severity: info}
       annotations:
-        summary: '{{ $value | humanize }} pods in an hour could not mount the image of the entrypoint, and were made twice.'
-        description: Some node's container runtime has no image volumes. Look at which nodes those pods were on; --entrypoint-mode=init-container makes pods without.
+        summary: '{{ $value | humanize }} pods in the last hour could not mount the entrypoint image and were recreated.'
+        description: A node's container runtime does not support image volumes. Upgrade it or set --entrypoint-mode=init-container.
         runbook_url: docs/operating.md#millraceentrypointfallsback
     - alert: MillraceTaskRunsFail
       expr: |
@@ -257,8 +255,8 @@ spec:
       for: 15m
       labels: {severity: info}
       annotations:
-        summary: '{{ $value | humanizePercentage }} of the TaskRuns of the last hour have failed.'
-        description: One failing Task that is run often is a matter for its owner; all at once are a matter of images, nodes or quota. Look at the reasons (kubectl get taskruns -A).
+        summary: '{{ $value | humanizePercentage }} of TaskRuns failed in the last hour.'
+        description: Check the reasons with kubectl get taskruns -A. If many Tasks are affected, check images, nodes and quotas.
         runbook_url: docs/operating.md#millracetaskrunsfail
     - alert: MillracePipelineRunsFail
       expr: |
@@ -268,6 +266,6 @@ spec:
       for: 15m
       labels: {severity: info}
       annotations:
-        summary: '{{ $value | humanizePercentage }} of the PipelineRuns of the last hour have failed.'
-        description: Look at the reasons (kubectl get pipelineruns -A), then at the TaskRuns of one of them.
+        summary: '{{ $value | humanizePercentage }} of PipelineRuns failed in the last hour.'
+        description: Check the reasons with kubectl get pipelineruns -A, then inspect the failed TaskRuns.
         runbook_url: docs/operating.md#millracepipelinerunsfail

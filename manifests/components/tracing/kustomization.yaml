@@ -1,5 +1,5 @@
 # Where a collector of OpenTelemetry is, and how many of a million runs are traced. What
-# differs at yours: docs/operating.md#tracing.
+# differs at yours: docs/tracing.md.
 #   resources: [../millrace/manifests/overlays/ha]
 #   components: [../millrace/manifests/components/tracing]
 apiVersion: kustomize.config.k8s.io/v1alpha1

@@ -25,7 +25,10 @@ patches:
 - target: {kind: .*, name: millrace-cluster}
   patch: *delete
 # What view and edit mean is said for a whole cluster, too.
-- target: {kind: ClusterRole, name: millrace-(view|edit)}
+- target: {kind: ClusterRole, name: (millrace|tekton-aggregate)-(view|edit)}
+  patch: *delete
+# Only a cluster-wide installation uses Tekton's names for its version and metrics.
+- target: {kind: .*, name: (pipelines|millrace)-info|tekton-pipelines-controller}
   patch: *delete
 # What may be done to runs may be done here.
 - target: {kind: ClusterRole, name: millrace-controller}
