@@ -2,6 +2,7 @@
 # Prints what a shell needs to talk to the cluster NAME:  eval "$(devcluster/env.sh)"
 set -euo pipefail
 source "$(dirname "$0")/lib.sh"
+select_binaries
 
 printf 'export KUBECONFIG=%q\n' "$state/kubeconfig"
 # a cluster made anew on the same port has other types than the ones kubectl remembers

@@ -11,6 +11,7 @@ export NAME=${NAME:-dev}
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 build=$here/.build
 bin=$build/bin
+packaged=$build/packaged
 export STATE
 STATE=$(realpath -m "${STATE:-$here/.state}")
 state=$STATE/$NAME
@@ -37,6 +38,11 @@ die() {
 }
 
 [[ $NAME =~ ^[a-z0-9][a-z0-9-]*$ ]] || die "NAME must be of lower-case letters, digits and dashes"
+
+is_packaged() { grep -qsx BINARIES=packaged "$state/settings"; }
+
+# select_binaries points bin at the programs that this cluster was created with.
+select_binaries() { ! is_packaged || bin=$packaged/bin; }
 
 need_root() {
   [ "$(id -u)" = 0 ] || die "please run this as root: a node is made of namespaces, mounts and cgroups"

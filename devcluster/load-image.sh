@@ -6,6 +6,7 @@
 # pod that has it needs imagePullPolicy Always to get an image loaded later.
 set -euo pipefail
 source "$(dirname "$0")/lib.sh"
+select_binaries
 
 [ $# = 1 ] || [ $# = 2 ] || die "usage: load-image.sh LAYOUT [NAME]"
 [ -d "$state" ] || die "there is no such cluster; run up.sh first"

@@ -9,6 +9,7 @@
 #	(nothing)                /run, /var/log, /var/lib/cni, /var/lib/kubelet in memory
 set -euo pipefail
 source "$(dirname "$0")/lib.sh"
+select_binaries
 export PATH=$bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 node=/run/node
 config=$node/etc
@@ -75,13 +76,32 @@ write_cni_config() {
 Y
 }
 
-write_containerd_config() {
+write_registry_config() {
   mkdir -p "$config/certs.d/_default"
   cat >"$config/certs.d/_default/hosts.toml" <<'Y'
 server = "http://127.0.0.1:5000"
 [host."http://127.0.0.1:5000"]
   capabilities = ["pull", "resolve"]
 Y
+}
+
+# Debian's containerd 1.x reads version 2 of the configuration.
+write_containerd_v2_config() {
+  cat >"$config/containerd.toml" <<Y
+version = 2
+root = "$node/containerd"
+state = "/run/containerd/state"
+disabled_plugins = ["io.containerd.internal.v1.opt", "io.containerd.snapshotter.v1.aufs"]
+[plugins."io.containerd.grpc.v1.cri"]
+  sandbox_image = "localhost/pause:1"
+  restrict_oom_score_adj = true
+  disable_apparmor = true
+  registry = {config_path = "$config/certs.d"}
+  cni = {bin_dir = "/usr/lib/cni", conf_dir = "$config/cni"}
+Y
+}
+
+write_containerd_config() {
   # what the node does not use is off: it would leave directories on the machine, or warn of a missing kernel module
   cat >"$config/containerd.toml" <<Y
 version = 3
@@ -159,7 +179,7 @@ imageGCLowThresholdPercent: 99
 evictionHard: {memory.available: "0%", nodefs.available: "0%", imagefs.available: "0%", nodefs.inodesFree: "0%"}
 enforceNodeAllocatable: [pods]
 featureGates:
-  EventedPLEG: true
+$(gates "$kubelet_gates")
 $(gates "$FEATURE_GATES")
 Y
 }
@@ -177,7 +197,14 @@ own_mounts
 own_cgroup
 own_network
 write_cni_config
-write_containerd_config
+write_registry_config
+if is_packaged; then
+  write_containerd_v2_config
+  kubelet_gates=KubeletCrashLoopBackOffMax=true # containerd 1.6 has no events for EventedPLEG
+else
+  write_containerd_config
+  kubelet_gates=EventedPLEG=true
+fi
 write_kubelet_config
 run imgserver "$bin/imgserver" serve -images "$node/images" -listen 0.0.0.0:5000 -pause "$bin/pause"
 run relay-node "$bin/relay" -listen 10.99.0.1:6443 -to 127.0.0.1:6443

@@ -5,6 +5,7 @@
 #
 #   NAME=dev            which cluster; two names are two clusters, side by side
 #   PORT=6443           its API server's port on 127.0.0.1
+#   BINARIES=compiled   packaged: an older Kubernetes, see packages.sh; auto: packaged if possible
 #   FEATURE_GATES=      A=true,B=false for every component
 #   APISERVER_ARGS=     further arguments of kube-apiserver, separated by spaces
 #   MAX_PODS=110        what the node takes
@@ -15,7 +16,7 @@ source "$here/pki.sh"
 source "$here/machine.sh"
 
 trap 'exit 130' INT # also when the command that runs just then shrugs it off
-settings=(PORT FEATURE_GATES APISERVER_ARGS MAX_PODS AUDIT)
+settings=(PORT FEATURE_GATES APISERVER_ARGS MAX_PODS AUDIT BINARIES)
 PORT=${PORT:-} FEATURE_GATES=${FEATURE_GATES:-} APISERVER_ARGS=${APISERVER_ARGS:-} MAX_PODS=${MAX_PODS:-} AUDIT=${AUDIT:-}
 
 # settle takes the settings of a cluster that exists already, since its parts
@@ -28,10 +29,25 @@ settle() {
   fi
   while IFS='=' read -r setting value; do
     asked=${!setting:-}
-    [ -z "$asked" ] || [ "$asked" = "$value" ] ||
+    [ -z "$asked" ] || [ "$asked" = "$value" ] || [ "$setting=$asked" = BINARIES=auto ] ||
       die "it was made with $setting=$value, not $asked: run down.sh first, or choose another NAME"
     printf -v "$setting" %s "$value"
-  done <"$state/settings"
+  done < <(cat "$state/settings" && { is_packaged || echo BINARIES=compiled; }) # older clusters lack the setting
+}
+
+get_binaries() {
+  case ${BINARIES:=compiled} in
+    compiled) "$here/build.sh" ;;
+    packaged) "$here/packages.sh" ;;
+    auto)
+      BINARIES=packaged
+      "$here/packages.sh" && return 0
+      say "using compiled binaries instead"
+      BINARIES=compiled
+      "$here/build.sh"
+      ;;
+    *) die "BINARIES must be compiled, packaged or auto, not $BINARIES" ;;
+  esac
 }
 
 keep_settings() {
@@ -190,16 +206,17 @@ Y
 main() {
   need_root
   "$here/install.sh"
-  "$here/build.sh"
   mkdir -p "$state"/{etc,log,pid}
   lock "$state/lock"
   settle
+  get_binaries 9>&-
   if running; then
     say "found running, at https://127.0.0.1:$PORT"
     return 0
   fi
   free_port
   keep_settings
+  select_binaries
   make_keys "$PORT"
   trap explain EXIT
   start_node

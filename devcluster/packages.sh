@@ -1,0 +1,54 @@
+#!/bin/bash
+# Installs the programs of a BINARIES=packaged cluster into .build/packaged/bin:
+#
+#   conda-forge   Kubernetes and etcd
+#   Debian        containerd
+#   compiled      imgserver, relay, pause
+set -euo pipefail
+source "$(dirname "$0")/lib.sh"
+
+specs=(kubernetes-{server,node,client}=1.34 etcd)
+log=$packaged/install.log
+
+quietly() {
+  "$@" >"$log" 2>&1 && return 0
+  tail -n 5 "$log" >&2
+  die "$1 failed; its output is in $log"
+}
+
+install_kubernetes() {
+  [ "$(cat "$packaged/specs" 2>/dev/null)" != "${specs[*]}" ] || return 0
+  local client name
+  client=$(type -P micromamba || type -P mamba || type -P conda) ||
+    die "packaged binaries need micromamba, mamba or conda on the PATH"
+  say "installing ${specs[*]} from conda-forge"
+  rm -rf "$packaged/conda"
+  quietly "$client" create --yes --prefix "$packaged/conda" --override-channels --channel conda-forge "${specs[@]}"
+  for name in etcd kube-apiserver kube-controller-manager kube-scheduler kubelet kubectl; do
+    ln -sf "../conda/bin/$name" "$packaged/bin/"
+  done
+  echo "${specs[*]}" >"$packaged/specs"
+}
+
+# The package is only unpacked. Installing it would start a system service and
+# conflict with Docker's containerd.
+unpack_containerd() {
+  [ ! -x "$packaged/bin/containerd" ] || return 0
+  say "unpacking Debian's containerd"
+  rm -rf "$packaged/debian"
+  mkdir "$packaged/debian"
+  cd "$packaged/debian"
+  if ! apt-get download containerd >"$log" 2>&1; then
+    quietly apt-get update
+    quietly apt-get download containerd
+  fi
+  dpkg-deb --extract containerd_*.deb .
+  ln -sf ../debian/usr/bin/{ctr,containerd-shim-runc-v2,containerd} "$packaged/bin/"
+}
+
+mkdir -p "$packaged/bin"
+lock "$packaged/lock"
+install_kubernetes
+unpack_containerd
+[ -x "$packaged/bin/imgserver" ] || say "compiling imgserver, relay and pause"
+CGO_ENABLED=0 quietly go -C "$here" build -buildvcs=false -trimpath -ldflags "-s -w" -o "$packaged/bin/" ./imgserver ./relay ./pause
