@@ -1,0 +1,130 @@
+//go:build e2e
+
+package parity_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
+
+	"millrace/crds"
+)
+
+var entrypointLogLine = regexp.MustCompile(`(?m)^(\d{4}/\d\d/\d\d \d\d:\d\d:\d\d |entrypoint: ).*\n?`)
+
+// run has the compared fields of a TaskRun or PipelineRun.
+type run struct {
+	metav1.PartialObjectMetadata
+
+	Spec   struct{ Params []json.RawMessage }
+	Status struct {
+		Conditions    []struct{ Status string }
+		PodName       string
+		Steps         []crds.StepState
+		RetriesStatus []struct{}
+		SkippedTasks  []struct{ Name string }
+		Results       []struct {
+			Name  string
+			Value json.RawMessage
+		}
+	}
+}
+
+func (r run) succeeded() string {
+	if len(r.Status.Conditions) == 0 {
+		return "Unknown"
+	}
+	return r.Status.Conditions[0].Status
+}
+
+// sortKey orders the children of a matrix by their params.
+func (r run) sortKey() (params []string) {
+	for _, p := range r.Spec.Params {
+		params = append(params, string(p))
+	}
+	slices.Sort(params)
+	return params
+}
+
+// An outcome describes runs in the format of expected.json: "PATH PROPERTY" keys, where
+// a path such as run0/build#1/compile names a run, a child and a step.
+type outcome struct {
+	t      *testing.T
+	pods   typedcorev1.PodInterface
+	runs   []run
+	values map[string]any
+	paths  map[string]string // by run name
+}
+
+func (o *outcome) add(r run, path string) {
+	o.paths[r.Name] = path
+	results := map[string]json.RawMessage{}
+	for _, result := range r.Status.Results {
+		results[result.Name] = result.Value
+	}
+	o.values[path+" succeeded"], o.values[path+" results"] = r.succeeded(), results
+	if r.Kind == crds.KindTaskRun {
+		o.values[path+" retries"] = len(r.Status.RetriesStatus)
+		for _, step := range r.Status.Steps {
+			o.addStep(r.Status.PodName, step, path+"/"+step.Name)
+		}
+		return
+	}
+	skipped, counts := []string{}, map[string]int{}
+	for _, task := range r.Status.SkippedTasks {
+		skipped = append(skipped, task.Name)
+	}
+	slices.Sort(skipped)
+	for _, child := range slices.SortedStableFunc(slices.Values(o.runs), func(a, b run) int { return slices.Compare(a.sortKey(), b.sortKey()) }) {
+		if metav1.IsControlledBy(&child, &r) {
+			task := child.Labels["tekton.dev/pipelineTask"]
+			counts[task]++
+			o.add(child, fmt.Sprintf("%s/%s#%d", path, task, counts[task]))
+		}
+	}
+	o.values[path+" skipped"], o.values[path+" children"] = skipped, counts
+}
+
+func (o *outcome) addStep(pod string, step crds.StepState, path string) {
+	if step.TerminationReason == "Skipped" {
+		o.values[path+" skipped"] = true
+		return
+	}
+	if step.Terminated != nil {
+		o.values[path+" exit"] = step.Terminated.ExitCode
+	}
+	lines := []string{}
+	// A deleted pod, or a container that never started, counts as an empty log.
+	if log, err := o.pods.GetLogs(pod, &corev1.PodLogOptions{Container: step.Container}).DoRaw(o.t.Context()); err == nil {
+		for line := range strings.Lines(entrypointLogLine.ReplaceAllString(string(log), "")) {
+			lines = append(lines, strings.TrimRight(line, "\r\n"))
+		}
+	}
+	slices.Sort(lines) // stdout and stderr interleave freely
+	o.values[path+" log"] = lines
+}
+
+// normalized replaces the namespace, UIDs and generated names with placeholders.
+func (o *outcome) normalized(namespace string) (values map[string]any) {
+	pairs := []string{namespace, "<namespace>"}
+	if slices.ContainsFunc(o.runs, func(r run) bool { return r.GenerateName != "" }) {
+		for _, name := range slices.SortedFunc(maps.Keys(o.paths), func(a, b string) int { return len(b) - len(a) }) {
+			pairs = append(pairs, name, "<"+o.paths[name]+">")
+		}
+	}
+	for _, r := range o.runs {
+		pairs = append(pairs, string(r.UID), "<uid>")
+	}
+	raw, err := json.Marshal(o.values)
+	check(o.t, err)
+	check(o.t, json.Unmarshal([]byte(strings.NewReplacer(pairs...).Replace(string(raw))), &values))
+	return values
+}

@@ -1,0 +1,17 @@
+# A missing command fails the run in spite of onError: continue.
+apiVersion: tekton.dev/v1
+kind: TaskRun
+metadata:
+  name: r
+spec:
+  timeout: 140s
+  taskSpec:
+    steps:
+    - name: a
+      image: busybox
+      command: [absent]
+      onError: continue
+    - name: b
+      image: busybox
+      script: |
+        echo never

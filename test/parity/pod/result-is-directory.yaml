@@ -1,0 +1,14 @@
+# A result that cannot be read fails the step.
+apiVersion: tekton.dev/v1
+kind: TaskRun
+metadata:
+  name: r
+spec:
+  timeout: 140s
+  taskSpec:
+    results: [{name: r}]
+    steps:
+    - name: a
+      image: busybox
+      script: |
+        mkdir $(results.r.path)

@@ -1,0 +1,20 @@
+# notin holds for a skipped step's result.
+apiVersion: tekton.dev/v1
+kind: TaskRun
+metadata:
+  name: r
+spec:
+  timeout: 140s
+  taskSpec:
+    steps:
+    - name: a
+      image: busybox
+      when: [{input: a, operator: in, values: [b]}]
+      results: [{name: r}]
+      script: |
+        true
+    - name: b
+      image: busybox
+      when: [{input: "$(steps.a.results.r)", operator: notin, values: [x, ""]}]
+      script: |
+        echo ran

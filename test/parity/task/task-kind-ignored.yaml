@@ -1,0 +1,16 @@
+# A TaskRun ignores the kind of its taskRef.
+apiVersion: tekton.dev/v1
+kind: Task
+metadata: {name: task}
+spec:
+  steps:
+  - name: show
+    image: busybox
+    command: [echo]
+    args: [$(context.task.name)]
+---
+apiVersion: tekton.dev/v1
+kind: TaskRun
+metadata: {name: run}
+spec:
+  taskRef: {name: task, kind: ClusterTask}
