@@ -1,4 +1,4 @@
-# Tried up to three times; what an attempt leaves in the claim the next one finds.
+# Up to three attempts, which share files through a PVC.
 apiVersion: tekton.dev/v1
 kind: TaskRun
 metadata:

@@ -1,4 +1,4 @@
-# A database beside the steps: started before them, awaited, and stopped after them.
+# A database sidecar. Steps wait until it is ready, and it is stopped when they complete.
 apiVersion: tekton.dev/v1
 kind: TaskRun
 metadata:

@@ -1,5 +1,4 @@
-# A step that several tasks can use, with a parameter and a result; what it leaves the
-# next step takes up, and so does the task.
+# A reusable step with a param and a result. The next step and the task's result use its value.
 apiVersion: tekton.dev/v1beta1
 kind: StepAction
 metadata:

@@ -3,7 +3,7 @@
 # becomes of it. KEEP=1 leaves the cluster running.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
-. internal/e2e/lib.sh
+. test/e2e/lib.sh
 unset KUBECONFIG # never somebody's own cluster
 export NAME=${NAME:-foo} PORT=${PORT:-26443}
 

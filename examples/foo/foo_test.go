@@ -17,7 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 
-	"millrace/internal/simulation/apiserver"
+	"millrace/internal/testing/simulation/apiserver"
 )
 
 var key = types.NamespacedName{Namespace: "default", Name: "hello"}

@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 
-	"millrace/internal/simulation/apiserver"
+	"millrace/internal/testing/simulation/apiserver"
 )
 
 // A pod is made, runs, and goes; each stage says so.

@@ -28,7 +28,7 @@ import (
 
 	"k8s.io/klog/v2"
 
-	"millrace/internal/chaintest"
+	"millrace/internal/testing/chaintest"
 )
 
 //go:embed life.txt
@@ -36,7 +36,7 @@ var life string
 
 func main() {
 	flags := flag.NewFlagSet("tour", flag.ExitOnError) // of its own: datadriven has some, too
-	step := flags.Bool("step", false, "wait for Enter after each step, but for those while the server is away")
+	step := flags.Bool("step", false, "wait for Enter after each step, except during the server outage")
 	address := flags.String("web", "", "host:port to serve the tour on, as a page")
 	_ = flags.Parse(os.Args[1:]) // ExitOnError
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)

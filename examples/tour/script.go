@@ -7,7 +7,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
-	"millrace/internal/chaintest"
+	"millrace/internal/testing/chaintest"
 )
 
 // A scene is some sentences, and what is done then.

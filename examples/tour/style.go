@@ -3,6 +3,8 @@ package main
 import (
 	"os"
 	"strings"
+
+	"golang.org/x/term"
 )
 
 // A style is how a terminal shows who says what; empty for what is none.
@@ -12,8 +14,7 @@ const plain = "\x1b[0m"
 
 // styleOf has colours for a terminal, unless somebody wants none (no-color.org).
 func styleOf(f *os.File) style {
-	info, err := f.Stat()
-	if err != nil || info.Mode()&os.ModeCharDevice == 0 || os.Getenv("NO_COLOR") != "" {
+	if !term.IsTerminal(int(f.Fd())) || os.Getenv("NO_COLOR") != "" {
 		return style{}
 	}
 	return style{map[string]string{

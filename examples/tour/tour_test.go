@@ -10,7 +10,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
-	"millrace/internal/chaintest"
+	"millrace/internal/testing/chaintest"
 )
 
 // What is written down is what the stages say (-rewrite writes it anew).

@@ -15,8 +15,8 @@ import (
 	"golang.org/x/sync/errgroup"
 	"k8s.io/klog/v2"
 
-	"millrace/internal/chaintest"
 	"millrace/internal/inspect"
+	"millrace/internal/testing/chaintest"
 )
 
 //go:embed page/tour.html

@@ -37,7 +37,7 @@ async function ask(path, how) {
     if (!answer.ok) throw new Error(await answer.text());
     show(await answer.json());
   } catch (error) {
-    progress.textContent = `This did not work: ${error.message}`;
+    progress.textContent = `Request failed: ${error.message}`;
   }
 }
 
@@ -45,7 +45,7 @@ let busy = false;
 async function go() {
   if (busy || next.disabled) return;
   busy = true;
-  progress.textContent = "the stages are at work…";
+  progress.textContent = "running…";
   await ask("next", { method: "POST" });
   busy = false;
 }
