@@ -87,7 +87,7 @@ linters:
       rules:
         the-chain-is-ours:
           list-mode: lax
-          files: ["$all", "!**/internal/oracle/**"]
+          files: ["$all", "!**/test/oracle/**"]
           deny:
             - {pkg: k8s.io/client-go/tools/cache, desc: "the chain is ours: reflector, fifo, indexer"}
             - {pkg: k8s.io/client-go/util/workqueue, desc: "the queue is ours: workqueue"}
