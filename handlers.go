@@ -1,6 +1,8 @@
 package main
 
 import (
+	"cmp"
+
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -57,7 +59,7 @@ func (a *app) recordDeletedPod(c indexer.Change) {
 
 func (a *app) forgetCompletedTaskRun(c indexer.Change) {
 	if c.New == nil || !a.activeTaskRuns.Running(c.New) {
-		a.taskRunReconciler.RunEnded(c.Key)
+		a.taskRunReconciler.Forget(c.Key, cmp.Or(c.New, c.Old).UID())
 	}
 }
 

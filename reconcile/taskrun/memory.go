@@ -18,6 +18,8 @@ const (
 	recallFor = time.Minute
 	// maxOrphans bounds the records of runs that are not in the cache, to about 2 MB.
 	maxOrphans = 4096
+	// maxStarted bounds the started attempts that are kept for one name.
+	maxStarted = 8
 )
 
 // memory holds one record for each TaskRun, between reconciles. A record lives as long
@@ -41,14 +43,21 @@ type record struct {
 // Each fact names the attempt or pod that it is valid for.
 type activeRun struct {
 	orphan bool
-	// started is the attempt whose pod was seen to start. The pod may be deleted before
-	// the status says so, and its steps must not run twice.
-	started attemptID
+	// started lists the attempts whose pods were seen to start. A pod may be deleted before
+	// the status says so, and its steps must not run twice. Events of earlier attempts, and
+	// of earlier runs with this name, can arrive late.
+	started []attemptID
 	// After a pod is rejected, events of the run do not cause another create before retryAt.
 	rejected attemptID
 	retryAt  time.Time
 	secrets  cachedSecrets
 	events   inquiry
+}
+
+func (a *activeRun) markStarted(attempt attemptID) {
+	if !slices.Contains(a.started, attempt) {
+		a.started = append(a.started[max(0, len(a.started)-maxStarted+1):], attempt)
+	}
 }
 
 // settledRun marks a version of a completed run that needs no more work.
@@ -105,12 +114,14 @@ func (m *memory) update(key types.NamespacedName, change func(*activeRun)) {
 	change(r.active)
 }
 
-// complete frees what only a running TaskRun needs.
-func (m *memory) complete(key types.NamespacedName) {
+// complete frees what only a running TaskRun needs. It keeps the started attempts of
+// other runs with that name, because the run may have been recreated already.
+func (m *memory) complete(key types.NamespacedName, uid types.UID) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if r := m.records[key]; r.active != nil {
-		m.putLocked(key, record{settled: r.settled})
+	if active := m.records[key].active; active != nil {
+		active.started = slices.DeleteFunc(active.started, func(a attemptID) bool { return a.run == uid })
+		m.orphanLocked(key)
 	}
 }
 
@@ -118,9 +129,15 @@ func (m *memory) complete(key types.NamespacedName) {
 func (m *memory) notCached(key types.NamespacedName) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	m.putLocked(key, record{active: m.records[key].active})
+	m.orphanLocked(key)
+}
+
+// orphanLocked frees a run's active state, except for its started attempts.
+func (m *memory) orphanLocked(key types.NamespacedName) {
 	active := m.records[key].active
-	if active == nil || active.started == (attemptID{}) {
-		delete(m.records, key)
+	if active == nil || len(active.started) == 0 {
+		m.putLocked(key, record{settled: m.records[key].settled})
 		return
 	}
 	if active.orphan {
@@ -143,7 +160,7 @@ func (m *memory) exchange(key types.NamespacedName, o *observation) {
 	case o == nil:
 		m.notCached(key)
 	case o.Run.IsDone():
-		m.complete(key)
+		m.complete(key, o.Run.UID)
 	default:
 		m.update(key, func(a *activeRun) {
 			a.orphan = false
@@ -151,11 +168,12 @@ func (m *memory) exchange(key types.NamespacedName, o *observation) {
 			if o.Pod != nil {
 				a.retryAt, a.secrets = time.Time{}, cachedSecrets{}
 				if madeFor(o.Pod) == attempt.run && podBegun(o.Pod) {
-					a.started, a.events = attempt, inquiry{}
+					a.markStarted(attempt)
+					a.events = inquiry{}
 				}
 				o.Told = a.events
 			}
-			o.Witnessed = a.started == attempt
+			o.Witnessed = slices.Contains(a.started, attempt)
 		})
 	}
 }
@@ -183,23 +201,20 @@ func (m *memory) keepCredentials(run *crds.TaskRun, names []string, credentials 
 
 func (m *memory) settle(key types.NamespacedName, o *observation) {
 	missing, foreign := o.lacking()
+	m.complete(key, o.Run.UID)
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.putLocked(key, record{settled: settledRun{o.Run.ResourceVersion, missing, foreign}})
+	m.putLocked(key, record{m.records[key].active, settledRun{o.Run.ResourceVersion, missing, foreign}})
 }
 
-// settledAt reports whether the run settled in this version, and keeps only the half
-// of the record that applies to it.
+// settledAt reports whether the run settled in this version.
 func (m *memory) settledAt(key types.NamespacedName, resourceVersion string) (settledRun, bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	r := m.records[key]
 	ok := resourceVersion != "" && r.settled.resourceVersion == resourceVersion
-	switch {
-	case !ok:
+	if !ok {
 		m.putLocked(key, record{active: r.active})
-	case r.active != nil:
-		m.putLocked(key, record{settled: r.settled})
 	}
 	return r.settled, ok
 }
@@ -215,12 +230,19 @@ func (r *Reconciler) PodGone(pod *corev1.Pod, known bool) {
 	if key.Name == "" || madeFor(pod) == "" || !podBegun(pod) {
 		return
 	}
-	r.memory.update(key, func(a *activeRun) { a.started = attemptID{madeFor(pod), pod.Name} })
+	r.memory.update(key, func(a *activeRun) { a.markStarted(attemptID{madeFor(pod), pod.Name}) })
 	if !known {
 		r.memory.notCached(key)
 	}
 }
 
-// RunEnded frees the state of a run that has completed or was deleted. Call it on a
+// Forget frees the state of a run that has completed or was deleted. Call it on a
 // standby too. It is safe for concurrent use.
-func (r *Reconciler) RunEnded(key types.NamespacedName) { r.memory.complete(key) }
+func (r *Reconciler) Forget(key types.NamespacedName, uid types.UID) { r.memory.complete(key, uid) }
+
+// RunEnded is [Reconciler.Forget] for every run of that name. Prefer Forget, which is
+// also correct when the run has been recreated.
+func (r *Reconciler) RunEnded(key types.NamespacedName) {
+	r.memory.update(key, func(a *activeRun) { a.started = nil })
+	r.memory.complete(key, "")
+}

@@ -137,6 +137,36 @@ func TestWhatTheCacheHasSeenBeginHasBegun(t *testing.T) {
 	}
 }
 
+func TestLateEventsDoNotEraseAStartedAttempt(t *testing.T) {
+	startedPod := func(name, run string) *corev1.Pod {
+		return &corev1.Pod{
+			ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: name, Labels: map[string]string{labelTaskRun: "build", labelTaskRunUID: run}},
+			Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}}},
+			Status:     corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{Name: "step-a", State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}},
+		}
+	}
+	run := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "build", UID: "new"}}
+	run.Status.RetriesStatus = make([]crds.TaskRunStatus, 1)
+	old := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "build", UID: "old", ResourceVersion: "7"}}
+	old.Status.Conditions = crds.Conditions{{Type: crds.ConditionSucceeded, Status: corev1.ConditionTrue}}
+	key := keyOf(run)
+	for name, event := range map[string]func(*Reconciler){
+		"old run deleted":         func(r *Reconciler) { r.Forget(key, old.UID) },
+		"old run reconciled":      func(r *Reconciler) { r.memory.exchange(key, &observation{Run: old}) },
+		"old run settled":         func(r *Reconciler) { r.memory.settle(key, &observation{Run: old}) },
+		"old run's pod deleted":   func(r *Reconciler) { r.PodGone(startedPod("build-pod", "old"), false) },
+		"earlier attempt deleted": func(r *Reconciler) { r.PodGone(startedPod("build-pod", "new"), true) },
+	} {
+		var r Reconciler
+		r.PodGone(startedPod("build-pod-retry1", "new"), false)
+		event(&r)
+		o := &observation{Run: run}
+		if r.memory.exchange(key, o); !o.Witnessed {
+			t.Errorf("%s: the started attempt would run again", name)
+		}
+	}
+}
+
 // podless is a server that has no pods.
 type podless struct{ Client }
 

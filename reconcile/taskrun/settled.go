@@ -29,8 +29,11 @@ func (o *observation) lacking() (name string, but types.UID) {
 
 // isSettled reports whether this version of a run needs no work. A run that settled
 // without its pod does again once the pod reaches the cache: the pod may need stopping.
-func (r *Reconciler) isSettled(key types.NamespacedName, _ types.UID, resourceVersion string) bool {
+func (r *Reconciler) isSettled(key types.NamespacedName, run types.UID, resourceVersion string) bool {
 	settled, ok := r.memory.settledAt(key, resourceVersion)
+	if ok {
+		r.memory.complete(key, run) // its pod may have been deleted since
+	}
 	if !ok || settled.missingPod == "" {
 		return ok
 	}

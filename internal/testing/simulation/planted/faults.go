@@ -175,9 +175,9 @@ func Faults() []Fault {
 		{
 			Name: "unwitnessed", Says: "what the process has seen of a pod that is gone is forgotten", Caught: "I3",
 			In: "reconcile/taskrun", Plans: quiet("pod goes while its run cannot be written"),
-			Old: `	o.Witnessed = a.started == attempt
+			Old: `	o.Witnessed = slices.Contains(a.started, attempt)
 `,
-			New: `	o.Witnessed = a.started == attempt && !planted("unwitnessed")
+			New: `	o.Witnessed = slices.Contains(a.started, attempt) && !planted("unwitnessed")
 `,
 		},
 		{
