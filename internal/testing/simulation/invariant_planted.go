@@ -150,8 +150,9 @@ func nobodyGivesUp(f *Facts, report report) Check {
 			for _, q := range f.Quits {
 				pod, _, _ := strings.Cut(q.Actor, ".")
 				// The process counts from when it first asked, though the server has
-				// put it off for some seconds before it was heard.
-				if begun[q.Actor] && holderAt(q.At) == pod && q.At.Sub(renewed[q.Actor]) < f.RenewDeadline-f.RetryPeriod {
+				// put it off for some seconds before it was heard. If an outage cuts off the
+				// last reply, it counts from one period and one request earlier.
+				if begun[q.Actor] && holderAt(q.At) == pod && q.At.Sub(renewed[q.Actor]) < f.RenewDeadline-f.RetryPeriod-time.Second {
 					report("%s has ended though nobody told it to: %v", q.Actor, q.Err)
 				}
 			}

@@ -150,16 +150,17 @@ func nothingLeaks(f *Facts, report report) Check {
 
 // backsOff is I11: lists and watches that are refused come at most once a second,
 // averaged over half a minute; and so do attempts to connect, for each resource.
+// Each run backs off separately, so lists of its children count by selector.
 func backsOff(f *Facts, report report) Check {
 	const window = 30 * time.Second
-	type who struct{ actor, resource string }
+	type who struct{ actor, resource, selector string }
 	refused := map[who][]time.Time{}
 	return Check{
 		See: func(e apiserver.Exchange) {
 			if !program(e.Actor) || e.Verb != "list" && e.Verb != "watch" || e.Code == 200 {
 				return
 			}
-			w := who{e.Actor, e.Resource}
+			w := who{e.Actor, e.Resource, e.Labels}
 			refused[w] = append(refused[w], e.At)
 			for e.At.Sub(refused[w][0]) > window {
 				refused[w] = refused[w][1:]

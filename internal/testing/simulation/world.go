@@ -204,7 +204,7 @@ func (w *World) saw(e apiserver.Exchange) {
 			w.writes++
 			w.busy = true
 		}
-	} else if e.Committed() && work(e.Request) {
+	} else if e.Committed() && (work(e.Request) || e.Resource == "tasks") {
 		w.busy = true
 	}
 	w.facts.see(e)
