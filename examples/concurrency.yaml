@@ -11,7 +11,7 @@ spec:
   steps:
   - name: deploy
     image: busybox
-    script: echo "deploying to $(params.environment)"
+    command: [echo, deploying to $(params.environment)]
 ---
 apiVersion: tekton.dev/v1
 kind: TaskRun

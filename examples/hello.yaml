@@ -16,8 +16,10 @@ spec:
   steps:
   - name: greet
     image: docker.io/library/busybox
+    env:
+    - {name: WHO, value: $(params.who)}
     script: |
-      printf 'Hello, %s!' "$(params.who)" | tee /workspace/greeting
+      printf 'Hello, %s!' "$WHO" | tee /workspace/greeting
   - name: count
     image: docker.io/library/busybox
     script: |

@@ -37,8 +37,10 @@ spec:
       steps:
       - name: say
         image: docker.io/library/busybox
+        env: # a param in a script would be run as shell code
+        - {name: GREETING, value: $(params.greeting)}
         script: |
-          printf '%s' '$(params.greeting)' | tee $(workspaces.shared.path)/$(params.greeting) > $(results.said.path)
+          printf '%s' "$GREETING" | tee "$(workspaces.shared.path)/$GREETING" > $(results.said.path)
   - name: count # after greet, since it refers to its results
     params:
     - name: greetings
@@ -81,8 +83,10 @@ spec:
       steps:
       - name: report
         image: docker.io/library/busybox
+        env:
+        - {name: ENDED, value: $(params.ended)}
         script: |
-          echo "the tasks ended with $(params.ended)"
+          echo "the tasks ended with $ENDED"
 ---
 apiVersion: tekton.dev/v1
 kind: PipelineRun

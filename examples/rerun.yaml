@@ -35,6 +35,8 @@ spec:
         - name: upload
           image: busybox
           workingDir: $(workspaces.output.path)
+          env:
+          - {name: FILE, value: $(params.file)}
           script: |
             if [ ! -e tried ]; then touch tried; exit 1; fi
-            cat $(params.file)
+            cat "$FILE"
