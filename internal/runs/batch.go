@@ -1,7 +1,6 @@
 package runs
 
 import (
-	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -13,9 +12,10 @@ import (
 )
 
 const (
-	minBacklog    = 100
-	delayPerKey   = 10 * time.Millisecond
-	maxBatchDelay = 5 * time.Second
+	// A TaskRun that has waited minQueueWait for a worker shows that the controller is overloaded.
+	minQueueWait  = 100 * time.Millisecond
+	delayFactor   = 4
+	maxBatchDelay = 20 * time.Second
 )
 
 // A Batcher lets one reconcile of a PipelineRun handle several succeeded TaskRuns while
@@ -30,7 +30,8 @@ type Batcher struct {
 }
 
 // Wrap returns a handler that delays the parent of a TaskRun that just succeeded, if a
-// sibling is in the backlog. It passes every other change to next.
+// sibling is waiting for a worker. It passes every other change to next, so a failure or
+// the completion of the last sibling ends the delay.
 func (b Batcher) Wrap(next func(indexer.Change)) func(indexer.Change) {
 	return func(c indexer.Change) {
 		if c.Old == nil || c.New == nil || b.succeeded(c.Old) || !b.succeeded(c.New) || !b.delayParent(c) {
@@ -45,22 +46,40 @@ func (b Batcher) succeeded(run *wire.Object) bool {
 }
 
 func (b Batcher) delayParent(c indexer.Change) bool {
-	backlog := b.TaskRuns.Len()
-	if backlog < minBacklog {
+	owner, ok := c.New.Controller()
+	if !ok || owner.Kind != crds.KindPipelineRun {
 		return false
 	}
-	for _, owner := range c.New.Owners() {
-		if owner.Controller && owner.Kind == crds.KindPipelineRun && slices.ContainsFunc(b.Unfinished(owner.UID), b.inBacklog) {
-			b.PipelineRuns.AddAfter(types.NamespacedName{Namespace: c.Key.Namespace, Name: owner.Name},
-				min(time.Duration(backlog)*delayPerKey, maxBatchDelay),
-				workqueue.Cause{Source: crds.ResourceTaskRuns, Event: "update", Name: c.Key.Name})
-			return true
-		}
+	parent := types.NamespacedName{Namespace: c.Key.Namespace, Name: owner.Name}
+	delay := b.remainingDelay(parent)
+	if delay <= 0 && b.TaskRuns.Len() == 0 {
+		return false
 	}
-	return false
+	siblings := b.Unfinished(owner.UID)
+	if wait := b.longestWait(siblings); delay <= 0 && wait >= minQueueWait {
+		delay = min(delayFactor*wait, maxBatchDelay)
+	}
+	if delay <= 0 || len(siblings) == 0 {
+		return false
+	}
+	b.PipelineRuns.AddAfter(parent, delay, workqueue.Cause{Source: crds.ResourceTaskRuns, Event: "update", Name: c.Key.Name})
+	return true
 }
 
-func (b Batcher) inBacklog(key types.NamespacedName) bool {
-	state := b.TaskRuns.Explain(key).State
-	return state == workqueue.Ready || state == workqueue.Processing || state == workqueue.Dirty
+// remainingDelay is positive if an earlier child has delayed the parent.
+func (b Batcher) remainingDelay(parent types.NamespacedName) time.Duration {
+	x := b.PipelineRuns.Explain(parent)
+	if x.State != workqueue.Waiting || len(x.Causes) == 0 || x.Causes[len(x.Causes)-1].Source != crds.ResourceTaskRuns {
+		return 0
+	}
+	return time.Until(x.Due)
+}
+
+func (b Batcher) longestWait(taskRuns []types.NamespacedName) (wait time.Duration) {
+	for _, key := range taskRuns {
+		if x := b.TaskRuns.Explain(key); x.State == workqueue.Ready && !x.Low {
+			wait = max(wait, time.Since(x.ReadySince))
+		}
+	}
+	return wait
 }

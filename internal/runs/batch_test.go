@@ -1,7 +1,6 @@
 package runs
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -28,33 +27,42 @@ func childWithStatus(t *testing.T, facet wire.Facet, status string) (child *wire
 	return child
 }
 
-func TestAParentIsDelayedOnlyWhileASiblingIsInTheBacklog(t *testing.T) {
+func TestAParentIsDelayedOnlyWhileASiblingWaitsForAWorker(t *testing.T) {
 	key := func(name string) types.NamespacedName { return types.NamespacedName{Namespace: "ci", Name: name} }
+	queued, running := []types.NamespacedName{key("queued")}, []types.NamespacedName{key("running")}
+	type completion struct {
+		status   string
+		siblings []types.NamespacedName
+	}
 	for name, c := range map[string]struct {
-		backlog         int
-		sibling, status string
-		want            time.Duration
+		queueWait time.Duration
+		children  []completion
+		want      time.Duration
 	}{
-		"backlog":         {200, "queued-0", "True", 200 * delayPerKey},
-		"large backlog":   {5000, "queued-0", "True", maxBatchDelay},
-		"small backlog":   {minBacklog - 1, "queued-0", "True", 0},
-		"sibling running": {200, "running", "True", 0},
-		"child failed":    {200, "queued-0", "False", 0},
+		"overloaded":             {time.Second, []completion{{"True", queued}}, 4 * time.Second},
+		"very long wait":         {time.Minute, []completion{{"True", queued}}, 20 * time.Second},
+		"short wait":             {99 * time.Millisecond, []completion{{"True", queued}}, 0},
+		"sibling running":        {time.Second, []completion{{"True", running}}, 0},
+		"second child joins":     {time.Second, []completion{{"True", queued}, {"True", running}}, 4 * time.Second},
+		"second child fails":     {time.Second, []completion{{"True", queued}, {"False", queued}}, 0},
+		"last sibling completes": {time.Second, []completion{{"True", queued}, {"True", nil}}, 0},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			b := Batcher{
 				TaskRuns:     workqueue.New(workqueue.Config[types.NamespacedName]{}),
 				PipelineRuns: workqueue.New(workqueue.Config[types.NamespacedName]{}),
 				Succeeded:    wire.NewFacet("status.conditions[type=Succeeded].status"),
-				Unfinished:   func(types.UID) []types.NamespacedName { return []types.NamespacedName{key(c.sibling)} },
 			}
-			for i := range c.backlog {
-				b.TaskRuns.Add(key(fmt.Sprint("queued-", i)), workqueue.Cause{})
-			}
+			b.TaskRuns.Add(key("queued"), workqueue.Cause{})
+			b.PipelineRuns.AddAfter(key("parent"), time.Hour, workqueue.Cause{Source: "timeout"})
+			time.Sleep(c.queueWait)
 			start := time.Now()
-			b.Wrap(func(indexer.Change) { b.PipelineRuns.Add(key("parent"), workqueue.Cause{}) })(indexer.Change{
-				Key: key("child"), Old: childWithStatus(t, b.Succeeded, "Unknown"), New: childWithStatus(t, b.Succeeded, c.status),
-			})
+			for _, child := range c.children {
+				b.Unfinished = func(types.UID) []types.NamespacedName { return child.siblings }
+				b.Wrap(func(indexer.Change) { b.PipelineRuns.Add(key("parent"), workqueue.Cause{}) })(indexer.Change{
+					Key: key("child"), Old: childWithStatus(t, b.Succeeded, "Unknown"), New: childWithStatus(t, b.Succeeded, child.status),
+				})
+			}
 			if got, _, err := b.PipelineRuns.Get(t.Context()); err != nil || got != key("parent") || time.Since(start) != c.want {
 				t.Errorf("%s: got %v, %v after %v; want the parent after %v", name, got, err, time.Since(start), c.want)
 			}
