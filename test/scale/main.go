@@ -91,7 +91,8 @@ func run(ctx context.Context, args []string) error {
 		began := time.Now()
 		numbers, err := p.measure(ctx, s)
 		if err != nil {
-			return fmt.Errorf("%s: %w", p.name, err)
+			addRatios(measured) // keep the parts that finished
+			return errors.Join(fmt.Errorf("%s: %w", p.name, err), report(os.Stdout, o, measured))
 		}
 		measured = append(measured, result{Part: p.name, Title: p.title, Cores: runtime.NumCPU(), Took: time.Since(began).Seconds(), Numbers: numbers})
 	}
