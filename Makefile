@@ -29,18 +29,18 @@ export GOFLAGS := $(sort $(shell $(GO) env GOFLAGS 2>/dev/null) -trimpath -vet=o
 # The release whose exported Go API must keep working.
 RELEASED := 383e0e7
 
-##@ The two to begin with
+##@ Start here
 
 .PHONY: demo
-demo: ## bring up a cluster, install Millrace, run an example, show what happened (KUBECONFIG and IMAGE: on yours)
+demo: ## start a cluster, install Millrace and run an example (KUBECONFIG and IMAGE: use your cluster)
 	@hack/demo/demo.sh
 
 .PHONY: test
-test: ## everything that gates a change: lint, unit tests, end-to-end on a real cluster
+test: ## required before a change: lint, unit tests and end-to-end tests on a local cluster
 	@test/e2e/gate.sh
 
 .PHONY: verify
-verify: ## everything there is, however long: test, simulations, every fuzz target, the cluster's own test
+verify: ## make test plus the slow suites: simulations, fuzzing, fault injection and the devcluster's self-test
 	FULL=1 $(MAKE) test
 	CGO_ENABLED=1 $(GO) test -race -timeout 1h -skip EachPlanted ./...
 	$(MAKE) parity-packaged
@@ -55,10 +55,10 @@ verify: ## everything there is, however long: test, simulations, every fuzz targ
 	$(MAKE) e2e-nodes
 	$(MAKE) -C devcluster selftest
 
-##@ Parts of it
+##@ Build and test
 
 .PHONY: build
-build: ## the controller and the entrypoint, for this machine, into .build/bin
+build: ## build the controller and the entrypoint for this machine, into .build/bin
 	@mkdir -p $(BUILD)/bin
 	$(GO) build -trimpath -ldflags "-s -w -X main.version=$(VERSION)" -o $(BUILD)/bin/millrace .
 	$(GO) build -trimpath -ldflags "-s -w" -o $(BUILD)/bin/entrypoint ./entrypoint
@@ -80,7 +80,7 @@ unit: ## unit tests and a few simulations, with the race detector on the concurr
 	$(MAKE) -C devcluster test
 
 .PHONY: lint
-lint: $(BUILD)/bin/golangci-lint ## golangci-lint, gofmt and the table of imports
+lint: $(BUILD)/bin/golangci-lint ## golangci-lint, import rules, documentation checks and API compatibility
 	$(LINT) --build-tags e2e
 	cd hack/tools/crdgen && $(LINT)
 	cd hack/tools/manifests && $(LINT)
@@ -110,15 +110,15 @@ $(BUILD)/bin/golangci-lint: hack/tools/golangci/go.mod hack/tools/golangci/go.su
 	$(GO) -C hack/tools/golangci build -o $(CURDIR)/$@ github.com/golangci/golangci-lint/v2/cmd/golangci-lint
 
 .PHONY: crds
-crds: ## write the CRDs' YAML anew from the Go types
+crds: ## regenerate the CRDs from the Go types
 	$(GO) -C hack/tools/crdgen run . -out $(CURDIR)/crds
 
 .PHONY: image
-image: ## the image (controller and entrypoint, amd64 and arm64; or PLATFORM=linux/arm64) as an OCI layout
+image: ## build the image as an OCI layout, for amd64 and arm64 (or PLATFORM=linux/arm64)
 	$(GO) -C internal/image run . -out $(CURDIR)/$(BUILD)/image -version $(VERSION) $(if $(PLATFORM),-platform $(PLATFORM))
 
 .PHONY: manifests
-manifests: ## the overlays of manifests/, a file each, into .build/manifests (IMAGE=REGISTRY/millrace:TAG, RUNBOOKS=https://…/docs/operating.md)
+manifests: ## render each overlay into .build/manifests (IMAGE=REGISTRY/millrace:TAG, RUNBOOKS=https://…/docs/operating.md)
 	$(GO) -C hack/tools/manifests run . -out $(CURDIR)/$(BUILD)/manifests -version $(VERSION) $(if $(IMAGE),-image $(IMAGE)) $(if $(RUNBOOKS),-runbooks '$(RUNBOOKS)')
 
 .PHONY: push
@@ -132,7 +132,7 @@ release: ## CLI archives, the image, release.yaml and checksums, into dist/ (IMA
 	@hack/release.sh $(VERSION)
 
 .PHONY: rules
-rules: $(BUILD)/bin/promtool ## promtool's tests of the alerts: each fires when it should, says what it should, and keeps still
+rules: $(BUILD)/bin/promtool ## test the alerting rules with promtool
 	@$(GO) -C hack/tools/manifests run . -out $(CURDIR)/$(BUILD)/rules -version $(VERSION) >/dev/null
 	cd $(BUILD)/rules && ../bin/promtool check rules millrace.rules && ../bin/promtool test rules rules_test.yaml
 
@@ -154,7 +154,7 @@ fuzz: ## every fuzz target for FUZZTIME (20s) each
 SIMULATION = $(GO) test -count=1 -timeout 0 -v -run '$(1)' . | grep --line-buffered -v -E '^(=== RUN|PASS$$|--- (PASS|SKIP)|ok  )|_test.go:[0-9]+: .*ask for others$$'
 
 .PHONY: sim
-sim: ## the whole program in a simulated cluster: SEEDS (100) storms of faults from FROM (random) on; or one, SEED=7; or PLAN='what a failure printed'
+sim: ## simulate SEEDS (100) runs with random faults, starting at seed FROM (random); SEED=7 or PLAN='…' repeats one
 	@$(if $(PLAN)$(SEED),SEED=$(SEED) $(call SIMULATION,^TestOnePlan$$),echo FROM=$(FROM); SEEDS=$(SEEDS) FROM=$(FROM) $(call SIMULATION,InAStorm))
 
 .PHONY: sim-features
@@ -172,15 +172,15 @@ sim-few: ## a few simulations of each kind with fixed seeds, and the check for u
 	$(GO) test -run EverInside ./internal/leader
 
 .PHONY: sim-replay
-sim-replay: ## ten seeds (SEEDS, FROM), played REPLAYS (20) times each: the same each time
+sim-replay: ## check that ten seeds (SEEDS, FROM) replay identically REPLAYS (20) times
 	@echo FROM=$(FROM); REPLAYS=$(REPLAYS) SEEDS=$(if $(filter file,$(origin SEEDS)),10,$(SEEDS)) FROM=$(FROM) $(call SIMULATION,TheSameEachTime)
 
 .PHONY: sim-planted
-sim-planted: ## faults planted in the program, each of which the simulation must find
+sim-planted: ## check that the simulation detects each mutation of the controller
 	PLANTED=all $(GO) test -count=1 -timeout 0 -v -run EachPlanted ./internal/testing/simulation/planted
 
 .PHONY: e2e-faults
-e2e-faults: ## what can go wrong with a real server and process, a scenario each (SCENARIO=name, PLAN=plan, LIST=1)
+e2e-faults: ## inject faults between a real controller and a real cluster (SCENARIO=name, PLAN=plan, LIST=1)
 	@test/e2efaults/faults.sh
 
 .PHONY: e2e-nodes
@@ -188,25 +188,25 @@ e2e-nodes: ## coscheduling with the real scheduler and three kwok nodes, on a cl
 	@test/e2e/nodes.sh -run '^TestNodes'
 
 .PHONY: e2e-install
-e2e-install: ## install, run, upgrade (FROM=COMMIT) and remove by the commands of the README and the manual, on a cluster of its own
+e2e-install: ## run the documented install, upgrade (FROM=COMMIT) and uninstall commands on a temporary cluster
 	@test/operate/operate.sh install
 
 .PHONY: e2e-kill
-e2e-kill: ## kill -9 the leader every EVERY (20s) for MINUTES (10) under RUNS (50) at a time: each run is done once; hand-over times
+e2e-kill: ## kill -9 the leader every EVERY (20s) for MINUTES (10) with RUNS (50) in flight, and report failover times
 	@test/operate/operate.sh kill
 
 .PHONY: bench
-bench: ## the chain beside client-go's, one table (some minutes); ONLY='sync|queue' for a part of it
+bench: ## compare the informer pipeline with client-go (several minutes; ONLY='sync|queue' selects rows)
 	@$(GO) run -C bench . $(if $(ONLY),-only '$(ONLY)')
 
-##@ A cluster on this machine
+##@ Local cluster
 
 .PHONY: cluster-up
 cluster-up: ## start a real Kubernetes on loopback (NAME=dev PORT=6443)
 	@$(MAKE) -C devcluster up
 
 .PHONY: cluster-down
-cluster-down: ## stop it and remove what it kept
+cluster-down: ## stop that cluster and delete its state
 	@$(MAKE) -C devcluster down
 
 .PHONY: parity-packaged
@@ -214,13 +214,13 @@ parity-packaged: ## make parity on a temporary Kubernetes 1.34 cluster (needs mi
 	@test/e2e/packaged.sh
 
 .PHONY: dialogue
-dialogue: ## the exchanges that the model API server is held to, with a real one (UPDATE=1: record them anew)
+dialogue: ## check that the model API server and a real one answer alike (UPDATE=1: record the answers again)
 	@internal/testing/simulation/dialogue/play.sh $(if $(UPDATE),-update)
 
 ##@ On a cluster (KUBECONFIG)
 
 .PHONY: acceptance
-acceptance: ## apply each file of DIR (or those that LIST names), wait, say pass or fail
+acceptance: ## apply each file of DIR (or those that LIST names) and report whether its runs succeed
 	@$(GO) run ./test/acceptance -dir "$(DIR)" $(if $(LIST),-list "$(LIST)")
 
 .PHONY: parity
@@ -228,20 +228,20 @@ parity: ## compare results, logs and skips with those recorded from Tekton: test
 	@$(GO) test -count=1 -timeout 1h -tags e2e -parallel 8 -v ./test/parity -run '/$(ONLY)' $(if $(PARITY_DIR),-dirs '$(abspath $(PARITY_DIR))') | grep -v '^=== [RPC]'
 
 .PHONY: acceptance-validation
-acceptance-validation: ## does the cluster accept and refuse what CASES says, and say where
+acceptance-validation: ## check that the cluster accepts and rejects the objects in CASES as expected
 	@$(GO) build -o $(BUILD)/bin/acceptance ./test/acceptance
 	@$(BUILD)/bin/acceptance -cases "$(or $(CASES),test/acceptance/testdata/validation.json)"
 
 .PHONY: e2e
-e2e: ## the end-to-end tests alone, on a devcluster that has Millrace (AUDIT_LOG: its audit log)
+e2e: ## run only the end-to-end tests, on a devcluster with Millrace installed (AUDIT_LOG: its audit log)
 	$(GO) test -count=1 -tags e2e -v ./test/e2e
 
 .PHONY: bench-e2e
-bench-e2e: ## a one-step TaskRun beside the same bare pod: medians of 20
+bench-e2e: ## compare the latency of a one-step TaskRun with a bare pod (medians of 20)
 	@$(GO) run ./test/latency $(if $(AUDIT_LOG),-audit "$(AUDIT_LOG)")
 
 .PHONY: bench-scale
-bench-scale: ## many runs with instant pods on a cluster of its own, one table (ONLY=completed, RUNS=200, KEEP=1, WRITE=1)
+bench-scale: ## measure throughput and memory on a temporary cluster with kwok nodes (ONLY=completed, RUNS=200, KEEP=1, WRITE=1)
 	@test/scale/scale.sh
 
 .PHONY: bench-queue
@@ -249,29 +249,29 @@ bench-queue: ## time from a free slot to the next start with 5,000 queued runs, 
 	@test/e2e/nodes.sh -run '^$$' -bench '^BenchmarkQueue$$' -benchtime 1x
 
 .PHONY: bench-shards
-bench-shards: ## one, two and four replicas that share 200 namespaces: caches, CPU, and who wrote what (RUNS=2000, KEEP=1)
+bench-shards: ## measure one, two and four shards with 200 namespaces (RUNS=2000, KEEP=1)
 	@SHARDS=1 test/scale/scale.sh
 
-##@ To learn from
+##@ Learn
 
 .PHONY: pictures
 pictures: build ## screenshots of the live page for the docs (needs Chromium)
 	$(GO) run ./hack/pictures
 
 .PHONY: tour
-tour: ## one object's life through every stage of the chain (STEP=1: Enter by Enter; WEB=1: as a page)
+tour: ## trace one object through every stage (STEP=1: pause at each stage; WEB=1: show it in a browser)
 	@$(GO) run ./examples/tour $(if $(STEP),-step) $(if $(WEB),-web localhost:8042)
 
 .PHONY: demo-foo
-demo-foo: ## the Foo controller of the textbook, on our stages, beside a cluster of its own
+demo-foo: ## run the sample Foo controller, built on the stages, against a temporary cluster
 	@examples/foo/demo.sh
 
 .PHONY: clean
-clean: ## remove what make built here
+clean: ## remove .build and dist
 	rm -rf $(BUILD) dist
 
 .PHONY: help
-help: ## print this
+help: ## list the targets
 	@awk 'BEGIN {FS = ":.*## "} \
 		/^##@/ {printf "\n%s\n", substr($$0, 5)} \
 		/^[a-z0-9-]+:.*## / {printf "  %-21s %s\n", $$1, $$2}' Makefile
