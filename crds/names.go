@@ -64,6 +64,9 @@ const ResolverCluster = "cluster"
 // LabelTask names the Task of a TaskRun.
 const LabelTask = "tekton.dev/task"
 
+// LabelPipeline names the Pipeline of a PipelineRun.
+const LabelPipeline = "tekton.dev/pipeline"
+
 // LabelResolver says which resolver a ResolutionRequest is for.
 const LabelResolver = "resolution.tekton.dev/type"
 

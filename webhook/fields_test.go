@@ -1,6 +1,7 @@
 package webhook
 
 import (
+	"encoding/json"
 	"os"
 	"strings"
 	"testing"
@@ -100,5 +101,26 @@ func TestNewTaskRunGetsTaskLabelAndRelease(t *testing.T) {
 	defaultTaskRun(defaulting.Defaults{Release: "abc1234"}, &run)
 	if run.Labels[crds.LabelTask] != "build" || run.Annotations[crds.AnnotationRelease] != "abc1234" {
 		t.Errorf("labels %v, annotations %v", run.Labels, run.Annotations)
+	}
+}
+
+func TestNewPipelineRunGetsPipelineLabel(t *testing.T) {
+	for _, c := range []struct{ metadata, spec, want string }{
+		{`"name": "run"`, `"pipelineRef": {"name": "release"}`, "release"},
+		{`"name": "run"`, `"pipelineSpec": {}`, "run"},
+		{`"generateName": "nightly-"`, `"pipelineSpec": {}`, "nightly"},
+		{`"name": "run", "labels": {"tekton.dev/pipeline": "mine"}`, `"pipelineRef": {"name": "release"}`, "mine"},
+		{`"name": "run"`, `"pipelineRef": {"resolver": "git"}`, ""},
+		{`"name": "run"`, `"pipelineRef": {"name": "$(params.name)"}`, ""},
+		{`"name": "run"`, `"pipelineSpec": {}, "managedBy": "example.com/other"`, ""},
+	} {
+		var run crds.PipelineRun
+		if err := json.Unmarshal([]byte(`{"metadata": {`+c.metadata+`}, "spec": {`+c.spec+`}}`), &run); err != nil {
+			t.Fatal(err)
+		}
+		defaultPipelineRun(defaulting.Defaults{}, &run)
+		if got, labelled := run.Labels[crds.LabelPipeline]; got != c.want || labelled != (c.want != "") {
+			t.Errorf("%s, %s: labels %v, want the Pipeline %q", c.metadata, c.spec, run.Labels, c.want)
+		}
 	}
 }

@@ -34,7 +34,7 @@ func kinds() kindTable {
 		tekton(crds.KindTask):        of(defaulting.Defaults.Task, validation.Task, nil, crds.Version),
 		tekton(crds.KindTaskRun):     ofRun(defaultTaskRun, validateTaskRun, validation.TaskRunUpdate, crds.Version),
 		tekton(crds.KindPipeline):    of(defaulting.Defaults.Pipeline, validation.Pipeline, nil, crds.Version),
-		tekton(crds.KindPipelineRun): ofRun(defaulting.Defaults.PipelineRun, validatePipelineRun, validation.PipelineRunUpdate, crds.Version),
+		tekton(crds.KindPipelineRun): ofRun(defaultPipelineRun, validatePipelineRun, validation.PipelineRunUpdate, crds.Version),
 		tekton(crds.KindStepAction):  of(defaulting.Defaults.StepAction, validation.StepAction, nil, crds.VersionStepActions, "v1alpha1"),
 		tekton(crds.KindCustomRun):   of(defaulting.Defaults.CustomRun, validation.CustomRun, nil, crds.VersionCustomRuns),
 		{Group: crds.GroupResolution, Kind: crds.KindResolutionRequest}: of(
@@ -49,6 +49,24 @@ func defaultTaskRun(d defaulting.Defaults, run *crds.TaskRun) {
 	d.TaskRun(run)
 	if ref := run.Spec.TaskRef; ref != nil && ref.Name != "" && ref.Resolver == "" && !run.HasStarted() && len(content.IsLabelValue(ref.Name)) == 0 {
 		metav1.SetMetaDataLabel(&run.ObjectMeta, crds.LabelTask, ref.Name)
+	}
+}
+
+// defaultPipelineRun also labels a new run with its Pipeline, which saves the reconciler a
+// write of the whole run. The reconciler corrects the label if the reference changes.
+func defaultPipelineRun(d defaulting.Defaults, run *crds.PipelineRun) {
+	d.PipelineRun(run)
+	if _, labelled := run.Labels[crds.LabelPipeline]; labelled || run.HasStarted() || run.Spec.ManagedBy != nil {
+		return
+	}
+	name := ""
+	if ref := run.Spec.PipelineRef; ref == nil {
+		name = defaulting.EmbeddedPipelineLabel(run)
+	} else if ref.Resolver == "" {
+		name = ref.Name
+	}
+	if name != "" && len(content.IsLabelValue(name)) == 0 {
+		metav1.SetMetaDataLabel(&run.ObjectMeta, crds.LabelPipeline, name)
 	}
 }
 

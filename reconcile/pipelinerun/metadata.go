@@ -3,11 +3,10 @@ package pipelinerun
 import (
 	"cmp"
 	"maps"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/util/validation"
 
-	"millrace/reconcile"
+	"millrace/crds/defaulting"
 	"millrace/reconcile/call"
 )
 
@@ -41,8 +40,7 @@ func (d *decision) fromPipeline() PatchMetadata {
 	return patch
 }
 
-// pipelineLabel is the value of tekton.dev/pipeline. Runs of an embedded pipeline that
-// share a generateName share the label.
+// pipelineLabel is the value of tekton.dev/pipeline.
 func (d *decision) pipelineLabel() string {
 	run := d.Run
 	switch {
@@ -50,10 +48,7 @@ func (d *decision) pipelineLabel() string {
 		return d.Pipeline.Name
 	case run.Spec.PipelineRef != nil:
 		return cmp.Or(run.Labels[labelPipeline], pipelineName(run))
-	case run.GenerateName != "":
-		prefix := run.GenerateName[:min(len(run.GenerateName), reconcile.MaxName)]
-		return cmp.Or(run.Labels[labelPipeline], strings.TrimRight(prefix, "-."))
 	default:
-		return run.Name
+		return defaulting.EmbeddedPipelineLabel(run)
 	}
 }

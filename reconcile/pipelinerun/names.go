@@ -17,7 +17,7 @@ import (
 
 // Labels and annotations that tkn, dashboards and Tekton's own tests look for.
 const (
-	labelPipeline       = "tekton.dev/pipeline"
+	labelPipeline       = crds.LabelPipeline
 	labelPipelineRun    = "tekton.dev/pipelineRun"
 	labelPipelineRunUID = "tekton.dev/pipelineRunUID"
 	labelPipelineTask   = "tekton.dev/pipelineTask"
