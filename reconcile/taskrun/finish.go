@@ -58,7 +58,8 @@ func (d decision) ended(status crds.TaskRunStatus, condition crds.Condition) crd
 // stop, if not nil, is what has to be done about the pod. For the end of a run it
 // comes last, for were the pod gone first a crash in between would have it made
 // again. Before another attempt it comes first, because afterwards nobody looks at
-// the pods of earlier ones.
+// the pods of earlier ones. It also comes first for a pod that lost its label: the cache
+// cannot show that pod to the next process, which would leave it running.
 func (d decision) finish(status crds.TaskRunStatus, condition crds.Condition, stop Action) Plan {
 	retried := condition.Status == corev1.ConditionFalse && d.Run.IsRetriable()
 	var p Plan
@@ -69,7 +70,7 @@ func (d decision) finish(status crds.TaskRunStatus, condition crds.Condition, st
 	}
 	switch {
 	case stop == nil:
-	case retried:
+	case retried, d.PodUncached:
 		p.Actions = append([]Action{stop}, p.Actions...)
 	default:
 		p.Actions = append(p.Actions, stop)
