@@ -57,6 +57,12 @@ func (a *app) recordDeletedPod(c indexer.Change) {
 	}
 }
 
+// recordChild tells the PipelineRun reconciler that a child existed, even if it is deleted
+// before the next reconcile.
+func (a *app) recordChild(kind string) func(indexer.Change) {
+	return func(c indexer.Change) { a.pipelineRunReconciler.ChildSeen(kind, cmp.Or(c.New, c.Old)) }
+}
+
 func (a *app) forgetCompletedTaskRun(c indexer.Change) {
 	if c.New == nil || !a.activeTaskRuns.Running(c.New) {
 		a.taskRunReconciler.Forget(c.Key, cmp.Or(c.New, c.Old).UID())

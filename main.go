@@ -117,6 +117,7 @@ func (a *app) watchPipelineRuns(succeeded wire.Facet) {
 	a.activePipelineRuns = runs.NewActive(a.pipelineRuns.Indexer, succeeded)
 	a.pipelineRuns.Live = a.runOrOwnerActive
 	a.pipelineRuns.Handlers = []func(indexer.Change){
+		a.recordChild(crds.KindPipelineRun),
 		handler.When(a.Leading, handler.WhenElse(predicate.Or(predicate.GenerationChanged, a.completedBeforeChild),
 			runs.Enqueue(resource, a.activePipelineRuns, a.pipelineRunController.queue),
 			handler.Enqueue(resource, a.pipelineRunController.hooks.Dropped("its spec has not changed")))),
@@ -136,6 +137,7 @@ func (a *app) watchTaskRuns(succeeded wire.Facet) {
 	a.activeTaskRuns = runs.NewActive(a.taskRuns.Indexer, succeeded)
 	a.taskRuns.Live = a.runOrOwnerActive
 	a.taskRuns.Handlers = []func(indexer.Change){
+		a.recordChild(crds.KindTaskRun),
 		a.forgetCompletedTaskRun,
 		handler.When(a.Leading, runs.Enqueue(resource, a.activeTaskRuns, a.taskRunController.queue)),
 		handler.When(a.Leading, a.batcher(succeeded).Wrap(a.enqueueParent(resource, a.taskRunFacets))),
@@ -153,6 +155,7 @@ func (a *app) watchCustomRuns() {
 	})
 	a.customRuns.Live = a.activePipelineRuns.OwnerRunning
 	a.customRuns.Handlers = []func(indexer.Change){
+		a.recordChild(crds.KindCustomRun),
 		handler.When(a.Leading, a.enqueueParent(resource, a.customRunFacets)),
 		handler.When(a.Leading, a.CloudEvents.Handler(crds.KindCustomRun)),
 	}

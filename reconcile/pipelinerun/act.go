@@ -37,7 +37,6 @@ func verb(action Action) string {
 }
 
 func (r *Reconciler) do(ctx context.Context, key types.NamespacedName, o *observation, action Action) (again bool, err error) {
-	caches := r.parts.Caches
 	switch a := action.(type) {
 	case PatchMetadata:
 		err := r.runs.PatchMetadata(ctx, key, o.Run, a.Labels, a.Annotations)
@@ -54,14 +53,11 @@ func (r *Reconciler) do(ctx context.Context, key types.NamespacedName, o *observ
 		}
 		return o.created(a.Request.Name, err)
 	case CreateTaskRun:
-		version, err := r.parts.Client.CreateTaskRun(ctx, a.Run)
-		return r.made(ctx, key, o, ofTaskRun(a.Run), caches.TaskRuns, version, err)
+		return r.createChild(ctx, key, o, ofTaskRun(a.Run), func() (string, error) { return r.parts.Client.CreateTaskRun(ctx, a.Run) })
 	case CreateCustomRun:
-		version, err := r.parts.Client.CreateCustomRun(ctx, a.Run)
-		return r.made(ctx, key, o, ofCustomRun(a.Run), caches.CustomRuns, version, err)
+		return r.createChild(ctx, key, o, ofCustomRun(a.Run), func() (string, error) { return r.parts.Client.CreateCustomRun(ctx, a.Run) })
 	case CreatePipelineRun:
-		version, err := r.parts.Client.CreatePipelineRun(ctx, a.Run)
-		return r.made(ctx, key, o, ofPipelineRun(a.Run), caches.PipelineRuns, version, err)
+		return r.createChild(ctx, key, o, ofPipelineRun(a.Run), func() (string, error) { return r.parts.Client.CreatePipelineRun(ctx, a.Run) })
 	case CancelChild:
 		return false, r.cancel(ctx, key, a)
 	case createAssistant:
@@ -89,13 +85,18 @@ func (o *observation) created(name string, err error) (again bool, _ error) {
 	}
 }
 
-// made takes note of a child that was made, or finds that it has been made before. One
-// of that name with another owner is a refusal.
-func (r *Reconciler) made(ctx context.Context, key types.NamespacedName, o *observation, c child, in reconcile.Cache, version string, err error) (again bool, _ error) {
+// createChild creates a child, or finds that it already exists. An object of that name
+// with another owner is a refusal.
+func (r *Reconciler) createChild(ctx context.Context, key types.NamespacedName, o *observation, c child, create func() (string, error)) (again bool, _ error) {
+	r.unrecorded.attempt(key, o.Run.UID, c) // first, because the watch event can precede the response
+	version, err := create()
+	if err != nil && !call.InDoubt(err) {
+		r.unrecorded.rejected(key, c.called())
+	}
 	switch {
 	case err == nil:
-		r.parts.Gate.Wrote(key, in, version)
-		r.unrecorded.add(key, o.Run.UID, c)
+		r.parts.Gate.Wrote(key, r.cacheOf(c.Kind), version)
+		r.unrecorded.confirm(key, o.Run.UID, c.called())
 		o.Children = append(o.Children, &c) // another plan of this reconcile does not make it again
 		o.ChildrenSought = false            // nobody asks it to stop, should the run end now, without its UID
 		return false, nil

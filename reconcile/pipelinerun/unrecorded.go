@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/wire"
 )
 
 // unrecorded holds the children that this process created and that childReferences does
@@ -23,31 +24,73 @@ type createdChild struct {
 	child
 
 	parent types.UID
+	// confirmed is false until a response or a watch event shows that the create succeeded.
+	confirmed bool
 }
 
-func (u *unrecorded) add(key types.NamespacedName, parent types.UID, c child) {
+// attempt records that a child is about to be created.
+func (u *unrecorded) attempt(key types.NamespacedName, parent types.UID, c child) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if u.runs == nil {
 		u.runs = map[types.NamespacedName][]createdChild{}
 	}
-	u.runs[key] = append(u.runs[key], createdChild{c, parent})
+	if u.findLocked(key, parent, c.called()) == nil {
+		u.runs[key] = append(u.runs[key], createdChild{child: c, parent: parent})
+	}
 }
 
-// prune drops the children that the run has recorded, and returns the rest. run is nil if it is gone.
+func (u *unrecorded) confirm(key types.NamespacedName, parent types.UID, name kindAndName) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if c := u.findLocked(key, parent, name); c != nil {
+		c.confirmed = true
+	}
+}
+
+// rejected drops an attempt that the API server rejected.
+func (u *unrecorded) rejected(key types.NamespacedName, name kindAndName) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	u.dropLocked(key, func(c createdChild) bool { return !c.confirmed && c.called() == name })
+}
+
+func (u *unrecorded) findLocked(key types.NamespacedName, parent types.UID, name kindAndName) *createdChild {
+	for i := range u.runs[key] {
+		if c := &u.runs[key][i]; c.parent == parent && c.called() == name {
+			return c
+		}
+	}
+	return nil
+}
+
+func (u *unrecorded) dropLocked(key types.NamespacedName, drop func(createdChild) bool) {
+	if left := slices.DeleteFunc(u.runs[key], drop); len(left) > 0 {
+		u.runs[key] = left
+	} else {
+		delete(u.runs, key)
+	}
+}
+
+// prune drops the children that the run has recorded, and returns the other confirmed
+// ones. run is nil if it is gone.
 func (u *unrecorded) prune(key types.NamespacedName, run *crds.PipelineRun) []createdChild {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	left := slices.DeleteFunc(u.runs[key], func(c createdChild) bool {
+	u.dropLocked(key, func(c createdChild) bool {
 		return run == nil || run.UID != c.parent || run.IsDone() ||
 			slices.ContainsFunc(run.Status.ChildReferences, func(ref crds.ChildStatusReference) bool { return ref.Name == c.Name })
 	})
-	if len(left) == 0 {
-		delete(u.runs, key)
-	} else {
-		u.runs[key] = left
+	return slices.DeleteFunc(slices.Clone(u.runs[key]), func(c createdChild) bool { return !c.confirmed })
+}
+
+// ChildSeen reports a watch event of a TaskRun, CustomRun or PipelineRun. If the response
+// to a create is lost and the child is then deleted, the event is the only proof that its
+// task ran. ChildSeen is safe for concurrent use and does not block.
+func (r *Reconciler) ChildSeen(kind string, run *wire.Object) {
+	if owner, ok := run.Controller(); ok && owner.Kind == crds.KindPipelineRun {
+		r.unrecorded.confirm(beside(run.Key(), owner.Name), owner.UID, kindAndName{kind, run.Key().Name})
 	}
-	return left
 }
 
 // observeUnrecorded counts an unrecorded child that has been deleted as failed.

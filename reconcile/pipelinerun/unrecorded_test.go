@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"millrace/crds"
+	"millrace/wire"
 )
 
 func TestChildDeletedBeforeItIsRecordedIsNotRepeated(t *testing.T) {
@@ -16,5 +17,26 @@ func TestChildDeletedBeforeItIsRecordedIsNotRepeated(t *testing.T) {
 	}
 	if left := c.rec.unrecorded.runs; len(left) > 0 {
 		t.Errorf("still remembered: %v", left)
+	}
+}
+
+func TestChildWithALostCreateResponseIsNotRepeatedOnceSeen(t *testing.T) {
+	c := newCluster(t, oneTask)
+	c.faults[2] = lostReply // the create
+	c.settle(func() {
+		c.rec.ChildSeen(crds.KindTaskRun, must(wire.NewScanner().Scan(wire.JSON, c.objects[crds.ResourceTaskRuns]["run-a"])))
+		c.remove(crds.ResourceTaskRuns, "run-a")
+	})
+	if got := c.run().Succeeded(); len(c.made) != 1 || got.Reason != "Failed" || !strings.Contains(got.Message, `"run-a" was deleted`) {
+		t.Errorf("created %v: %+v", c.made, got)
+	}
+}
+
+func TestChildWithALostCreateRequestIsCreatedAgain(t *testing.T) {
+	c := newCluster(t, oneTask)
+	c.faults[2] = lostRequest // the create
+	c.settle(nil)
+	if got := c.run().Succeeded(); len(c.made) != 1 || got.Reason != "Running" || len(c.rec.unrecorded.runs) > 0 {
+		t.Errorf("created %v: %+v, still remembered: %v", c.made, got, c.rec.unrecorded.runs)
 	}
 }
