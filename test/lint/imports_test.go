@@ -22,6 +22,7 @@ var table = map[string][]string{
 	// 0: know nobody, but how two watch one stage
 	"internal/hook":           {},
 	"internal/testing/intime": {},
+	"internal/yamlread":       {},
 	"wire":                    {},
 	"workqueue":               {"internal/hook"},
 	"crds":                    {},
@@ -95,7 +96,7 @@ var table = map[string][]string{
 	"test/oracle":                 {"indexer", "reflector", "fifo", "transform", "wire", "workqueue"},
 	"test/scale":                  {"internal/testing/audit"},
 	"internal/trust":              {"reconcile/resolution", "crds/defaulting", "crds"},
-	"internal/settings":           {"internal/runs/coschedule", "internal/trust", "internal/config/option", "reconcile/taskrun", "reconcile/pipelinerun", "crds", "transform"},
+	"internal/settings":           {"internal/yamlread", "internal/runs/coschedule", "internal/trust", "internal/config/option", "reconcile/taskrun", "reconcile/pipelinerun", "crds", "transform"},
 	"internal/cli/terminal":       {},
 	"internal/tracing":            {"internal/hook", "internal/testing/tracetest", "indexer", "reflector", "fifo", "handler", "wire", "workqueue", "reconcile", "reconcile/taskrun", "reconcile/pipelinerun", "crds"}, // tracetest, fifo, handler: in tests
 	"internal/cli/why":            {"internal/guard", "internal/cli/terminal", "internal/inspect", "shard", "workqueue"},
@@ -112,12 +113,12 @@ var table = map[string][]string{
 	"internal/testing/simulation/kubelet":   {"crds", "internal/testing/simulation/apiserver", "internal/testing/simulation/turnstile"},
 	// Features outside the reconcile path.
 	"internal/runs/cloudevents": {"crds", "crds/conversion", "indexer", "reconcile/call", "wire"},
-	"internal/runs/prune":       {"crds", "fifo", "indexer", "reconcile", "reconcile/call", "wire", "internal/testing/simulation/apiserver"},
-	"internal/cli/lint":         {"crds", "crds/conversion", "crds/graph", "crds/reference", "crds/validation", "reconcile/variables", "webhook"},
+	"internal/runs/prune":       {"internal/yamlread", "crds", "fifo", "indexer", "reconcile", "reconcile/call", "wire", "internal/testing/simulation/apiserver"},
+	"internal/cli/lint":         {"internal/yamlread", "crds", "crds/conversion", "crds/graph", "crds/reference", "crds/validation", "reconcile/variables", "webhook"},
 	"internal/cli/preflight":    {"crds", "crds/validation", "internal/cli/terminal", "internal/config", "internal/manager", "internal/settings", "reconcile/resolution"},
 	// 6: the process around the stages. Package main may import everything.
 	"internal/testing/race": {},
-	"internal/config":       {"internal/resolver/egress", "internal/config/option", "internal/settings", "internal/tracing", "reconcile/taskrun", "shard"},
+	"internal/config":       {"internal/yamlread", "internal/resolver/egress", "internal/config/option", "internal/settings", "internal/tracing", "reconcile/taskrun", "shard"},
 	"internal/runs":         {"crds", "reconcile/pipelinerun", "fifo", "handler", "indexer", "wire", "workqueue"},
 	"internal/leader":       {"internal/config", "internal/testing/race", "reconcile", "shard"},
 

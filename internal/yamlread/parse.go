@@ -1,0 +1,164 @@
+package yamlread
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"go.yaml.in/yaml/v3"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
+)
+
+// parse returns the first non-empty document, within the limits, and what is wrong with
+// the rest of the input.
+func parse(data []byte) (root *yaml.Node, rest *Error, err error) {
+	if len(data) > MaxBytes {
+		return nil, nil, tooLarge()
+	}
+	text, err := toUTF8(data)
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := checkIndicators(text); err != nil {
+		return nil, nil, err
+	}
+	if json.Valid(text) {
+		root, err = parseJSON(text)
+	} else {
+		root, rest, err = parseYAML(text)
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := checkExpansion(root, new(MaxBytes), 1); err != nil {
+		return nil, nil, err
+	}
+	return root, rest, nil
+}
+
+// toUTF8 handles the byte order marks and the UTF-16 that Windows editors write.
+func toUTF8(data []byte) ([]byte, error) {
+	text, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), data)
+	if err != nil || !utf8.Valid(text) {
+		return nil, &Error{Message: "invalid YAML: the document is not text: save it as UTF-8"}
+	}
+	return text, nil
+}
+
+func parseYAML(text []byte) (root *yaml.Node, rest *Error, err error) {
+	if bytes.Contains(text, []byte("%TAG")) && tagDirective.Match(text) {
+		return nil, nil, &Error{Message: "the %TAG directive is not supported: remove it"}
+	}
+	decoder := yaml.NewDecoder(bytes.NewReader(text))
+	first, syntax := nextDocument(decoder)
+	if syntax != nil {
+		return nil, nil, syntax
+	}
+	if first == nil {
+		return &yaml.Node{Kind: yaml.ScalarNode, Tag: nullTag}, nil, nil
+	}
+	second, rest := nextDocument(decoder)
+	if second != nil {
+		rest = &Error{Line: second.Line, Column: second.Column, Message: "a second YAML document starts here: remove it, or merge it into the first"}
+	}
+	return first.Content[0], rest, nil
+}
+
+// nextDocument skips empty documents. It returns nil at the end of the input.
+func nextDocument(decoder *yaml.Decoder) (*yaml.Node, *Error) {
+	for {
+		document := new(yaml.Node)
+		switch err := decoder.Decode(document); {
+		case errors.Is(err, io.EOF):
+			return nil, nil
+		case err != nil:
+			return nil, syntaxError(err)
+		case document.Content[0].Kind != yaml.ScalarNode || document.Content[0].Tag != nullTag:
+			return document, nil
+		}
+	}
+}
+
+var parserMessage = regexp.MustCompile(`(?s)^(?:yaml: )?(?:line (\d+): )?(.{0,200})`)
+
+func syntaxError(err error) *Error {
+	parts := parserMessage.FindStringSubmatch(err.Error())
+	line, _ := strconv.Atoi(parts[1])
+	if strings.HasPrefix(parts[2], "exceeded max depth") {
+		return tooDeep(line)
+	}
+	return &Error{Line: line, Message: "invalid YAML: " + parts[2], redacted: "invalid YAML: check the syntax"}
+}
+
+// A jsonParser builds the same tree from JSON. The YAML parser rejects some valid JSON,
+// such as surrogate pairs and long keys.
+type jsonParser struct {
+	text         []byte
+	decoder      *json.Decoder
+	offset       int // in text, of line and column
+	line, column int
+}
+
+func parseJSON(text []byte) (*yaml.Node, error) {
+	p := jsonParser{text: text, decoder: json.NewDecoder(bytes.NewReader(text)), line: 1, column: 1}
+	p.decoder.UseNumber()
+	return p.node()
+}
+
+func (p *jsonParser) node() (*yaml.Node, error) {
+	p.advanceToNextValue()
+	n := &yaml.Node{Kind: yaml.ScalarNode, Line: p.line, Column: p.column}
+	token, err := p.decoder.Token()
+	if err != nil {
+		return nil, syntaxError(err)
+	}
+	switch token := token.(type) {
+	case nil:
+		n.Tag = nullTag
+	case bool:
+		n.Tag, n.Value = boolTag, strconv.FormatBool(token)
+	case string:
+		n.Tag, n.Value, n.Style = stringTag, token, yaml.DoubleQuotedStyle
+	case json.Delim:
+		if n.Kind = yaml.SequenceNode; token == '{' {
+			n.Kind = yaml.MappingNode
+		}
+		return n, p.children(n)
+	default:
+		n.Value = fmt.Sprint(token)
+		n.Tag = n.ShortTag()
+	}
+	return n, nil
+}
+
+func (p *jsonParser) children(parent *yaml.Node) error {
+	for p.decoder.More() {
+		child, err := p.node()
+		if err != nil {
+			return err
+		}
+		parent.Content = append(parent.Content, child)
+	}
+	if _, err := p.decoder.Token(); err != nil {
+		return syntaxError(err)
+	}
+	return nil
+}
+
+func (p *jsonParser) advanceToNextValue() {
+	start := len(p.text) - len(bytes.TrimLeft(p.text[p.decoder.InputOffset():], " \t\r\n,:"))
+	for ; p.offset < start; p.offset++ {
+		if c := p.text[p.offset]; c == '\n' {
+			p.line, p.column = p.line+1, 1
+		} else if utf8.RuneStart(c) {
+			p.column++
+		}
+	}
+}

@@ -1,0 +1,66 @@
+package yamlread
+
+import (
+	"fmt"
+	"math"
+	"strconv"
+
+	"go.yaml.in/yaml/v3"
+)
+
+const (
+	nullTag   = "!!null"
+	boolTag   = "!!bool"
+	intTag    = "!!int"
+	floatTag  = "!!float"
+	stringTag = "!!str"
+	binaryTag = "!!binary"
+	mergeTag  = "!!merge"
+)
+
+// booleans are those of YAML 1.1. The parser implements YAML 1.2, which has fewer.
+var booleans = map[string]bool{
+	"true": true, "True": true, "TRUE": true, "false": false, "False": false, "FALSE": false,
+	"yes": true, "Yes": true, "YES": true, "no": false, "No": false, "NO": false,
+	"on": true, "On": true, "ON": true, "off": false, "Off": false, "OFF": false,
+	"y": true, "Y": true, "n": false, "N": false,
+}
+
+// scalar returns nil, a boolean, a number or a string.
+func (c *converter) scalar(n *yaml.Node) (any, error) {
+	if value, ok := booleans[n.Value]; ok && (n.Style == 0 || n.Tag == boolTag) {
+		return value, nil
+	}
+	switch n.Tag {
+	case nullTag, boolTag, intTag, floatTag, binaryTag:
+		var value any
+		if n.Decode(&value) != nil {
+			return nil, c.errorAt(n, "the value does not match its !! tag: remove the tag")
+		}
+		if f, ok := value.(float64); ok && (math.IsInf(f, 0) || math.IsNaN(f)) {
+			return nil, c.errorAt(n, "the number is not finite: put the value in quotes")
+		}
+		return value, nil
+	default:
+		return n.Value, nil
+	}
+}
+
+// asString converts a scalar as kubectl converts a key.
+func (c *converter) asString(n *yaml.Node, value any) string {
+	var text string
+	switch value := value.(type) {
+	case string:
+		return value
+	case float64:
+		text = strconv.FormatFloat(value, 'g', -1, 32)
+	default:
+		text = fmt.Sprint(value)
+	}
+	if c.lenient && text != n.Value {
+		c.ignore(n, "a value is not read as written: put it in quotes", func() string {
+			return fmt.Sprintf("%.63s is read as %q: put it in quotes", n.Value, text)
+		})
+	}
+	return text
+}

@@ -1,0 +1,139 @@
+package yamlread
+
+import (
+	"cmp"
+	"encoding"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"math"
+	"reflect"
+	"slices"
+	"strings"
+	"sync"
+
+	"go.yaml.in/yaml/v3"
+)
+
+// concrete removes pointers. It returns nil for a type that accepts any value.
+func concrete(t reflect.Type) reflect.Type {
+	for t != nil && t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	if t != nil && t.Kind() == reflect.Interface {
+		return nil
+	}
+	return t
+}
+
+// hasKind reports whether t is of one of the kinds, and has no decoding method of its own.
+func hasKind(t reflect.Type, kinds ...reflect.Kind) bool {
+	pointer := reflect.PointerTo(t)
+	return slices.Contains(kinds, t.Kind()) &&
+		!pointer.Implements(reflect.TypeFor[json.Unmarshaler]()) && !pointer.Implements(reflect.TypeFor[encoding.TextUnmarshaler]())
+}
+
+var fieldCache sync.Map // reflect.Type to the result of fieldsOf
+
+// fieldsOf returns the fields of a struct by JSON name, including those of embedded structs.
+func fieldsOf(t reflect.Type) map[string]reflect.Type {
+	cached, _ := fieldCache.Load(t)
+	if fields, ok := cached.(map[string]reflect.Type); ok {
+		return fields
+	}
+	fields, own := map[string]reflect.Type{}, map[string]reflect.Type{}
+	for field := range t.Fields() {
+		tag := field.Tag.Get("json")
+		name, _, _ := strings.Cut(tag, ",")
+		if inner := concrete(field.Type); field.Anonymous && name == "" && inner != nil && inner.Kind() == reflect.Struct {
+			maps.Copy(fields, fieldsOf(inner))
+		} else if field.IsExported() && tag != "-" {
+			own[cmp.Or(name, field.Name)] = field.Type
+		}
+	}
+	maps.Copy(fields, own)
+	fieldCache.Store(t, fields)
+	return fields
+}
+
+// member returns the name and type that a key has in t.
+func (c *converter) member(key *yaml.Node, written string, t reflect.Type) (string, reflect.Type, error) {
+	if t == nil {
+		return written, nil, nil
+	}
+	if t.Kind() == reflect.Map {
+		return written, t.Elem(), nil
+	}
+	fields := fieldsOf(t)
+	if field, ok := fields[written]; ok {
+		return written, field, nil
+	}
+	message := func() string {
+		if near := Nearest(written, slices.Sorted(maps.Keys(fields))); near != "" {
+			return fmt.Sprintf("unknown field: did you mean %q?", near)
+		}
+		return "unknown field: remove it, or check its indentation"
+	}
+	if !c.lenient {
+		return "", nil, c.errorAt(key, message(), written)
+	}
+	for name, field := range fields {
+		if strings.EqualFold(name, written) {
+			return name, field, nil
+		}
+	}
+	c.ignore(key, "", message, written)
+	return written, nil, nil
+}
+
+// leaf converts a value that the converter does not descend into, and checks that t accepts it.
+func (c *converter) leaf(n *yaml.Node, t reflect.Type) (any, error) {
+	value, err := c.value(n, nil)
+	if err != nil || value == nil {
+		return nil, err
+	}
+	if _, isString := value.(string); hasKind(t, reflect.String) && (isString || c.lenient && n.Kind == yaml.ScalarNode) {
+		return c.asString(n, value), nil
+	}
+	raw, err := json.Marshal(value)
+	if err == nil {
+		err = json.Unmarshal(raw, reflect.New(t).Interface())
+	}
+	if err == nil {
+		return value, nil
+	}
+	if mismatch, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		return nil, c.errorAt(n, wrongType(concrete(mismatch.Type), mismatch.Value))
+	}
+	invalid := c.errorAt(n, fmt.Sprintf("invalid value: %.300s", err))
+	invalid.redacted = "invalid value"
+	return nil, invalid
+}
+
+// wrongType explains a json.UnmarshalTypeError without Go's type names.
+func wrongType(want reflect.Type, jsonType string) string {
+	jsonType, _, _ = strings.Cut(jsonType, " ") // a number is followed by its value
+	got := map[string]string{"object": "a mapping", "array": "a list", "bool": "a boolean", "number": "a number", "string": "a string"}[jsonType]
+	expected, fix := "a number", "write one without quotes or a unit"
+	switch zero := reflect.Zero(want); {
+	case want.Kind() == reflect.String && jsonType == "array":
+		expected, fix = "a string", "write a single value, in quotes if it starts with ["
+	case want.Kind() == reflect.String:
+		expected, fix = "a string", "put the value in quotes"
+	case want.Kind() == reflect.Bool:
+		expected, fix = "a boolean", "write true or false without quotes"
+	case want.Kind() == reflect.Slice || want.Kind() == reflect.Array:
+		expected, fix = "a list", `start each item with "- ", or put the items in [ ]`
+	case want.Kind() == reflect.Struct || want.Kind() == reflect.Map:
+		expected, fix = "a mapping", `write "key: value" on indented lines`
+	case zero.CanInt() && jsonType == "number":
+		limit := int64(math.MaxInt64) >> (64 - want.Bits())
+		return fmt.Sprintf("the number does not fit: write a whole number from %d to %d", -limit-1, limit)
+	case zero.CanUint() && jsonType == "number":
+		return fmt.Sprintf("the number does not fit: write a whole number from 0 to %d", uint64(math.MaxUint64)>>(64-want.Bits()))
+	case zero.CanInt() || zero.CanUint():
+		expected = "a whole number"
+	}
+	return fmt.Sprintf("must be %s, not %s: %s", expected, got, fix)
+}
