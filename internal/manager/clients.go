@@ -118,8 +118,9 @@ func newClients(cfg config.Config, rc *rest.Config, registry *metrics.Registry, 
 	if err != nil {
 		return nil, fmt.Errorf("--resolver-allowed-hosts: %w", err)
 	}
+	transport := egress.NewTransport(hosts, egress.System())
 	c.Resolvers = resolver.New(resolver.Config{
-		Core: core, Transport: egress.NewTransport(hosts, egress.System()),
+		Core: core, Transport: transport, Dial: transport.Dial, SSH: resolver.DefaultSSHFiles(),
 		Namespace: cfg.ResolversNamespace(), ArtifactHub: cfg.ArtifactHub, TektonHub: cfg.TektonHub,
 	})
 	c.Recorder = events.Start(c.Core, registry.Events())

@@ -8,8 +8,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/http"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/google/go-containerregistry/pkg/authn"
 	"github.com/google/go-containerregistry/pkg/name"
@@ -34,47 +36,69 @@ func (r *request) bundleJob(ctx context.Context) (job, error) {
 		return job{}, err
 	}
 	ref, err := name.ParseReference(r.params["bundle"])
-	if err != nil {
-		return job{}, fmt.Errorf("invalid bundle reference: %w", err)
+	if err != nil { // the library's error quotes the reference, which may hold a password
+		return job{}, errors.New("invalid bundle reference: use REGISTRY/REPOSITORY:TAG or REGISTRY/REPOSITORY@DIGEST, without scheme or credentials")
 	}
-	secrets, err := r.pullSecrets(ctx)
+	secrets, missing, err := r.pullSecrets(ctx)
 	logins := registry.Logins(secrets, ref.Context())
 	_, pinned := ref.(name.Digest)
-	return job{pinned: pinned, credentials: logins, download: func(ctx context.Context) (document, error) {
-		doc, err := r.readBundle(ctx, ref, logins)
+	return job{pinned: pinned, credentials: hashOf(logins, missing), host: ref.Context().RegistryStr(), download: func(ctx context.Context) (document, error) {
+		transport := &retryAfter{next: r.config.Transport}
+		doc, err := r.readBundle(ctx, transport, ref, logins)
 		if status := registry.Status(err); status != 0 {
-			err = egress.StatusError(status, nil)
+			err = egress.StatusError(status, transport.header())
 		}
 		if err != nil {
-			return doc, fmt.Errorf("bundle %s: %w", ref, egress.Sanitize(err, "bundle"))
+			return doc, registry.NameMissing(fmt.Errorf("bundle %s: %w", ref, egress.Sanitize(err, "bundle")), missing)
 		}
 		return doc, nil
 	}}, err
 }
 
+// retryAfter records the last Retry-After header, which the registry library's errors lack.
+type retryAfter struct {
+	next http.RoundTripper
+	last atomic.Value // string
+}
+
+func (t *retryAfter) RoundTrip(req *http.Request) (*http.Response, error) {
+	resp, err := t.next.RoundTrip(req)
+	if err == nil && resp.StatusCode >= http.StatusBadRequest {
+		t.last.Store(resp.Header.Get("Retry-After"))
+	}
+	return resp, err
+}
+
+func (t *retryAfter) header() http.Header {
+	value, _ := t.last.Load().(string)
+	return http.Header{"Retry-After": {value}}
+}
+
 // pullSecrets returns param secret and the ServiceAccount's pull secrets. Like the
-// kubelet, it skips those that do not exist.
-func (r *request) pullSecrets(ctx context.Context) ([]corev1.Secret, error) {
+// kubelet, it skips those that do not exist, and returns their names as missing.
+func (r *request) pullSecrets(ctx context.Context) (secrets []corev1.Secret, missing []string, err error) {
 	refs := []corev1.LocalObjectReference{{Name: r.params["secret"]}}
 	account, err := getObject(ctx, r.config.Core.ServiceAccounts(r.namespace).Get, "ServiceAccount", r.value("serviceAccount", "default-service-account", "default"))
 	if err == nil {
 		refs = append(refs, account.ImagePullSecrets...)
 	} else if !apierrors.IsNotFound(err) {
-		return nil, err
+		return nil, nil, err
 	}
-	var secrets []corev1.Secret
 	for _, ref := range refs {
-		if secret, err := getObject(ctx, r.config.Core.Secrets(r.namespace).Get, "Secret", ref.Name); err == nil {
+		switch secret, err := r.secret(ctx, r.namespace, ref.Name); {
+		case err == nil:
 			secrets = append(secrets, *secret)
-		} else if errors.Is(err, errAPIServer) {
-			return nil, err
+		case apierrors.IsNotFound(err):
+			missing = append(missing, r.namespace+"/"+ref.Name)
+		case errors.Is(err, errAPIServer) || apierrors.IsForbidden(err):
+			return nil, nil, err
 		}
 	}
-	return secrets, nil
+	return secrets, missing, nil
 }
 
-func (r *request) readBundle(ctx context.Context, ref name.Reference, logins []authn.AuthConfig) (document, error) {
-	descriptor, err := registry.Get(ctx, r.config.Transport, ref, logins)
+func (r *request) readBundle(ctx context.Context, transport http.RoundTripper, ref name.Reference, logins []authn.AuthConfig) (document, error) {
+	descriptor, err := registry.Get(ctx, transport, ref, logins)
 	if err != nil {
 		return document{}, err
 	}

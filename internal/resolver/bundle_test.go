@@ -1,11 +1,14 @@
 package resolver
 
 import (
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/klauspost/compress/zstd"
 	corev1 "k8s.io/api/core/v1"
@@ -63,4 +66,38 @@ func TestBundleCredentials(t *testing.T) {
 	t.Setenv("DOCKER_CONFIG", dir)
 	t.Setenv("PATH", dir)
 	f.resolves(bundleRef+" secret=wrong", "task")
+}
+
+func TestMissingPullSecretIsNamed(t *testing.T) {
+	host := remotes.New(t)
+	host.Push("tasks", buildLayer)
+	newFixture(t, host.ServeHTTP).resolves(bundleRef+" secret=typo", "task")
+	f := newFixture(t, remotes.RequireLogin("me", "canary", host).ServeHTTP)
+	f.objects["team/serviceaccounts/default"] = corev1.ServiceAccount{ImagePullSecrets: []corev1.LocalObjectReference{{Name: "absent"}}}
+	f.fails(bundleRef+" secret=typo", "HTTP 401 Unauthorized: check the credentials; pull Secret not found: team/typo, team/absent")
+}
+
+func TestBundlesHonorRetryAfter(t *testing.T) {
+	host := remotes.New(t)
+	host.Push("tasks", buildLayer)
+	for _, limited := range []string{"/v2/", "/manifests/", "/blobs/"} {
+		for _, value := range []string{"20", "Sat, 01 Jan 2000 00:00:20 GMT"} { // synctest starts at midnight
+			synctest.Test(t, func(t *testing.T) {
+				start := time.Now()
+				f := newFixture(t, func(w http.ResponseWriter, r *http.Request) {
+					if !strings.Contains(r.URL.Path, limited) || time.Since(start) >= 20*time.Second {
+						host.ServeHTTP(w, r)
+						return
+					}
+					w.Header().Set("Retry-After", value)
+					w.WriteHeader(http.StatusTooManyRequests)
+				})
+				f.configure("bundleresolver-config", "fetch-timeout=10s")
+				f.fails(bundleRef, "HTTP 429 Too Many Requests (Retry-After: 20s)")
+				f.configure("bundleresolver-config", "")
+				f.resolves(bundleRef, "task")
+				equal(t, limited+": delay", time.Since(start), 20*time.Second)
+			})
+		}
+	}
 }

@@ -12,60 +12,72 @@ import (
 	"millrace/internal/resolver/egress"
 )
 
-// download runs a job within the limits on time and concurrency. Time spent waiting for
-// a slot counts toward the overall timeout but not toward fetch-timeout.
-func (s *Service) download(ctx context.Context, namespace string, j job, p policy) (document, error) {
-	return withTimeout(ctx, p.timeout, "default-maximum-resolution-timeout", func(ctx context.Context) (document, error) {
-		return s.limiter.do(ctx, namespace, func() (document, error) {
-			return withTimeout(ctx, p.fetchTimeout, "fetch-timeout", func(ctx context.Context) (document, error) { return retry(ctx, j, p) })
+// download runs a job and returns its document. c is nil unless the job reads a git repository.
+func (s *Service) download(ctx context.Context, namespace string, j job, c *checkout, p policy) (doc document, err error) {
+	if c != nil {
+		doc, err = s.readFile(ctx, c, j, p)
+	} else {
+		err = s.limited(ctx, downloadLimits(namespace, j.host), p, func(ctx context.Context) (err error) {
+			doc, err = j.download(ctx)
+			return err
 		})
+	}
+	if err == nil && len(doc.data) > maxDocumentBytes {
+		err = egress.TooLarge("document", maxDocumentBytes)
+	}
+	if err != nil {
+		return document{}, err
+	}
+	doc.source.URI = egress.WithoutCredentials(doc.source.URI)
+	return doc, nil
+}
+
+// limited runs f with retries, within the limits on concurrency and time. The timeout
+// starts when f does, so time spent waiting for a slot does not count.
+func (s *Service) limited(ctx context.Context, limits []limit, p policy, f func(context.Context) error) error {
+	timeout, setting := p.fetchTimeout, "fetch-timeout"
+	if p.timeout < timeout {
+		timeout, setting = p.timeout, "default-maximum-resolution-timeout"
+	}
+	return s.limiter.do(ctx, limits, func() error {
+		ctx, cancel := context.WithTimeout(ctx, timeout)
+		defer cancel()
+		err := retry(ctx, p, f)
+		if err != nil && ctx.Err() != nil {
+			err = fmt.Errorf("timed out after %s: check the server, or raise %s", timeout, setting)
+		}
+		return err
 	})
 }
 
-func withTimeout(ctx context.Context, timeout time.Duration, setting string, f func(context.Context) (document, error)) (document, error) {
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	doc, err := f(ctx)
-	if err != nil && ctx.Err() != nil {
-		err = fmt.Errorf("timed out after %s: check the server, or raise %s", timeout, setting)
-	}
-	return doc, err
-}
-
-// retry repeats a job after transient errors, if the delay fits in the remaining time.
-func retry(ctx context.Context, j job, p policy) (document, error) {
+// retry repeats f after transient errors, if the delay fits in the remaining time.
+func retry(ctx context.Context, p policy, f func(context.Context) error) error {
 	deadline, _ := ctx.Deadline()
 	for remaining := p.backoff.Steps; ; remaining-- {
-		doc, err := attempt(ctx, j)
+		err := attempt(ctx, f)
 		failure, ok := errors.AsType[*egress.Error](err)
 		if !ok || !failure.Transient || remaining <= 1 {
-			return doc, err
+			return err
 		}
 		delay := max(p.backoff.Step(), failure.RetryAfter)
 		if delay >= time.Until(deadline) {
-			return doc, err
+			return err
 		}
 		select {
 		case <-time.After(delay):
 		case <-ctx.Done():
-			return doc, err
+			return err
 		}
 	}
 }
 
 // attempt recovers from panics, so that a malformed response fails only its own runs.
-func attempt(ctx context.Context, j job) (doc document, err error) {
+func attempt(ctx context.Context, f func(context.Context) error) (err error) {
 	defer func() {
 		if cause := recover(); cause != nil {
 			err = errors.New("internal error: see the controller's log")
 			klog.FromContext(ctx).Error(nil, "A resolver panicked", "panic", cause, "stack", string(debug.Stack()))
 		}
 	}()
-	if doc, err = j.download(ctx); err == nil && len(doc.data) > maxDocumentBytes {
-		err = egress.TooLarge("document", maxDocumentBytes)
-	}
-	if err != nil {
-		return document{}, err
-	}
-	return doc, nil
+	return f(ctx)
 }

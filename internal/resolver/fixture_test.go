@@ -4,8 +4,10 @@ import (
 	"context"
 	"encoding/json"
 	"io"
+	"maps"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -43,8 +45,7 @@ type fixture struct {
 	tb        testing.TB
 	namespace string
 	objects   map[string]any // of the API server, by NAMESPACE/RESOURCE/NAME
-	apiDown   bool
-	requests  atomic.Int32 // to the remote server
+	requests  atomic.Int32   // to the remote server
 	runs      int
 }
 
@@ -53,11 +54,11 @@ func newFixture(tb testing.TB, remote http.HandlerFunc) *fixture {
 	f := &fixture{tb: tb, namespace: "team", objects: map[string]any{}}
 	core := typedcorev1.NewForConfigOrDie(&rest.Config{Host: "api.test", QPS: -1, Transport: inMemory(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
-		switch object := f.objects[strings.TrimPrefix(r.URL.Path, "/api/v1/namespaces/")]; {
-		case f.apiDown:
-			w.WriteHeader(http.StatusServiceUnavailable)
-		case object == nil:
+		switch object := f.objects[strings.TrimPrefix(r.URL.Path, "/api/v1/namespaces/")].(type) {
+		case nil:
 			w.WriteHeader(http.StatusNotFound)
+		case http.HandlerFunc:
+			object(w, r)
 		default:
 			if err := json.NewEncoder(w).Encode(object); err != nil {
 				tb.Error(err)
@@ -97,8 +98,9 @@ func (f *fixture) query(ref string) resolution.Query {
 	id := strconv.Itoa(f.runs)
 	q := resolution.Query{Run: &metav1.ObjectMeta{Namespace: f.namespace, Name: id, UID: types.UID(id)}, Kind: crds.KindTask, Timeout: 10 * time.Minute}
 	q.Ref.Resolver, ref, _ = strings.Cut(ref, " ")
-	for name, value := range pairs(ref) {
-		q.Ref.Params = append(q.Ref.Params, crds.Param{Name: name, Value: crds.NewString(value)})
+	params := pairs(ref)
+	for _, name := range slices.Sorted(maps.Keys(params)) {
+		q.Ref.Params = append(q.Ref.Params, crds.Param{Name: name, Value: crds.NewString(params[name])})
 	}
 	return q
 }
@@ -117,6 +119,49 @@ func (f *fixture) start(ref string) func() (string, resolution.Outcome) {
 			f.tb.Fatal(err)
 		}
 		return string(data), out
+	}
+}
+
+// A testRun resolves several references in each reconcile, as a PipelineRun does.
+type testRun struct {
+	*fixture
+
+	meta     metav1.Object
+	enqueued chan struct{}
+}
+
+func (f *fixture) newRun() testRun { return testRun{f, f.query("").Run, make(chan struct{}, 1)} }
+
+// reconcile returns the content or the error of each reference that is not pending.
+func (r testRun) reconcile(refs ...string) (results []string) {
+	fetch := r.Hooks(func(types.NamespacedName) {
+		select {
+		case r.enqueued <- struct{}{}:
+		default:
+		}
+	}).Fetch
+	for _, ref := range refs {
+		q := r.query(ref)
+		q.Run, q.Timeout = r.meta, time.Minute
+		switch data, out, err := fetch(context.Background(), q); {
+		case err != nil:
+			r.tb.Fatal(err)
+		case out.Err != nil:
+			results = append(results, out.Err.Error())
+		case !out.Pending:
+			results = append(results, string(data))
+		}
+	}
+	return results
+}
+
+// resolve reconciles until no reference is pending, and joins the results with spaces.
+func (r testRun) resolve(refs ...string) string {
+	for {
+		if results := r.reconcile(refs...); len(results) == len(refs) {
+			return strings.Join(results, " ")
+		}
+		<-r.enqueued
 	}
 }
 
@@ -163,3 +208,9 @@ func replies(bodies map[string]string) http.HandlerFunc {
 		}
 	}
 }
+
+func status(code int) http.HandlerFunc {
+	return func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(code) }
+}
+
+func hang(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }

@@ -36,22 +36,23 @@ func (r *request) cloneJob(ctx context.Context, revision, path string) (job, err
 	if address == "" && cmp.Or(r.params["configKey"], "default") == "default" {
 		address = "https://github.com/tektoncd/catalog.git"
 	}
+	file := &gitFile{address: address, revision: revision, path: path}
+	j := job{pinned: commitPattern.MatchString(revision), file: file}
+	if parsed, ok := git.ParseSSH(address); ok {
+		remote, err := r.sshRemote(ctx, parsed)
+		file.remote, j.host, j.credentials = remote, parsed.Host, hashOf(remote.Keys, remote.KnownHosts)
+		return j, err
+	}
 	repository, err := egress.ParseURL(address)
 	if err != nil {
-		return job{}, fmt.Errorf("param url %w; other transports need an external git resolver (--resolvers=git)", err)
+		return job{}, fmt.Errorf("param url %w, ssh://host/path or user@host:path; other transports need an external git resolver (--resolvers=git)", err)
 	}
-	var authorization string
+	var token string
 	if secret := r.params["gitToken"]; secret != "" {
-		token, err := r.secretValue(ctx, r.namespace, secret, cmp.Or(r.params["gitTokenKey"], "token"))
-		if err != nil {
-			return job{}, err
-		}
-		authorization = egress.Basic("git", token)
+		token, err = r.secretValue(ctx, r.namespace, secret, cmp.Or(r.params["gitTokenKey"], "token"))
 	}
-	return job{pinned: commitPattern.MatchString(revision), credentials: authorization, download: func(ctx context.Context) (document, error) {
-		data, commit, err := git.ReadFile(ctx, r.client(authorization), repository, revision, path)
-		return gitDocument(data, address, commit, path), err
-	}}, nil
+	file.remote, j.host, j.credentials = git.HTTP{Transport: r.config.Transport, URL: repository, Token: token}, hostOf(address), token
+	return j, err
 }
 
 func gitDocument(data []byte, cloneURL, commit, path string) document {

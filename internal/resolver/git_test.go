@@ -43,7 +43,7 @@ func TestClone(t *testing.T) {
 	f.resolves("git pathInRepo=/dir/task", "two")
 	f.resolves("git pathInRepo=dir/task configKey=other", "three")
 	f.fails(cloneRef+" configKey=typo", "configKey typo")
-	newFixture(t, reply("canary")).fails(cloneRef, "valid git smart HTTP response")
+	newFixture(t, reply("canary")).fails(cloneRef, "valid list of git refs")
 }
 
 func TestCloneResolvesDeltas(t *testing.T) {
@@ -103,7 +103,7 @@ func TestPathCannotEscapeTheRepository(t *testing.T) {
 func TestOptionsAndLocalTransportsAreRejected(t *testing.T) {
 	f := newFixture(t, reply(""))
 	f.fails(cloneRef+" revision=--upload-pack=true", "must not begin with '-'")
-	for _, url := range []string{t.TempDir(), "file://" + t.TempDir(), "ext::true", "git@git.test:repo"} {
+	for _, url := range []string{t.TempDir(), "file://" + t.TempDir(), "ext::true", "git://git.test/repo", "git@git.test:--help", "ssh://git.test"} {
 		f.fails(cloneRef+" url="+url, "must be an http")
 	}
 	equal(t, "requests", f.requests.Load(), 0)

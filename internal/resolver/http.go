@@ -27,7 +27,7 @@ func (r *request) httpJob(ctx context.Context) (job, error) {
 		return job{}, errors.New("param digest must be sha256: with 64 hex digits or sha512: with 128")
 	}
 	authorization, err := r.basicAuth(ctx)
-	return job{pinned: digest != "", credentials: authorization, download: func(ctx context.Context) (document, error) {
+	return job{pinned: digest != "", credentials: authorization, host: hostOf(address), download: func(ctx context.Context) (document, error) {
 		data, err := r.client(authorization).Get(ctx, address, maxHTTPBytes)
 		if err != nil {
 			return document{}, err

@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"github.com/hashicorp/go-version"
-	"sigs.k8s.io/yaml"
 
 	"millrace/internal/resolver/egress"
+	"millrace/internal/yamlread"
 )
 
 // A hub is one package in the API of Artifact Hub or Tekton Hub.
@@ -61,7 +61,10 @@ func (r *request) hubJob() (job, error) {
 		h.path, h.versionParts = "/api/v1/packages/tekton-"+r.kind+"/"+url.PathEscape(catalog)+"/"+url.PathEscape(name), 3
 		servers, err = r.hubServers("artifact-hub-urls", r.config.ArtifactHub)
 	}
-	return job{download: func(ctx context.Context) (document, error) {
+	if err != nil {
+		return job{}, err
+	}
+	return job{host: hostOf(servers[0]), download: func(ctx context.Context) (document, error) {
 		var failures error
 		for _, server := range servers {
 			doc, err := h.download(ctx, strings.TrimRight(server, "/")+h.path, wanted)
@@ -71,14 +74,17 @@ func (r *request) hubJob() (job, error) {
 			failures = errors.Join(failures, err)
 		}
 		return document{}, failures
-	}}, err
+	}}, nil
 }
 
 // hubServers returns at least one server, in the order in which to try them.
 func (r *request) hubServers(key, fallback string) ([]string, error) {
 	var servers []string
-	if yaml.Unmarshal([]byte(r.settings.data[key]), &servers) != nil {
-		return nil, fmt.Errorf("ConfigMap %s: %s must be a YAML list of URLs", r.settings.name, key)
+	if err := yamlread.Decode([]byte(r.settings.data[key]), &servers); err != nil {
+		if invalid, ok := errors.AsType[*yamlread.Error](err); ok {
+			err = errors.New(invalid.Redacted()) // the URLs may hold credentials
+		}
+		return nil, fmt.Errorf("ConfigMap %s: %s must be a YAML list of URLs: %w", r.settings.name, key, err)
 	}
 	if r.params["url"] != "" || len(servers) == 0 {
 		servers = []string{cmp.Or(r.params["url"], fallback)}

@@ -7,18 +7,46 @@ import (
 	"golang.org/x/sync/semaphore"
 )
 
-// One namespace with a hanging server must not take every slot.
+// Each limit on downloads is well below those that contain it, so that neither a hanging
+// server nor one namespace can take every slot.
 const (
-	maxDownloads             = 16
-	maxDownloadsPerNamespace = 4
+	maxDownloads                    = 48
+	maxDownloadsPerNamespace        = 24
+	maxDownloadsPerHost             = 16
+	maxDownloadsPerNamespaceAndHost = 8
 )
 
-// A limiter bounds concurrent downloads.
-type limiter struct {
-	total *semaphore.Weighted
+// Reading a git pack takes CPU time and memory but does not wait for a server.
+const (
+	maxReads             = 4
+	maxReadsPerNamespace = 2
+)
 
-	mu         sync.Mutex
-	namespaces map[string]*quota
+// A limit allows a number of concurrent operations of a kind. An empty namespace or host
+// stands for all of them.
+type limit struct {
+	kind, namespace, host string
+	slots                 int64
+}
+
+// downloadLimits starts with the narrowest limit, so that waiting downloads hold few shared slots.
+func downloadLimits(namespace, host string) []limit {
+	return []limit{
+		{"download", namespace, host, maxDownloadsPerNamespaceAndHost},
+		{"download", namespace, "", maxDownloadsPerNamespace},
+		{"download", "", host, maxDownloadsPerHost},
+		{"download", "", "", maxDownloads},
+	}
+}
+
+func readLimits(namespace string) []limit {
+	return []limit{{"read", namespace, "", maxReadsPerNamespace}, {"read", "", "", maxReads}}
+}
+
+// A limiter bounds concurrent operations.
+type limiter struct {
+	mu     sync.Mutex
+	quotas map[limit]*quota
 }
 
 type quota struct {
@@ -26,33 +54,31 @@ type quota struct {
 	users int
 }
 
-func newLimiter() *limiter {
-	return &limiter{total: semaphore.NewWeighted(maxDownloads), namespaces: map[string]*quota{}}
-}
+func newLimiter() *limiter { return &limiter{quotas: map[limit]*quota{}} }
 
-// do calls f when a slot is free.
-func (l *limiter) do(ctx context.Context, namespace string, f func() (document, error)) (document, error) {
-	own := l.addUsers(namespace, 1)
-	defer l.addUsers(namespace, -1)
-	for _, slots := range []*semaphore.Weighted{own, l.total} {
+// do calls f when every limit has a free slot.
+func (l *limiter) do(ctx context.Context, limits []limit, f func() error) error {
+	for _, each := range limits {
+		slots := l.addUsers(each, 1)
+		defer l.addUsers(each, -1)
 		if err := slots.Acquire(ctx, 1); err != nil {
-			return document{}, err
+			return err
 		}
 		defer slots.Release(1)
 	}
 	return f()
 }
 
-func (l *limiter) addUsers(namespace string, n int) *semaphore.Weighted {
+func (l *limiter) addUsers(of limit, n int) *semaphore.Weighted {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	q := l.namespaces[namespace]
+	q := l.quotas[of]
 	if q == nil {
-		q = &quota{slots: semaphore.NewWeighted(maxDownloadsPerNamespace)}
-		l.namespaces[namespace] = q
+		q = &quota{slots: semaphore.NewWeighted(of.slots)}
+		l.quotas[of] = q
 	}
 	if q.users += n; q.users == 0 {
-		delete(l.namespaces, namespace)
+		delete(l.quotas, of)
 	}
 	return q.slots
 }

@@ -36,7 +36,7 @@ func (r *request) providerJob(ctx context.Context, revision, path string) (job, 
 		return job{}, err
 	}
 	token, err := r.providerToken(ctx, server)
-	return job{pinned: commitPattern.MatchString(revision), credentials: token, download: func(ctx context.Context) (document, error) {
+	return job{pinned: commitPattern.MatchString(revision), credentials: token, host: hostOf(server), download: func(ctx context.Context) (document, error) {
 		return p.download(ctx, r.client(p.scheme+" "+token), revision, path)
 	}}, err
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
@@ -83,9 +84,9 @@ func (r *request) client(authorization string) egress.Client {
 
 // secretValue drops the trailing newline that a value read from a file usually has.
 func (r *request) secretValue(ctx context.Context, namespace, name, key string) (string, error) {
-	secret, err := getObject(ctx, r.config.Core.Secrets(namespace).Get, "Secret", name)
+	secret, err := r.secret(ctx, namespace, name)
 	if err != nil {
-		return "", fmt.Errorf("namespace %s: %w", namespace, err)
+		return "", err
 	}
 	value, ok := secret.Data[key]
 	if !ok {
@@ -94,14 +95,31 @@ func (r *request) secretValue(ctx context.Context, namespace, name, key string) 
 	return strings.TrimRight(string(value), "\r\n"), nil
 }
 
-// getObject marks every error but an invalid name and NotFound as transient.
+func (r *request) secret(ctx context.Context, namespace, name string) (*corev1.Secret, error) {
+	secret, err := getObject(ctx, r.config.Core.Secrets(namespace).Get, "Secret", name)
+	if err != nil {
+		return nil, fmt.Errorf("namespace %s: %w", namespace, err)
+	}
+	return secret, nil
+}
+
+// hostOf returns the host and port of a URL, or "" if it is invalid.
+func hostOf(address string) string {
+	u, err := egress.ParseURL(address)
+	if err != nil {
+		return ""
+	}
+	return strings.ToLower(u.Host)
+}
+
+// getObject reads an object whose name comes from a param.
 func getObject[T any](ctx context.Context, get func(context.Context, string, metav1.GetOptions) (*T, error), kind, name string) (*T, error) {
 	if len(validation.IsDNS1123Subdomain(name)) > 0 {
 		return nil, fmt.Errorf("a param that names a %s has an invalid value: use the object's name", kind) // it may be a token
 	}
 	object, err := get(ctx, name, metav1.GetOptions{})
 	if err != nil && !apierrors.IsNotFound(err) {
-		err = fmt.Errorf("%w: get %s %s: %w", errAPIServer, kind, name, err)
+		err = apiError(kind, name, err)
 	}
 	return object, err
 }

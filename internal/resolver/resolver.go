@@ -4,15 +4,20 @@
 //	    ▲                                                              │ no
 //	    └────────────── enqueue ◀── store ◀── download in a goroutine ◀┘
 //
+// A job that reads a git repository goes through the run's checkout of the revision,
+// which fixes the commit, and the pack store, which downloads each commit once.
+//
 // A reconcile worker reads only from the API server. All state is in memory: after a
 // restart, the next reconcile of a waiting run starts the download again.
 package resolver
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"net"
 	"net/http"
 	"sync"
 	"time"
@@ -29,12 +34,17 @@ const (
 	maxDocumentBytes = 1536 << 10 // the size of one API object
 	maxAPIBytes      = 4 << 20    // a JSON response of a hub or git provider
 	maxRefetches     = 3
+
+	apiTimeout    = 10 * time.Second // for the settings and credentials of one reference
+	apiRetryDelay = 2 * time.Second
 )
 
 // Config holds what a Service depends on.
 type Config struct {
 	Core      typedcorev1.CoreV1Interface
 	Transport http.RoundTripper
+	Dial      func(ctx context.Context, network, address string) (net.Conn, error) // for SSH
+	SSH       SSHFiles
 	Namespace string // of the resolvers' ConfigMaps
 	// ArtifactHub and TektonHub are the servers to use if the ConfigMap lists none.
 	ArtifactHub, TektonHub string
@@ -44,25 +54,26 @@ type Config struct {
 type Service struct {
 	config     Config
 	configMaps *cache.Expiring // name → settings
-	tickets    *cache.Expiring // run and reference → ticket
+	checkouts  *cache.Expiring // source and revision → *checkout
 	store      *store
+	packs      *packStore
 	limiter    *limiter
 	spawn      func(func(context.Context))
 	stop       func()
+
+	mu            sync.Mutex
+	runs          map[types.UID]*run
+	lastCheckout  uint64
+	clusterOutage outage
 }
 
-// A ticket ties a run to the fetch that it joined. The run sees that result in each
-// reconcile until all its references are resolved, even if the result is not cacheable.
-type ticket struct {
-	fetch     *fetch
-	refetches int
-}
-
-// A job is a validated reference, ready to download.
+// A job is a validated reference, ready to download. It has either download or file.
 type job struct {
-	pinned      bool // the content cannot change
-	credentials any  // part of the cache key
+	pinned      bool   // the content cannot change
+	credentials any    // part of the cache key
+	host        string // with the port, if the reference has one
 	download    func(context.Context) (document, error)
+	file        *gitFile
 }
 
 type document struct {
@@ -75,14 +86,18 @@ func New(config Config) *Service {
 	ctx, cancel := context.WithCancel(context.Background())
 	var downloads sync.WaitGroup
 	return &Service{
-		config: config, configMaps: cache.NewExpiring(), tickets: cache.NewExpiring(), store: newStore(), limiter: newLimiter(),
+		config: config, configMaps: cache.NewExpiring(), checkouts: cache.NewExpiring(),
+		store: newStore(), packs: newPackStore(), limiter: newLimiter(), runs: map[types.UID]*run{},
 		spawn: func(f func(context.Context)) { downloads.Go(func() { f(ctx) }) },
 		stop:  func() { cancel(); downloads.Wait() },
 	}
 }
 
 // Close cancels the downloads and waits for them. Their runs stay pending.
-func (s *Service) Close() { s.stop() }
+func (s *Service) Close() {
+	s.stop()
+	s.packs.clear()
+}
 
 // Hooks connects a reconciler. enqueue is called for each waiting run when a fetch completes.
 func (s *Service) Hooks(enqueue func(types.NamespacedName)) resolution.Hooks {
@@ -91,7 +106,7 @@ func (s *Service) Hooks(enqueue func(types.NamespacedName)) resolution.Hooks {
 		Fetch: func(ctx context.Context, q resolution.Query) ([]byte, resolution.Outcome, error) {
 			key := types.NamespacedName{Namespace: q.Run.GetNamespace(), Name: q.Run.GetName()}
 			state, err := s.poll(ctx, q, func() { enqueue(key) })
-			if errors.Is(err, errAPIServer) {
+			if err != nil && ctx.Err() != nil { // the reconcile was canceled
 				return nil, resolution.Outcome{}, err
 			}
 			if err != nil {
@@ -107,31 +122,54 @@ func (s *Service) Hooks(enqueue func(types.NamespacedName)) resolution.Hooks {
 
 // poll returns the state of the run's fetch, and starts or joins one if it has none.
 func (s *Service) poll(ctx context.Context, q resolution.Query, notify func()) (state, error) {
-	id := hashOf(q.Run.GetUID(), q.Kind, q.Ref)
-	held, _ := s.tickets.Get(id)
-	t, _ := held.(ticket)
+	uid, lifetime := q.Run.GetUID(), ticketLifetime(q.Timeout)
+	r := s.run(uid, lifetime)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	id := hashOf(q.Kind, q.Ref)
+	t := cmp.Or(r.tickets[id], &ticket{})
+	r.tickets[id] = t
 	for {
 		if t.fetch != nil {
-			if current := s.store.watch(t.fetch, q.Run.GetUID(), notify); !current.evicted {
+			if current := s.store.watch(t.fetch, uid, func() { s.run(uid, lifetime); notify() }); !current.evicted {
 				return current, current.err
 			}
-			if t.refetches++; t.refetches > maxRefetches {
+			if t.refetches >= maxRefetches {
 				return state{}, fmt.Errorf("documents in use exceed %d MiB: use fewer or smaller ones, or retry later", maxStoreBytes>>20)
 			}
+			t.fetch = nil
+			t.refetches++
+		}
+		now := time.Now()
+		if now.Before(r.retryAt) {
+			return state{started: cmp.Or(t.failingSince, now)}, nil
 		}
 		var err error
-		if t.fetch, err = s.join(ctx, q); err != nil {
+		if t.fetch, err = s.join(ctx, r, q); errors.Is(err, errAPIServer) {
+			return r.retryLater(t, now, q.Timeout, err, notify)
+		} else if err != nil {
 			return state{}, err
 		}
-		s.tickets.Set(id, t, ticketLifetime(q.Timeout))
+		t.failingSince = time.Time{}
 	}
 }
 
-// ticketLifetime covers the resolution of a document and then of those it refers to.
-func ticketLifetime(timeout time.Duration) time.Duration { return 2*timeout + time.Minute }
+// retryLater keeps a run pending after a failed API request, until the timeout. It sets
+// its own timer because the work queue's backoff can exceed the timeout.
+func (r *run) retryLater(t *ticket, attempted time.Time, timeout time.Duration, err error, notify func()) (state, error) {
+	t.failingSince = cmp.Or(t.failingSince, attempted)
+	if time.Since(t.failingSince)+apiRetryDelay+time.Since(attempted) > timeout { // another attempt would end too late
+		return state{}, err
+	}
+	r.retryAt = time.Now().Add(apiRetryDelay)
+	time.AfterFunc(apiRetryDelay, notify)
+	return state{started: t.failingSince}, nil
+}
 
 // join returns a cached or running fetch for the query, or starts one.
-func (s *Service) join(ctx context.Context, q resolution.Query) (*fetch, error) {
+func (s *Service) join(ctx context.Context, run *run, q resolution.Query) (*fetch, error) {
+	ctx, cancel := context.WithTimeout(ctx, min(apiTimeout, q.Timeout))
+	defer cancel()
 	r, err := s.newRequest(ctx, q)
 	if err != nil {
 		return nil, err
@@ -152,10 +190,16 @@ func (s *Service) join(ctx context.Context, q resolution.Query) (*fetch, error) 
 	if p.exclusive {
 		exclusive = q.Run.GetUID()
 	}
-	f, created := s.store.join(hashOf(r.namespace, r.resolver, r.kind, r.params, r.settings, j.credentials, exclusive))
+	id := hashOf(r.namespace, r.resolver, r.kind, r.params, r.settings, j.credentials, exclusive)
+	var c *checkout
+	if j.file != nil {
+		c = s.checkout(run, r.namespace, j, p, exclusive)
+		id = hashOf(id, c.id)
+	}
+	f, created := s.store.join(id)
 	if created {
 		s.spawn(func(ctx context.Context) {
-			if doc, err := s.download(ctx, r.namespace, j, p); ctx.Err() == nil {
+			if doc, err := s.download(ctx, r.namespace, j, c, p); ctx.Err() == nil {
 				s.store.complete(f, doc, err, p)
 			}
 		})

@@ -88,28 +88,6 @@ func TestRetryAfterIsHonoredAndErrorsAreNotCached(t *testing.T) {
 	})
 }
 
-func TestHangingServerDoesNotDelayOtherNamespaces(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		f := newFixture(t, func(w http.ResponseWriter, r *http.Request) {
-			if r.URL.Host == "hangs.test" {
-				<-r.Context().Done()
-			}
-			reply("task")(w, r)
-		})
-		start := time.Now()
-		for i := range 2 * maxDownloads {
-			f.start(fmt.Sprint("http url=https://hangs.test/", i))
-		}
-		synctest.Wait()
-		equal(t, "downloads", f.requests.Load(), maxDownloadsPerNamespace)
-		f.namespace = "other"
-		f.resolves(httpRef, "task")
-		equal(t, "delay", time.Since(start), 0)
-		f.Close()
-		equal(t, "quotas left", len(f.limiter.namespaces), 0)
-	})
-}
-
 func TestShutdownLeavesRunsPending(t *testing.T) {
 	f := newFixture(t, func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() })
 	q := f.query(httpRef)
@@ -183,11 +161,6 @@ func TestStoreIsBounded(t *testing.T) {
 
 func TestSettings(t *testing.T) {
 	f := newFixture(t, reply("task"))
-	f.apiDown = true
-	if _, out, err := f.Hooks(nil).Fetch(t.Context(), f.query(httpRef)); err == nil || out.Err != nil {
-		t.Errorf("unreadable settings: got %v, %v; want only a transient error", out.Err, err)
-	}
-	f.apiDown = false
 	f.configure("http-resolver-config", "fetch-timeout=soon")
 	f.fails(httpRef, `fetch-timeout: "soon" is invalid`)
 	f.configure(featureFlags, "enable-http-resolver=false enable-git-resolver=false enable-cluster-resolver=typo")
@@ -200,6 +173,24 @@ func TestSettings(t *testing.T) {
 	p, err := f.clusterPolicy(t.Context())
 	equal(t, "cluster policy", fmt.Sprintln(p.Disabled != nil, p.DefaultNamespace, p.Allowed, p.Blocked, err), "true a [a b] [*] <nil>\n")
 	equal(t, "requests", f.requests.Load(), 0)
+}
+
+func TestProvenanceAndErrorsHaveNoCredentials(t *testing.T) {
+	host := remotes.New(t)
+	commit := host.Commit(map[string]string{"dir/task": "task"})
+	f := newFixture(t, remotes.RequireLogin("me", "canary", host).ServeHTTP)
+	equal(t, "git", f.resolves(cloneRef+" url=https://me:canary@git.test/repo", "task"), "git+https://git.test/repo sha1:"+commit+" dir/task")
+	f.fails(cloneRef+" url=https://you:canary@git.test/repo", "HTTP 401")
+	f.fails(cloneRef+" url=https://me:canary@git.test:port/repo", "must be an http")
+	f.fails(bundleRef+" bundle=me:canary@registry.test/tasks", "invalid bundle reference")
+
+	f = newFixture(t, reply("task"))
+	equal(t, "http", f.resolves("http url=https://canary@files.test/task?ref=main&private_token=canary", "task"), "https://files.test/task?ref=main "+taskDigest)
+
+	f = newFixture(t, reply(`{"data":{"manifestRaw":"task"}}`))
+	equal(t, "hub", f.resolves("hub name=t version=latest catalog=c url=https://me:canary@hub.test", "task"), "https://hub.test/api/v1/packages/tekton-task/c/t/latest "+taskDigest)
+	f.configure("hubresolver-config", "artifact-hub-urls=https://me:canary@hub.test")
+	f.fails("hub name=t version=latest", "artifact-hub-urls must be a YAML list")
 }
 
 func TestHub(t *testing.T) {

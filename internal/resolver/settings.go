@@ -23,9 +23,6 @@ const settingsTTL = 10 * time.Second
 
 const featureFlags = "resolvers-feature-flags"
 
-// errAPIServer marks errors that retry the reconcile instead of failing the run.
-var errAPIServer = errors.New("API request failed")
-
 // settings are the contents of one ConfigMap. A missing ConfigMap has no keys.
 type settings struct {
 	name string
@@ -42,7 +39,7 @@ func (s *Service) settings(ctx context.Context, name string) (settings, error) {
 	case err == nil:
 		found.data = configMap.Data
 	case !apierrors.IsNotFound(err): // the defaults could be more permissive
-		return found, fmt.Errorf("%w: get ConfigMap %s/%s: %w", errAPIServer, s.config.Namespace, name, err)
+		return found, apiError("ConfigMap", s.config.Namespace+"/"+name, err)
 	}
 	s.configMaps.Set(name, found, settingsTTL)
 	return found, nil
@@ -96,7 +93,26 @@ func (s *Service) Checker(ctx context.Context, external func(resolver string) bo
 	}
 }
 
+// clusterPolicy disables the cluster resolver if its settings cannot be read, which
+// fails the run. It returns a transient error only at the start of an outage.
 func (s *Service) clusterPolicy(ctx context.Context) (resolution.ClusterPolicy, error) {
+	limited, cancel := context.WithTimeout(ctx, apiTimeout)
+	defer cancel()
+	policy, err := s.readClusterPolicy(limited)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	switch {
+	case err == nil:
+		s.clusterOutage = outage{}
+		return policy, nil
+	case ctx.Err() != nil, errors.Is(err, errAPIServer) && s.clusterOutage.extend(time.Now()) < clusterGracePeriod:
+		return resolution.ClusterPolicy{}, err
+	default:
+		return resolution.ClusterPolicy{Disabled: fmt.Errorf("cluster resolver: %w", err)}, nil
+	}
+}
+
+func (s *Service) readClusterPolicy(ctx context.Context) (resolution.ClusterPolicy, error) {
 	flags, err := s.settings(ctx, featureFlags)
 	if err != nil {
 		return resolution.ClusterPolicy{}, err

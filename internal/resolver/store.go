@@ -27,11 +27,12 @@ type store struct {
 type fetch struct {
 	state
 
-	key     key
-	waiters map[types.UID]func()
-	expires time.Time
-	element *list.Element
-	cleanup *time.Timer
+	key      key
+	waiters  map[types.UID]func()
+	expires  time.Time
+	element  *list.Element
+	cleanup  *time.Timer
+	lifetime time.Duration // after the last use
 }
 
 type state struct {
@@ -62,12 +63,19 @@ func (s *store) join(k key) (f *fetch, created bool) {
 func (s *store) watch(f *fetch, run types.UID, notify func()) state {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if f.done {
-		s.completed.MoveToBack(f.element)
-	} else {
+	if !f.done {
 		f.waiters[run] = notify
+	} else if !f.evicted {
+		s.completed.MoveToBack(f.element)
+		f.cleanup.Reset(f.lifetime)
 	}
 	return f.state
+}
+
+func (s *store) isRunning(f *fetch) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return !f.done
 }
 
 func (s *store) complete(f *fetch, doc document, err error, p policy) {
@@ -80,7 +88,8 @@ func (s *store) complete(f *fetch, doc document, err error, p policy) {
 	}
 	f.element = s.completed.PushBack(f)
 	s.bytes += cap(f.data) + entryOverhead
-	f.cleanup = time.AfterFunc(p.ttl+ticketLifetime(p.timeout), func() {
+	f.lifetime = p.ttl + ticketLifetime(p.timeout)
+	f.cleanup = time.AfterFunc(f.lifetime, func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		s.evict(f)

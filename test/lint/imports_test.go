@@ -55,7 +55,7 @@ var table = map[string][]string{
 	"internal/resolver/egress":   {},
 	"internal/resolver/git":      {"internal/resolver/egress"},
 	"internal/resolver/registry": {"internal/resolver/egress"},
-	"internal/resolver":          {"internal/resolver/egress", "internal/resolver/git", "internal/resolver/registry", "internal/testing/remotes", "reconcile/resolution", "crds"},
+	"internal/resolver":          {"internal/resolver/egress", "internal/resolver/git", "internal/resolver/registry", "internal/testing/remotes", "internal/yamlread", "reconcile/resolution", "crds"},
 	"internal/testing/remotes":   {},
 	// Optional features of runs.
 	"internal/runs/coschedule":  {"reconcile/call", "crds/defaulting", "crds"},

@@ -32,10 +32,15 @@ func StatusError(code int, header http.Header) error {
 	e := &Error{Message: strings.TrimSpace(fmt.Sprintf("HTTP %d %s", code, http.StatusText(code)))}
 	if seconds, err := strconv.ParseUint(header.Get("Retry-After"), 10, 31); err == nil {
 		e.RetryAfter = time.Duration(seconds) * time.Second
+	} else if date, err := http.ParseTime(header.Get("Retry-After")); err == nil {
+		e.RetryAfter = max(0, time.Until(date))
 	}
 	switch {
 	case code == http.StatusTooManyRequests || code == http.StatusRequestTimeout || code >= http.StatusInternalServerError:
 		e.Transient = true
+		if e.RetryAfter > 0 {
+			e.Message += fmt.Sprintf(" (Retry-After: %s)", e.RetryAfter.Round(time.Second))
+		}
 	case code == http.StatusUnauthorized || code == http.StatusForbidden:
 		e.Message += ": check the credentials"
 	case code == http.StatusNotFound:

@@ -33,7 +33,7 @@ type Transport struct {
 func NewTransport(policy Policy, network Network) *Transport {
 	t := &Transport{policy: policy, network: network}
 	t.direct = &http.Transport{
-		DialContext: t.dial, TLSHandshakeTimeout: 10 * time.Second,
+		DialContext: t.Dial, TLSHandshakeTimeout: 10 * time.Second,
 		MaxIdleConns: 32, IdleConnTimeout: 30 * time.Second, MaxResponseHeaderBytes: 64 << 10,
 	}
 	t.proxied = t.direct.Clone()
@@ -55,8 +55,9 @@ func (t *Transport) RoundTrip(req *http.Request) (*http.Response, error) {
 	}
 }
 
-// dial connects to the very address that it checked, so DNS cannot change in between.
-func (t *Transport) dial(ctx context.Context, network, address string) (net.Conn, error) {
+// Dial connects without the proxy. It uses the address that it checked, so DNS cannot
+// change in between.
+func (t *Transport) Dial(ctx context.Context, network, address string) (net.Conn, error) {
 	host, port, err := net.SplitHostPort(address)
 	if err != nil {
 		return nil, err

@@ -1,159 +1,250 @@
-// Package git reads one file from a repository over the smart HTTP protocol.
+// Package git reads files from one commit of a repository, over smart HTTP or SSH.
 //
-// It requests one commit at depth 1 and reads the pack only as far as the file. There is
-// no checkout and no subprocess. It uses go-git's codecs but not its clone, which has no
-// limit on the size or number of the objects that it holds in memory.
+// [Open] looks up a revision, [Session.Fetch] downloads it at depth 1, and [Pack.ReadFile]
+// finds files in the download. There is no work tree and no subprocess. The package uses
+// go-git's codecs but not its clone, which has no limit on the size or number of the
+// objects that it holds in memory.
 package git
 
 import (
+	"bufio"
 	"bytes"
 	"cmp"
 	"context"
+	"crypto/sha1" //nolint:gosec // the pack format's checksum
 	"errors"
 	"fmt"
 	"io"
-	"net/http"
-	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/go-git/go-git/v5/plumbing"
-	"github.com/go-git/go-git/v5/plumbing/format/pktline"
-	"github.com/go-git/go-git/v5/plumbing/protocol/packp/sideband"
 
 	"millrace/internal/resolver/egress"
 )
 
-// ReadFile returns a file and the commit that revision (a branch, tag, ref or full
-// commit hash) points to.
-func ReadFile(ctx context.Context, client egress.Client, repository *url.URL, revision, path string) (data []byte, commit string, err error) {
-	s := &session{client: client}
-	want, err := s.discover(ctx, repository, revision)
-	if err != nil {
-		return nil, "", err
-	}
-	resp, err := s.requestPack(ctx, want)
-	if err != nil {
-		return nil, "", fmt.Errorf("fetch revision %q: %w", revision, err)
-	}
-	defer resp.Body.Close()
-	stream, err := s.packStream(egress.Limit(resp.Body, maxPackBytes, "repository"), revision)
-	if err == nil {
-		data, commit, err = readFromPack(ctx, stream, want, path)
-	}
-	if err != nil {
-		return nil, "", egress.Sanitize(err, "git pack")
-	}
-	return data, commit, nil
+// A Remote is a repository together with the credentials for it.
+type Remote interface {
+	// connect starts git-upload-pack. If tryV2 is set, it may request protocol version 2.
+	connect(ctx context.Context, tryV2 bool) (connection, error)
+	// secrets returns the strings to remove from the server's messages.
+	secrets() []string
 }
 
-type session struct {
-	client       egress.Client
-	uploadPack   *url.URL
+// A connection first reads the server's advertisement, and after send the response.
+type connection interface {
+	io.ReadCloser
+	send(ctx context.Context, request string) error
+}
+
+// A Session is a connection to a server that has advertised a revision.
+type Session struct {
+	remote       Remote
+	conn         connection
+	revision     string
+	want         plumbing.Hash
+	v2           bool
 	capabilities []string
 }
 
-// userAgent starts with "git/" because some hosts route by that prefix.
-const userAgent = "git/millrace"
-
-// discover reads the server's refs and returns the object that revision names.
-func (s *session) discover(ctx context.Context, repository *url.URL, revision string) (plumbing.Hash, error) {
-	refs := repository.JoinPath("info", "refs")
-	refs.RawQuery = "service=git-upload-pack"
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, refs.String(), nil)
-	if err != nil {
-		return plumbing.ZeroHash, egress.Sanitize(err, "URL")
+// Open looks up a revision: a branch, tag, ref or full commit hash.
+func Open(ctx context.Context, remote Remote, revision string) (*Session, error) {
+	s := &Session{remote: remote, revision: revision}
+	if err := s.connect(ctx); err != nil {
+		s.Close()
+		return nil, err
 	}
-	req.Header.Set("User-Agent", userAgent)
-	resp, err := s.client.Do(req)
-	if err != nil {
-		return plumbing.ZeroHash, err
-	}
-	defer resp.Body.Close()
-	s.uploadPack = resp.Request.URL.JoinPath("../../git-upload-pack") // after redirects
-	s.uploadPack.RawQuery, s.uploadPack.User = "", repository.User
-	if !egress.SameOrigin(s.uploadPack, repository) {
-		s.client.Authorization, s.uploadPack.User = "", nil
-	}
-	return s.findRef(egress.Limit(resp.Body, maxRefsBytes, "list of refs"), revision)
+	return s, nil
 }
 
-func (s *session) findRef(advertisement io.Reader, revision string) (plumbing.Hash, error) {
-	names := []string{revision, "refs/" + revision, "refs/tags/" + revision, "refs/heads/" + revision} // git's precedence
+// Hash returns the commit or annotated tag that the revision points to.
+func (s *Session) Hash() string { return s.want.String() }
+
+// Close closes the connection.
+func (s *Session) Close() {
+	if s.conn != nil {
+		_ = s.conn.Close()
+		s.conn = nil
+	}
+}
+
+// connect reads the advertisement. Only a hash uses protocol version 2: a server may
+// reject a hash that is not the tip of a ref in version 0.
+func (s *Session) connect(ctx context.Context) error {
+	conn, err := s.remote.connect(ctx, plumbing.IsHash(s.revision))
+	if err != nil {
+		return err
+	}
+	s.conn = conn
+	want, err := s.findRef(egress.Limit(conn, maxRefsBytes, "list of refs"))
+	if err != nil {
+		return s.explain(err, "list of git refs")
+	}
+	s.want = cmp.Or(s.want, want) // a second connection keeps the first one's commit
+	return nil
+}
+
+func (s *Session) findRef(advertisement io.Reader) (plumbing.Hash, error) {
+	names := []string{s.revision, "refs/" + s.revision, "refs/tags/" + s.revision, "refs/heads/" + s.revision} // git's precedence
 	found := make([]string, len(names))
-	lines := pktline.NewScanner(advertisement)
-	for lines.Scan() {
-		ref, capabilities, first := strings.Cut(strings.TrimSuffix(string(lines.Bytes()), "\n"), "\x00")
-		if first {
+	lines := &packets{from: advertisement}
+	line, err := lines.nextLine()
+	if strings.HasPrefix(line, "# service=") { // HTTP adds this line and a flush packet
+		if _, err = lines.next(); err == nil {
+			line, err = lines.nextLine()
+		}
+	}
+	s.v2, s.capabilities = line == "version 2", nil
+	for ; err == nil && line != ""; line, err = lines.nextLine() {
+		ref, capabilities, first := strings.Cut(line, "\x00")
+		if features, isFetch := strings.CutPrefix(line, "fetch="); s.v2 && isFetch {
+			s.capabilities = strings.Fields(features)
+		} else if first {
 			s.capabilities = strings.Fields(capabilities)
-			if s.supports("object-format=sha256") {
-				return plumbing.ZeroHash, egress.Errorf("SHA-256 repositories cannot be cloned: use the repo and org params")
-			}
-			if plumbing.IsHash(revision) {
-				return plumbing.NewHash(revision), nil
-			}
+		}
+		if line == "object-format=sha256" || first && s.supports("object-format=sha256") {
+			return plumbing.ZeroHash, egress.Errorf("SHA-256 repositories cannot be cloned: use the repo and org params")
+		}
+		if _, stateless := s.conn.(*httpConnection); stateless && first && plumbing.IsHash(s.revision) {
+			break // the response to the request does not follow the remaining refs
 		}
 		hash, name, _ := strings.Cut(ref, " ")
 		if i := slices.Index(names, name); i >= 0 {
 			found[i] = hash
 		}
 	}
-	if err := lines.Err(); err != nil {
-		return plumbing.ZeroHash, egress.Sanitize(err, "git smart HTTP response")
+	if err != nil {
+		return plumbing.ZeroHash, err
 	}
-	if hash := cmp.Or(found...); plumbing.IsHash(hash) {
-		return plumbing.NewHash(hash), nil
+	for _, hash := range []string{s.revision, cmp.Or(found...)} {
+		if plumbing.IsHash(hash) {
+			return plumbing.NewHash(hash), nil
+		}
 	}
-	return plumbing.ZeroHash, unknownRevision(revision)
+	return plumbing.ZeroHash, egress.Errorf("revision %q not found: use a branch, a tag or a full commit hash", s.revision)
 }
 
-func unknownRevision(revision string) error {
-	return egress.Errorf("revision %q not found: use a branch, a tag or a full commit hash", revision)
-}
-
-func (s *session) supports(capability string) bool {
+func (s *Session) supports(capability string) bool {
 	return slices.Contains(s.capabilities, capability)
 }
 
-func (s *session) requestPack(ctx context.Context, want plumbing.Hash) (*http.Response, error) {
-	capabilities := slices.DeleteFunc([]string{"multi_ack_detailed", "side-band-64k", "ofs-delta", "no-progress", "shallow", "filter"},
-		func(c string) bool { return !s.supports(c) })
-	lines := []string{fmt.Sprintf("want %s %s\n", want, strings.Join(capabilities, " "))}
-	if s.supports("shallow") {
-		lines = append(lines, "deepen 1\n")
+// A Spool stores a pack. The Pack that Fetch returns reads from it.
+type Spool interface {
+	io.Writer
+	io.ReaderAt
+}
+
+// Fetch downloads the revision into an empty spool.
+func (s *Session) Fetch(ctx context.Context, spool Spool) (*Pack, error) {
+	filter := s.supports("filter")
+	stream, err := s.requestPack(ctx, filter)
+	// A server cannot advertise which filters it allows, and each rejects one in its own way.
+	if failure, _ := errors.AsType[*egress.Error](err); err != nil && filter && ctx.Err() == nil && (failure == nil || failure.RetryAfter == 0) {
+		s.Close()
+		if err = s.connect(ctx); err == nil {
+			stream, err = s.requestPack(ctx, false)
+		}
 	}
-	if s.supports("filter") {
-		lines = append(lines, fmt.Sprintf("filter blob:limit=%d\n", maxObjectBytes))
+	if err != nil {
+		return nil, fmt.Errorf("fetch revision %q: %w", s.revision, err)
 	}
-	var body bytes.Buffer
-	if err := pktline.NewEncoder(&body).EncodeString(append(lines, pktline.FlushString, "done\n")...); err != nil {
+	size, err := io.Copy(spool, io.LimitReader(stream, maxPackBytes))
+	truncated := size == maxPackBytes // the files may still be in this part
+	if err == nil && !truncated {
+		err = verifyChecksum(spool, size)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("fetch revision %q: %w", s.revision, s.explain(err, "git pack"))
+	}
+	return &Pack{data: spool, want: s.want, truncated: truncated}, nil
+}
+
+// requestPack returns the pack once its first byte has arrived.
+func (s *Session) requestPack(ctx context.Context, filter bool) (io.Reader, error) {
+	if err := s.conn.send(ctx, s.request(filter)); err != nil {
 		return nil, err
 	}
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, s.uploadPack.String(), &body)
+	stream, err := s.packStream(egress.Limit(s.conn, 2*maxPackBytes, "server's response"))
 	if err != nil {
-		return nil, egress.Sanitize(err, "URL")
+		return nil, s.explain(err, "git pack")
 	}
-	req.Header.Set("User-Agent", userAgent)
-	req.Header.Set("Content-Type", "application/x-git-upload-pack-request")
-	req.Header.Set("Accept", "application/x-git-upload-pack-result")
-	return s.client.Do(req)
+	return stream, nil
+}
+
+func (s *Session) request(filter bool) string {
+	var options []string
+	if s.supports("shallow") {
+		options = append(options, "deepen 1")
+	}
+	if filter {
+		options = append(options, fmt.Sprintf("filter blob:limit=%d", maxObjectBytes))
+	}
+	if s.v2 {
+		const delimiter = "0001"
+		return encode("command=fetch") + delimiter + encode("ofs-delta", "no-progress", "want "+s.Hash()) + encode(options...) + encode("done", "")
+	}
+	capabilities := slices.DeleteFunc([]string{"multi_ack_detailed", "side-band-64k", "ofs-delta", "no-progress", "shallow", "filter"},
+		func(c string) bool { return !s.supports(c) || c == "filter" && !filter })
+	return encode("want "+s.Hash()+" "+strings.Join(capabilities, " ")) + encode(options...) + encode("", "done")
 }
 
 // packStream skips the negotiation that precedes the pack.
-func (s *session) packStream(body io.Reader, revision string) (io.Reader, error) {
-	lines := pktline.NewScanner(body)
-	for lines.Scan() {
-		if !bytes.HasPrefix(lines.Bytes(), []byte("NAK")) {
-			continue
+func (s *Session) packStream(response io.Reader) (io.Reader, error) {
+	lines := &packets{from: response}
+	for {
+		line, err := lines.nextLine()
+		if err != nil {
+			return nil, err
 		}
-		if s.supports("side-band-64k") {
-			return sideband.NewDemuxer(sideband.Sideband64k, body), nil
+		if line == "NAK" || line == "packfile" {
+			break
 		}
-		return body, nil
+		if message, failed := strings.CutPrefix(line, string(rune(bandError))); failed {
+			return nil, serverError(message)
+		}
 	}
-	// A server that lacks the commit sends an ERR line, or nothing.
-	if _, rejected := errors.AsType[*pktline.ErrorLine](lines.Err()); rejected || lines.Err() == nil {
-		return nil, unknownRevision(revision)
+	if s.v2 || s.supports("side-band-64k") {
+		response = &sideBand{packets: lines}
 	}
-	return nil, lines.Err()
+	stream := bufio.NewReader(response)
+	_, err := stream.Peek(1)
+	return stream, err
+}
+
+// verifyChecksum detects a download that ended early, so that it is retried and not reused.
+func verifyChecksum(pack io.ReaderAt, size int64) error {
+	sum, trailer := sha1.New(), make([]byte, sha1.Size) //nolint:gosec // the pack format's checksum
+	if size < sha1.Size {
+		return io.ErrUnexpectedEOF
+	}
+	if _, err := io.Copy(sum, io.NewSectionReader(pack, 0, size-sha1.Size)); err != nil {
+		return err
+	}
+	if _, err := pack.ReadAt(trailer, size-sha1.Size); err != nil || !bytes.Equal(trailer, sum.Sum(nil)) {
+		return cmp.Or(err, io.ErrUnexpectedEOF)
+	}
+	return nil
+}
+
+var urlPattern = regexp.MustCompile(`\w+://\S+`)
+
+// explain quotes a message that the server sent in git's protocol, without credentials.
+// Any other error may hold an arbitrary response body and is replaced.
+func (s *Session) explain(err error, expected string) error {
+	reported, ok := errors.AsType[serverError](err)
+	if !ok {
+		return egress.Sanitize(err, expected)
+	}
+	message := urlPattern.ReplaceAllStringFunc(string(reported), egress.WithoutCredentials)
+	for _, secret := range s.remote.secrets() {
+		if secret != "" {
+			message = strings.ReplaceAll(message, secret, "***")
+		}
+	}
+	message = strings.Join(strings.Fields(message), " ")
+	if strings.Contains(message, "not our ref") {
+		return egress.Errorf("commit not found: the server reported %.400q", message)
+	}
+	return egress.Errorf("the server reported %.400q", message)
 }

@@ -3,43 +3,100 @@ package git
 import (
 	"bytes"
 	"compress/zlib"
+	"context"
+	"crypto/sha1"
 	"encoding/binary"
 	"errors"
+	"io"
+	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/go-git/go-git/v5/plumbing"
 )
 
-// packOf returns a pack with a commit, the given tree and the blob "task".
-func packOf(tree []byte) (data []byte, commit plumbing.Hash) {
-	header := []byte("tree " + plumbing.ComputeHash(plumbing.TreeObject, tree).String() + "\n")
-	out := bytes.NewBufferString("PACK\x00\x00\x00\x02\x00\x00\x00\x03")
-	for _, o := range []object{{plumbing.CommitObject, header}, {plumbing.TreeObject, tree}, {plumbing.BlobObject, []byte("task")}} {
-		out.Write(binary.AppendUvarint([]byte{0x80 | byte(o.kind)<<4 | byte(len(o.data)&15)}, uint64(len(o.data)>>4)))
-		w := zlib.NewWriter(out)
-		_, _ = w.Write(o.data)
-		_ = w.Close()
-	}
-	return out.Bytes(), plumbing.ComputeHash(plumbing.CommitObject, header)
+// An entry is an object of a pack. base is the encoded base of a delta.
+type entry struct {
+	kind       plumbing.ObjectType
+	base, data string
 }
 
-// Whatever a server sends as refs, pack or tree, the result is the commit's file or an error.
-func FuzzServerResponse(f *testing.F) {
-	blob := plumbing.ComputeHash(plumbing.BlobObject, []byte("task"))
-	tree := append([]byte("100644 file\x00"), blob[:]...)
-	valid, commit := packOf(tree)
-	if _, _, err := readFromPack(f.Context(), bytes.NewReader(valid), commit, "file"); err != nil {
-		f.Fatal(err)
+func (e entry) encode() []byte {
+	out := bytes.NewBuffer(binary.AppendUvarint([]byte{0x80 | byte(e.kind)<<4 | byte(len(e.data)&15)}, uint64(len(e.data)>>4)))
+	out.WriteString(e.base)
+	w := zlib.NewWriter(out)
+	_, _ = w.Write([]byte(e.data))
+	_ = w.Close()
+	return out.Bytes()
+}
+
+func blobHash(content string) string {
+	hash := plumbing.ComputeHash(plumbing.BlobObject, []byte(content))
+	return string(hash[:])
+}
+
+// prefixDelta turns base into its first n bytes.
+func prefixDelta(base string, n byte) entry {
+	return entry{plumbing.REFDeltaObject, blobHash(base), string([]byte{byte(len(base)), n, 0x90, n})}
+}
+
+var taskTree = "100644 file\x00" + blobHash("task")
+
+// packOf returns a pack with the entries and a commit whose only file has the content "task".
+func packOf(entries ...entry) (data []byte, commit plumbing.Hash) {
+	header := "tree " + plumbing.ComputeHash(plumbing.TreeObject, []byte(taskTree)).String() + "\n"
+	data = binary.BigEndian.AppendUint32([]byte("PACK\x00\x00\x00\x02"), uint32(len(entries)+2))
+	for _, e := range append([]entry{{plumbing.CommitObject, "", header}, {plumbing.TreeObject, "", taskTree}}, entries...) {
+		data = append(data, e.encode()...)
 	}
-	f.Add(valid)
-	f.Add(tree)
-	f.Add([]byte("0033" + commit.String() + " HEAD\x00\n0000"))
+	sum := sha1.Sum(data)
+	return append(data, sum[:]...), plumbing.ComputeHash(plumbing.CommitObject, []byte(header))
+}
+
+func readFromPack(ctx context.Context, data []byte, commit plumbing.Hash) (string, error) {
+	content, _, err := (&Pack{data: bytes.NewReader(data), want: commit}).ReadFile(ctx, "file")
+	return string(content), err
+}
+
+// Whatever a server sends as refs, response, pack or tree, the result is the commit's file or an error.
+func FuzzServerResponse(f *testing.F) {
+	blob := entry{plumbing.BlobObject, "", "task"}
+	valid, commit := packOf(blob)
+	forward, _ := packOf(prefixDelta("tasks", 4), entry{plumbing.BlobObject, "", "tasks"})
+	for _, seed := range []string{
+		string(valid), string(forward), taskTree,
+		encode("# service=git-upload-pack", "", commit.String()+" HEAD\x00filter", ""), encode("version 2", "fetch=shallow filter", ""),
+		encode("NAK", "\x02counting") + band(valid), encode("shallow-info") + "0001" + encode("packfile", "\x03failed"), encode("ERR no"),
+	} {
+		f.Add([]byte(seed))
+	}
 	f.Fuzz(func(t *testing.T, input []byte) {
-		_, _ = new(session).findRef(bytes.NewReader(input), "HEAD")
+		s := &Session{revision: "HEAD"}
+		_, _ = s.findRef(bytes.NewReader(input))
 		findEntry(input, "file")
-		if data, _, err := readFromPack(t.Context(), bytes.NewReader(input), commit, "file"); err == nil && string(data) != "task" {
-			t.Errorf("got %q", data)
+		packs := [][]byte{input}
+		s.v2 = true
+		if stream, err := s.packStream(bytes.NewReader(input)); err == nil {
+			data, _ := io.ReadAll(stream)
+			packs = append(packs, data)
+		}
+		for _, pack := range packs {
+			if data, err := readFromPack(t.Context(), pack, commit); err == nil && data != "task" {
+				t.Errorf("got %q", data)
+			}
+		}
+	})
+}
+
+// Whatever the URL, the server's shell sees the path as one argument that is no option.
+func FuzzParseSSH(f *testing.F) {
+	for _, seed := range []string{"git@host:a/b.git", "ssh://me@[::1]:2222/~me/it's!", "git@host:-x", "git@host:'; true '"} {
+		f.Add(seed)
+	}
+	oneWord := regexp.MustCompile(`^git-upload-pack '[^'-][^']*'(\\['!]'[^']*')*$|^git-upload-pack ''(\\['!]'[^']*')+$`)
+	f.Fuzz(func(t *testing.T, address string) {
+		if parsed, ok := ParseSSH(address); ok && !oneWord.MatchString(parsed.command()) {
+			t.Errorf("%q runs %s", address, parsed.command())
 		}
 	})
 }
@@ -49,7 +106,7 @@ func TestDeclaredSizesAreCheckedBeforeAllocation(t *testing.T) {
 		t.Errorf("huge delta: %v", err)
 	}
 	huge := binary.AppendUvarint([]byte("PACK\x00\x00\x00\x02\x00\x00\x00\x01\xb0"), 1<<40)
-	if _, _, err := readFromPack(t.Context(), bytes.NewReader(huge), plumbing.ZeroHash, "file"); err == nil || !strings.Contains(err.Error(), "decompressed repository exceeds") {
+	if _, err := readFromPack(t.Context(), huge, plumbing.ZeroHash); err == nil || !strings.Contains(err.Error(), "decompressed repository exceeds") {
 		t.Errorf("huge blob: %v", err)
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"io"
 	"math"
-	"os"
 
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/format/packfile"
@@ -28,14 +27,28 @@ const (
 // errSkipped marks an object that is too large, or is a delta of such an object.
 var errSkipped = errors.New("object skipped")
 
-// A pack finds objects in a stream. What it has read is copied to a temporary file,
-// because a later delta may be based on any earlier object.
-type pack struct {
-	stream, spool *packfile.Scanner
+// A missingBaseError names the base of a delta that has not been indexed yet.
+type missingBaseError struct{ base plumbing.Hash }
+
+func (e missingBaseError) Error() string { return "missing delta base " + e.base.String() }
+
+// A Pack reads files from a downloaded commit. It indexes objects on demand, as far as
+// the files require. It is not safe for concurrent use.
+type Pack struct {
+	data      io.ReaderAt
+	want      plumbing.Hash
+	truncated bool // data is the first maxPackBytes of a longer pack
+	index
+}
+
+// An index is the progress of one pass over a Pack.
+type index struct {
+	stream, spool *packfile.Scanner // for sequential and for random access
 	unread        uint32
 	scanned       int
 	inflated      int64
 	offsets       map[plumbing.Hash]int64
+	deferred      map[plumbing.Hash][]int64 // offsets of deltas, by the base that they wait for
 }
 
 type object struct {
@@ -43,47 +56,51 @@ type object struct {
 	data []byte
 }
 
-func readFromPack(ctx context.Context, stream io.Reader, want plumbing.Hash, path string) (data []byte, commit string, err error) {
-	file, err := os.CreateTemp("", "millrace-pack-")
+// ReadFile returns a file and the hash of its commit.
+func (p *Pack) ReadFile(ctx context.Context, path string) (data []byte, commit string, err error) {
+	hash, root, err := p.commit(ctx, p.want)
+	if err == nil {
+		data, err = p.file(ctx, root, path)
+	}
+	if p.truncated && (errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF)) {
+		err = egress.TooLarge("repository", maxPackBytes)
+	}
 	if err != nil {
-		return nil, "", egress.Errorf("the controller needs a writable temporary directory: %v", err)
+		return nil, "", egress.Sanitize(err, "git pack")
 	}
-	defer file.Close()
-	if err := os.Remove(file.Name()); err != nil { // so that a crash leaves nothing behind
-		return nil, "", err
-	}
-	p := &pack{
-		stream:  packfile.NewScanner(io.TeeReader(stream, file)),
-		spool:   packfile.NewScanner(io.NewSectionReader(file, 0, math.MaxInt64)),
-		offsets: map[plumbing.Hash]int64{},
-	}
-	if _, p.unread, err = p.stream.Header(); err != nil {
-		return nil, "", err
-	}
-	want, root, err := p.commit(ctx, want)
-	if err != nil {
-		return nil, "", err
-	}
-	data, err = p.file(ctx, root, path)
-	return data, want.String(), err
+	return data, hash.String(), nil
 }
 
+// Indexed returns the number of objects in the index, each of which takes memory.
+func (p *Pack) Indexed() int { return p.scanned }
+
+// DropIndex frees the index. The next ReadFile builds it again.
+func (p *Pack) DropIndex() { p.index = index{} }
+
 // get returns the object whose content has that hash.
-func (p *pack) get(ctx context.Context, hash plumbing.Hash) (object, error) {
+func (p *Pack) get(ctx context.Context, hash plumbing.Hash) (object, error) {
 	for {
-		if offset, ok := p.offsets[hash]; ok {
+		var err error
+		switch offset, found := p.offsets[hash]; {
+		case found:
 			return p.readAt(ctx, offset, 0)
-		}
-		if p.unread == 0 {
+		case p.stream == nil:
+			scanner := func() *packfile.Scanner { return packfile.NewScanner(io.NewSectionReader(p.data, 0, math.MaxInt64)) }
+			p.index = index{stream: scanner(), spool: scanner(), offsets: map[plumbing.Hash]int64{}, deferred: map[plumbing.Hash][]int64{}}
+			_, p.unread, err = p.stream.Header()
+		case p.unread == 0:
 			return object{}, egress.Errorf("git object %s is missing or exceeds the limit of %d MiB", hash, maxObjectBytes>>20)
+		default:
+			err = p.indexNext(ctx)
 		}
-		if err := p.indexNext(ctx); err != nil && !errors.Is(err, errSkipped) {
+		if err != nil {
+			p.DropIndex() // the scanner stopped inside an object
 			return object{}, err
 		}
 	}
 }
 
-func (p *pack) indexNext(ctx context.Context) error {
+func (p *Pack) indexNext(ctx context.Context) error {
 	p.unread--
 	p.scanned++
 	header, err := p.stream.NextObjectHeader()
@@ -98,19 +115,49 @@ func (p *pack) indexNext(ctx context.Context) error {
 		return egress.TooLarge("decompressed repository", maxInflatedBytes)
 	}
 	p.inflated += header.Length
-	o, err := inflate(p.stream, header)
-	if err == nil && o.kind.IsDelta() {
-		o, err = p.readAt(ctx, header.Offset, 0)
+	if header.Type.IsDelta() {
+		return p.indexDeltas(ctx, []int64{header.Offset})
 	}
-	if err == nil {
-		p.offsets[plumbing.ComputeHash(o.kind, o.data)] = header.Offset
+	if header.Length > maxObjectBytes {
+		return nil
 	}
-	return err
+	hasher := plumbing.NewHasher(header.Type, header.Length)
+	if _, _, err := p.stream.NextObject(hasher); err != nil {
+		return err
+	}
+	return p.indexDeltas(ctx, p.add(hasher.Sum(), header.Offset))
+}
+
+// add records an object and returns the deltas that waited for it.
+func (p *Pack) add(hash plumbing.Hash, offset int64) []int64 {
+	if _, duplicate := p.offsets[hash]; !duplicate { // a second copy could be based on the first
+		p.offsets[hash] = offset
+	}
+	ready := p.deferred[hash]
+	delete(p.deferred, hash)
+	return ready
+}
+
+// indexDeltas indexes the deltas at these offsets, and then those that waited for them.
+// A delta may precede its base, so one whose base is unknown is deferred.
+func (p *Pack) indexDeltas(ctx context.Context, offsets []int64) error {
+	for i := 0; i < len(offsets); i++ {
+		o, err := p.readAt(ctx, offsets[i], 0)
+		switch missing, early := errors.AsType[missingBaseError](err); {
+		case early:
+			p.deferred[missing.base] = append(p.deferred[missing.base], offsets[i])
+		case err == nil:
+			offsets = append(offsets, p.add(plumbing.ComputeHash(o.kind, o.data), offsets[i])...)
+		case !errors.Is(err, errSkipped):
+			return err
+		}
+	}
+	return nil
 }
 
 // readAt resolves a delta's base before it inflates the delta, so a chain of any length
 // holds at most three objects in memory.
-func (p *pack) readAt(ctx context.Context, offset int64, depth int) (object, error) {
+func (p *Pack) readAt(ctx context.Context, offset int64, depth int) (object, error) {
 	header, err := p.spool.SeekObjectHeader(offset)
 	if err != nil {
 		return object{}, err
@@ -120,7 +167,9 @@ func (p *pack) readAt(ctx context.Context, offset int64, depth int) (object, err
 	}
 	baseOffset := header.OffsetReference
 	if header.Type == plumbing.REFDeltaObject {
-		baseOffset = p.offsets[header.Reference]
+		if baseOffset = p.offsets[header.Reference]; baseOffset == 0 {
+			return object{}, missingBaseError{header.Reference}
+		}
 	}
 	if baseOffset == 0 || depth > maxDeltaDepth {
 		return object{}, errSkipped

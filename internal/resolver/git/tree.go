@@ -20,7 +20,7 @@ const (
 )
 
 // commit follows annotated tags and returns a commit and its tree.
-func (p *pack) commit(ctx context.Context, hash plumbing.Hash) (commit, tree plumbing.Hash, err error) {
+func (p *Pack) commit(ctx context.Context, hash plumbing.Hash) (commit, tree plumbing.Hash, err error) {
 	for range maxLinks {
 		o, err := p.get(ctx, hash)
 		if err != nil {
@@ -40,7 +40,7 @@ func (p *pack) commit(ctx context.Context, hash plumbing.Hash) (commit, tree plu
 }
 
 // file walks a path from the root tree. It follows symbolic links inside the repository.
-func (p *pack) file(ctx context.Context, root plumbing.Hash, name string) ([]byte, error) {
+func (p *Pack) file(ctx context.Context, root plumbing.Hash, name string) ([]byte, error) {
 	parents, rest, links := []plumbing.Hash{root}, strings.Split(name, "/"), 0
 	for len(rest) > 0 {
 		part := rest[0]
@@ -75,7 +75,7 @@ func (p *pack) file(ctx context.Context, root plumbing.Hash, name string) ([]byt
 }
 
 // child returns an entry of a tree, with its content if it is a file or a link.
-func (p *pack) child(ctx context.Context, tree plumbing.Hash, name string) (mode filemode.FileMode, hash plumbing.Hash, data []byte, err error) {
+func (p *Pack) child(ctx context.Context, tree plumbing.Hash, name string) (mode filemode.FileMode, hash plumbing.Hash, data []byte, err error) {
 	o, err := p.get(ctx, tree)
 	if err != nil {
 		return mode, hash, nil, err

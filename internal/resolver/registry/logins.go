@@ -2,6 +2,7 @@ package registry
 
 import (
 	"encoding/json"
+	"fmt"
 	"maps"
 	"path"
 	"slices"
@@ -37,6 +38,14 @@ func Logins(secrets []corev1.Secret, repository name.Repository) []authn.AuthCon
 		logins = append(logins, byLength[length]...)
 	}
 	return logins
+}
+
+// NameMissing adds the names of pull secrets that do not exist to an error, which may be nil.
+func NameMissing(err error, missing []string) error {
+	if err == nil || len(missing) == 0 {
+		return err
+	}
+	return fmt.Errorf("%w; pull Secret not found: %s", err, strings.Join(missing, ", "))
 }
 
 // repositoryOf strips the scheme and API version from a key of a Docker config.

@@ -1,0 +1,104 @@
+package git
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"strconv"
+	"strings"
+)
+
+// The channels of a side-band stream.
+const (
+	bandData = 1 + iota
+	bandProgress
+	bandError
+)
+
+const maxMessageBytes = 1024
+
+// A serverError is a message that the server sent for the user to read.
+type serverError string
+
+func (e serverError) Error() string { return string(e) }
+
+// packets reads git's pkt-line format. go-git's scanner rejects protocol version 2.
+type packets struct {
+	from   io.Reader
+	buffer []byte
+}
+
+// next returns a packet that is valid until the next call. Flush and delimiter packets
+// are empty. An ERR packet becomes a serverError.
+func (p *packets) next() ([]byte, error) {
+	var prefix [4]byte
+	if _, err := io.ReadFull(p.from, prefix[:]); err != nil {
+		return nil, err
+	}
+	length, err := strconv.ParseUint(string(prefix[:]), 16, 16)
+	if err != nil {
+		return nil, errors.New("invalid packet length")
+	}
+	size := max(0, int(length)-len(prefix))
+	if cap(p.buffer) < size {
+		p.buffer = make([]byte, size)
+	}
+	packet := p.buffer[:size]
+	if _, err := io.ReadFull(p.from, packet); errors.Is(err, io.EOF) {
+		return nil, io.ErrUnexpectedEOF
+	} else if err != nil {
+		return nil, err
+	}
+	if message, failed := bytes.CutPrefix(packet, []byte("ERR ")); failed {
+		return nil, serverError(message)
+	}
+	return packet, nil
+}
+
+func (p *packets) nextLine() (string, error) {
+	packet, err := p.next()
+	return strings.TrimSuffix(string(packet), "\n"), err
+}
+
+// encode returns lines as packets. An empty line becomes a flush packet.
+func encode(lines ...string) string {
+	var out strings.Builder
+	for _, line := range lines {
+		if line == "" {
+			out.WriteString("0000")
+		} else {
+			fmt.Fprintf(&out, "%04x%s\n", len(line)+5, line)
+		}
+	}
+	return out.String()
+}
+
+// sideBand reads the data channel of a side-band stream.
+type sideBand struct {
+	packets  *packets
+	pending  []byte
+	progress string // the last message, which often has the cause of the error that follows
+}
+
+func (s *sideBand) Read(into []byte) (int, error) {
+	for len(s.pending) == 0 {
+		switch packet, err := s.packets.next(); {
+		case err != nil:
+			return 0, err
+		case len(packet) == 0:
+			return 0, io.EOF
+		case packet[0] == bandData:
+			s.pending = packet[1:]
+		case packet[0] == bandProgress:
+			s.progress = string(packet[1:min(len(packet), maxMessageBytes/2)])
+		case packet[0] == bandError:
+			return 0, serverError(s.progress + " " + string(packet[1:]))
+		default:
+			return 0, errors.New("invalid side-band channel")
+		}
+	}
+	n := copy(into, s.pending)
+	s.pending = s.pending[n:]
+	return n, nil
+}

@@ -1,0 +1,154 @@
+package git
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/url"
+	"regexp"
+	"strings"
+	"sync"
+
+	"golang.org/x/crypto/ssh"
+
+	"millrace/internal/resolver/egress"
+)
+
+// SSH is a repository that is served over SSH.
+type SSH struct {
+	SSHAddress
+
+	Dial       func(ctx context.Context, network, address string) (net.Conn, error)
+	Keys       []string // private keys in PEM format
+	KnownHosts string   // in OpenSSH's format
+}
+
+// An SSHAddress is a parsed SSH URL.
+type SSHAddress struct {
+	User string
+	Host string // with port
+	Path string
+}
+
+var scpPattern = regexp.MustCompile(`^([^@/:]+)@(\[[0-9a-fA-F:.]+\]|[^@/:\[\]]+):(.+)$`)
+
+// ParseSSH accepts ssh://[user@]host[:port]/path and user@host:path.
+func ParseSSH(address string) (parsed SSHAddress, ok bool) {
+	if parts := scpPattern.FindStringSubmatch(address); parts != nil {
+		parsed = SSHAddress{parts[1], net.JoinHostPort(strings.ToLower(strings.Trim(parts[2], "[]")), "22"), parts[3]}
+	} else if u, err := url.Parse(address); err == nil && u.Scheme == "ssh" && u.Hostname() != "" {
+		parsed = SSHAddress{cmp.Or(u.User.Username(), "git"), net.JoinHostPort(strings.ToLower(u.Hostname()), cmp.Or(u.Port(), "22")), u.Path}
+	}
+	if strings.HasPrefix(parsed.Path, "/~") { // relative to a home directory
+		parsed.Path = parsed.Path[1:]
+	}
+	// git-upload-pack would take a path that starts with a dash as an option.
+	return parsed, parsed.Path != "" && parsed.Path[0] != '-' && !strings.ContainsAny(parsed.Path, "\x00\r\n")
+}
+
+// command quotes the path for the server's shell, as git does.
+func (a SSHAddress) command() string {
+	return "git-upload-pack '" + strings.NewReplacer(`'`, `'\''`, `!`, `'\!'`).Replace(a.Path) + "'"
+}
+
+func (SSH) secrets() []string { return nil }
+
+func (s SSH) connect(ctx context.Context, tryV2 bool) (connection, error) {
+	config, err := s.clientConfig()
+	if err != nil {
+		return nil, err
+	}
+	conn, err := s.Dial(ctx, "tcp", s.Host)
+	if err != nil {
+		return nil, fmt.Errorf("connect to %.260s: %w", s.Host, egress.Sanitize(err, "SSH handshake"))
+	}
+	// Closing the socket interrupts every call of the SSH library.
+	c := &sshConnection{conn: conn, stop: context.AfterFunc(ctx, func() { _ = conn.Close() })}
+	if err := c.start(s.SSHAddress, config, tryV2); err != nil {
+		_ = c.Close()
+		return nil, fmt.Errorf("connect to %.260s: %w", s.Host, handshakeError(err, s.User))
+	}
+	return c, nil
+}
+
+func (s SSH) clientConfig() (*ssh.ClientConfig, error) {
+	var signers []ssh.Signer
+	for _, key := range s.Keys {
+		signer, err := ssh.ParsePrivateKey([]byte(key))
+		if err != nil {
+			return nil, egress.Errorf("the SSH private key is invalid: use a PEM or OpenSSH key without a passphrase")
+		}
+		signers = append(signers, signer)
+	}
+	config := &ssh.ClientConfig{User: s.User, Auth: []ssh.AuthMethod{ssh.PublicKeys(signers...)}}
+	var err error
+	config.HostKeyCallback, config.HostKeyAlgorithms, err = hostKeyCheck(s.KnownHosts, s.Host)
+	return config, err
+}
+
+func handshakeError(err error, user string) error {
+	if mismatch, ok := errors.AsType[*ssh.AlgorithmNegotiationError](err); ok && mismatch.What == "host key" {
+		return egress.Errorf("the server has no host key of a type that known_hosts lists for it: verify its key and update known_hosts")
+	} else if ok {
+		return egress.Errorf("the server supports none of the controller's SSH algorithms for %s", mismatch.What)
+	}
+	if strings.Contains(err.Error(), "unable to authenticate") { // the library has no type for this error
+		return egress.Errorf("the server rejected the SSH key of user %.63q: give the key read access to the repository", user)
+	}
+	return egress.Sanitize(err, "SSH handshake")
+}
+
+type sshConnection struct {
+	conn   net.Conn
+	stop   func() bool
+	stdin  io.Writer
+	stdout io.Reader
+	stderr func() []byte // waits for the end of the stream
+}
+
+func (c *sshConnection) start(address SSHAddress, config *ssh.ClientConfig, tryV2 bool) error {
+	conn, channels, requests, err := ssh.NewClientConn(c.conn, address.Host, config)
+	if err != nil {
+		return err
+	}
+	session, err := ssh.NewClient(conn, channels, requests).NewSession()
+	if err != nil {
+		return err
+	}
+	if tryV2 {
+		_ = session.Setenv("GIT_PROTOCOL", "version=2") // a server that rejects it uses version 0
+	}
+	// The pipes fail only after Start.
+	c.stdin, _ = session.StdinPipe()
+	c.stdout, _ = session.StdoutPipe()
+	stderr, _ := session.StderrPipe()
+	c.stderr = sync.OnceValue(func() []byte {
+		message, _ := io.ReadAll(io.LimitReader(stderr, maxMessageBytes))
+		_, _ = io.Copy(io.Discard, stderr)
+		return message
+	})
+	go c.stderr() // unread output would block stdout
+	return session.Start(address.command())
+}
+
+// Read returns what the server wrote to stderr in place of the end of the stream.
+func (c *sshConnection) Read(into []byte) (int, error) {
+	n, err := c.stdout.Read(into)
+	if errors.Is(err, io.EOF) && len(c.stderr()) > 0 {
+		err = serverError(c.stderr())
+	}
+	return n, err
+}
+
+func (c *sshConnection) send(_ context.Context, request string) error {
+	_, _ = io.WriteString(c.stdin, request) // if the server has exited, Read reports why
+	return nil
+}
+
+func (c *sshConnection) Close() error {
+	c.stop()
+	return c.conn.Close()
+}
