@@ -275,7 +275,7 @@ func (r *Reconciler) fallBack(ctx context.Context, key types.NamespacedName, o *
 }
 
 func (r *Reconciler) lookUp(ctx context.Context, o *observation, images []string) error {
-	secrets, err := r.pullSecrets(ctx, o)
+	secrets, missing, err := r.pullSecrets(ctx, o)
 	if err != nil && !apierrors.IsForbidden(err) {
 		return err
 	}
@@ -284,8 +284,7 @@ func (r *Reconciler) lookUp(ctx context.Context, o *observation, images []string
 			o.Images[image] = imageAnswer{Err: err}
 			continue
 		}
-		found, err := r.parts.Images.Entrypoint(ctx, image, secrets)
-		o.Images[image] = imageAnswer{Image: found, Err: err}
+		o.Images[image] = r.entrypoint(ctx, o.Run.UID, image, secrets, missing)
 	}
 	return nil
 }

@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"net/url"
 	"sync"
-	"time"
 
 	"github.com/google/go-containerregistry/pkg/authn"
 	"github.com/google/go-containerregistry/pkg/name"
@@ -20,12 +19,8 @@ import (
 	"millrace/internal/resolver/registry"
 )
 
-const (
-	// A registry that takes longer holds up a worker; the run is tried again.
-	lookupTimeout = 5 * time.Second
-	// How many images are remembered; each is a few hundred bytes.
-	maxImages = 1024
-)
+// How many images are remembered; each is a few hundred bytes.
+const maxImages = 1024
 
 // RegistryConfig says how images are looked up. Its zero value asks each image's
 // own registry.
@@ -44,6 +39,7 @@ type RegistryConfig struct {
 type Registry struct {
 	mirror    *name.Registry
 	transport http.RoundTripper
+	slow      slowLookups
 
 	mu   sync.Mutex
 	seen map[v1.Hash]Image // at most maxImages; nothing in it ever changes
@@ -82,10 +78,9 @@ func parseMirror(mirror string) (name.Registry, error) {
 	}
 }
 
-// Entrypoint asks the registry of the image, or the mirror.
+// Entrypoint asks the registry of the image, or the mirror. After five seconds it
+// returns a transient error, and the lookup continues for the next call.
 func (r *Registry) Entrypoint(ctx context.Context, image string, secrets []corev1.Secret) (Image, error) {
-	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
-	defer cancel()
 	ref, err := name.ParseReference(image, name.WeakValidation)
 	if err != nil {
 		return Image{}, fmt.Errorf("%w: %w", ErrNoImage, err)
@@ -98,6 +93,10 @@ func (r *Registry) Entrypoint(ctx context.Context, image string, secrets []corev
 	if known, ok := r.recall(access); ok {
 		return known, nil
 	}
+	return r.slow.do(ctx, access.Hex, func(ctx context.Context) (Image, error) { return r.find(ctx, ref, logins, access) })
+}
+
+func (r *Registry) find(ctx context.Context, ref name.Reference, logins []authn.AuthConfig, access v1.Hash) (Image, error) {
 	found, digest, err := r.fetch(ctx, r.where(ref), logins)
 	if err != nil {
 		return Image{}, answer(err)

@@ -1,0 +1,102 @@
+package taskrun
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+)
+
+const (
+	// lookupWait is how long a reconcile waits for one image. It also bounds the lookups
+	// in flight, to lookupTimeout/lookupWait for each worker.
+	lookupWait    = 5 * time.Second
+	lookupTimeout = time.Minute
+	// lookupRetention lets a run collect the results of several slow lookups.
+	lookupRetention = 5 * time.Minute
+)
+
+var errLookupPending = fmt.Errorf("the registry has not answered within %s; still waiting", lookupWait)
+
+// lookupOwnerKey is the context key of the UID of the TaskRun that needs an image.
+type lookupOwnerKey struct{}
+
+// slowLookups lets a lookup continue after its reconcile has stopped waiting, and keeps
+// the result for the same run. Another run repeats the lookup, because a tag may have moved.
+type slowLookups struct {
+	mu      sync.Mutex
+	lookups map[lookupKey]*slowLookup
+}
+
+type lookupKey struct {
+	run    types.UID
+	access string // hash of the image and the credentials
+}
+
+type slowLookup struct {
+	imageAnswer
+
+	done chan struct{}
+}
+
+// do starts find, or resumes waiting for it. It returns errLookupPending after lookupWait.
+func (s *slowLookups) do(ctx context.Context, access string, find func(context.Context) (Image, error)) (Image, error) {
+	run, _ := ctx.Value(lookupOwnerKey{}).(types.UID)
+	key := lookupKey{run, access}
+	s.mu.Lock()
+	l, resumed := s.lookups[key]
+	s.mu.Unlock()
+	if !resumed {
+		l = startLookup(ctx, find)
+	}
+	select {
+	case <-l.done:
+		if l.Err != nil {
+			s.forget(key, l)
+		}
+		return l.Image, l.Err
+	case <-ctx.Done():
+		return Image{}, ctx.Err()
+	case <-time.After(lookupWait):
+		if !resumed {
+			s.keep(key, l)
+		}
+		return Image{}, errLookupPending
+	}
+}
+
+func startLookup(ctx context.Context, find func(context.Context) (Image, error)) *slowLookup {
+	l := &slowLookup{done: make(chan struct{})}
+	go func() {
+		defer close(l.done)
+		defer func() { // no reconcile recovers for this goroutine
+			if cause := recover(); cause != nil {
+				l.Err = fmt.Errorf("internal error: %v", cause)
+			}
+		}()
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), lookupTimeout)
+		defer cancel()
+		l.Image, l.Err = find(ctx)
+	}()
+	return l
+}
+
+func (s *slowLookups) keep(key lookupKey, l *slowLookup) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.lookups == nil {
+		s.lookups = map[lookupKey]*slowLookup{}
+	}
+	s.lookups[key] = l
+	time.AfterFunc(lookupRetention, func() { s.forget(key, l) })
+}
+
+func (s *slowLookups) forget(key lookupKey, l *slowLookup) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.lookups[key] == l {
+		delete(s.lookups, key)
+	}
+}

@@ -1,0 +1,86 @@
+package taskrun
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+)
+
+// slowRegistry serves a shop in memory, with token authentication and blob redirects.
+type slowRegistry struct {
+	shop  *shop
+	delay time.Duration // of each request
+}
+
+func (s slowRegistry) RoundTrip(req *http.Request) (*http.Response, error) {
+	select {
+	case <-time.After(s.delay):
+	case <-req.Context().Done():
+		return nil, req.Context().Err()
+	}
+	w := httptest.NewRecorder()
+	switch {
+	case req.URL.Path == "/token":
+		_, _ = w.WriteString(`{"token":"t"}`)
+	case req.Header.Get("Authorization") == "":
+		w.Header().Set("WWW-Authenticate", `Bearer realm="https://registry.test/token",service="test"`)
+		w.WriteHeader(http.StatusUnauthorized)
+	case strings.Contains(req.URL.Path, "/blobs/") && req.URL.RawQuery == "":
+		http.Redirect(w, req, req.URL.String()+"?redirected", http.StatusTemporaryRedirect)
+	default:
+		s.shop.Config.Handler.ServeHTTP(w, req)
+	}
+	resp := w.Result()
+	resp.Request = req
+	return resp, nil
+}
+
+func TestSlowLookupContinuesBetweenReconciles(t *testing.T) {
+	s := newShop(t)
+	s.pushIndex(t, "app:1", []string{"/app"})
+	synctest.Test(t, func(t *testing.T) {
+		r, start := must(NewRegistry(RegistryConfig{Transport: slowRegistry{s, time.Second}})), time.Now()
+		lookUp := func(run types.UID) (Image, error) {
+			return r.Entrypoint(context.WithValue(t.Context(), lookupOwnerKey{}, run), "registry.test/app:1", nil)
+		}
+		if _, err := lookUp("first"); !errors.Is(err, errLookupPending) || time.Since(start) != lookupWait {
+			t.Fatalf("got %v after %s, want a pending lookup", err, time.Since(start))
+		}
+		for range 2 { // the run may need another reconcile for its other images
+			if got, err := lookUp("first"); !slices.Equal(got.Entrypoint, []string{"/app"}) || time.Since(start) != 6*time.Second {
+				t.Errorf("got %+v, %v after %s", got, err, time.Since(start))
+			}
+		}
+		s.status = http.StatusNotFound
+		if _, err := lookUp("second"); !errors.Is(err, ErrNoImage) {
+			t.Errorf("another run got %v, want the registry's new answer", err)
+		}
+		time.Sleep(lookupRetention)
+		r.slow.mu.Lock()
+		defer r.slow.mu.Unlock()
+		if len(r.slow.lookups) > 0 {
+			t.Errorf("%d lookups are kept when idle", len(r.slow.lookups))
+		}
+	})
+}
+
+func TestHangingLookupTimesOut(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r, start := must(NewRegistry(RegistryConfig{Transport: slowRegistry{delay: time.Hour}})), time.Now()
+		err := errLookupPending
+		for errors.Is(err, errLookupPending) {
+			_, err = r.Entrypoint(t.Context(), "registry.test/app:1", nil)
+		}
+		if !errors.Is(err, context.DeadlineExceeded) || errors.Is(err, ErrNoImage) || time.Since(start) != lookupTimeout {
+			t.Errorf("got %v after %s, want a transient error", err, time.Since(start))
+		}
+	})
+}
