@@ -106,8 +106,10 @@ func TestBadSettingsAreRefusedByName(t *testing.T) {
 		"no kind":           {file: "apiVersion: config.millrace.dev/v1alpha1\n", want: "there is no kind: want ControllerConfiguration"},
 		"empty":             {file: "", want: "there is no apiVersion: want config.millrace.dev/v1alpha1"},
 		"no fields":         {file: "- a\n", want: "want fields"},
-		"no YAML":           {file: "a: [\n", want: "yaml"},
-		"two documents":     {file: header + "---\n" + header, want: "one YAML document"},
+		"no YAML":           {file: "a: [\n", want: "line 1: invalid YAML"},
+		"two documents":     {file: header + "---\n" + header, want: "line 3: a second YAML document"},
+		"aliases":           {file: header + "managedBy: [&a " + strings.Repeat("x", 200_000) + strings.Repeat(", *a", 1000) + "]", want: "line 3: the document expands to more than 4 MiB"},
+		"too large":         {file: header + strings.Repeat(" ", 4<<20), want: "larger than 4 MiB"},
 		"a value too small": {file: header + "workers: 0\n", want: "workers=\"0\": want an integer from 1"},
 	} {
 		t.Run(name, func(t *testing.T) {

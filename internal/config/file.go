@@ -1,7 +1,6 @@
 package config
 
 import (
-	"bufio"
 	"bytes"
 	"encoding/json"
 	"errors"
@@ -12,12 +11,8 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
-	utilyaml "k8s.io/apimachinery/pkg/util/yaml"
-	"sigs.k8s.io/yaml"
-
 	"millrace/internal/config/option"
+	"millrace/internal/yamlread"
 )
 
 // The config file is versioned as objects of Kubernetes are, and those of its
@@ -30,7 +25,12 @@ const (
 // readConfigFile returns what a config file says, as text, by the paths of its fields,
 // which must be among those of fields. It is one YAML document.
 func readConfigFile(name string, fields map[string]option.Value) (map[string]string, error) {
-	raw, err := os.ReadFile(name)
+	file, err := os.Open(name)
+	if err != nil {
+		return nil, fmt.Errorf("config file: %w", err)
+	}
+	defer file.Close()
+	raw, err := io.ReadAll(io.LimitReader(file, yamlread.MaxBytes+1))
 	if err != nil {
 		return nil, fmt.Errorf("config file: %w", err)
 	}
@@ -42,19 +42,15 @@ func readConfigFile(name string, fields map[string]option.Value) (map[string]str
 }
 
 func parseConfigFile(raw []byte, fields map[string]option.Value) (map[string]string, error) {
-	document, err := onlyDocument(raw)
-	if err != nil {
-		return nil, err
-	}
-	asJSON, err := yaml.YAMLToJSONStrict(document)
+	asJSON, err := yamlread.ToJSON(raw)
 	if err != nil {
 		return nil, err
 	}
 	var object map[string]any
 	decoder := json.NewDecoder(bytes.NewReader(asJSON))
 	decoder.UseNumber()
-	if err := decoder.Decode(&object); err != nil {
-		return nil, fmt.Errorf("want fields: %w", err)
+	if decoder.Decode(&object) != nil {
+		return nil, errors.New(`want fields: write one "key: value" on each line, starting with apiVersion`)
 	}
 	for _, head := range [...]struct{ field, want string }{{"apiVersion", APIVersion}, {"kind", Kind}} {
 		switch is, given := object[head.field]; {
@@ -67,30 +63,6 @@ func parseConfigFile(raw []byte, fields map[string]option.Value) (map[string]str
 	}
 	given := map[string]string{}
 	return given, collect(given, "", object, fields)
-}
-
-// onlyDocument is the document of a file that has one.
-func onlyDocument(raw []byte) ([]byte, error) {
-	// Windows editors write a byte order mark, and some write UTF-16.
-	text := transform.NewReader(bytes.NewReader(raw), unicode.BOMOverride(transform.Nop))
-	reader := utilyaml.NewYAMLReader(bufio.NewReader(text))
-	var only []byte
-	for {
-		document, err := reader.Read()
-		if errors.Is(err, io.EOF) {
-			return only, nil
-		}
-		if err != nil {
-			return nil, err
-		}
-		if parsed, err := yaml.YAMLToJSON(document); err == nil && string(parsed) == "null" {
-			continue // only comments or separators
-		}
-		if only != nil {
-			return nil, errors.New("want one YAML document, and there are more")
-		}
-		only = document
-	}
 }
 
 // collect puts the fields of an object, and of the objects in it, into given. The first
@@ -136,36 +108,9 @@ func isPart(path string, fields map[string]option.Value) bool {
 
 // nearest asks for the field that was meant, if one is not far from what was written.
 func nearest(written string, fields map[string]option.Value) string {
-	best, least := "", len(written)/2+1
-	for _, field := range slices.Sorted(maps.Keys(fields)) {
-		if d := distance(strings.ToLower(written), strings.ToLower(field)); d < least {
-			best, least = field, d
-		}
-	}
+	best := yamlread.Nearest(written, slices.Sorted(maps.Keys(fields)))
 	if best == "" {
 		return ""
 	}
 	return fmt.Sprintf(" (did you mean %q?)", best)
-}
-
-// distance is how many bytes have to be put in, taken out or changed to make one word
-// of the other (Levenshtein).
-func distance(a, b string) int {
-	above := make([]int, len(b)+1)
-	for j := range above {
-		above[j] = j
-	}
-	for i := range len(a) {
-		row := make([]int, len(b)+1)
-		row[0] = i + 1
-		for j := range len(b) {
-			change := above[j]
-			if a[i] != b[j] {
-				change++
-			}
-			row[j+1] = min(change, above[j+1]+1, row[j]+1)
-		}
-		above = row
-	}
-	return above[len(b)]
 }

@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/internal/config/option"
+	"millrace/internal/yamlread"
 )
 
 // No value that Tekton starts with may keep Millrace from starting.
@@ -23,8 +24,8 @@ func choice[T ~string](to *T, words ...T) option.Value { return anyCase{option.C
 
 func lowercaseWords(text string) ([]string, error) { return words(strings.ToLower(text)) }
 
-// errPartlyApplied is returned for a value that took effect without its unknown fields.
-var errPartlyApplied = errors.New("unknown or duplicate fields are ignored")
+// errPartlyApplied is returned for a value that took effect as on Tekton, but not as written.
+var errPartlyApplied = errors.New("the value is only partly applied")
 
 type yamlValue[T any] struct{ option.Value }
 
@@ -32,8 +33,8 @@ func (v yamlValue[T]) Set(text string) error {
 	if err := v.Value.Set(text); err != nil {
 		return err
 	}
-	if err := yaml.UnmarshalStrict([]byte(text), new(T)); err != nil {
-		return fmt.Errorf("%w: %w", errPartlyApplied, err)
+	if warnings, _ := yamlread.DecodeLenient([]byte(text), new(T)); len(warnings) > 0 {
+		return fmt.Errorf("%w: %w", errPartlyApplied, warnings[0])
 	}
 	return nil
 }
@@ -42,8 +43,8 @@ func (v yamlValue[T]) Set(text string) error {
 func document[T any](to *T) option.Value {
 	var none T
 	parse := func(text string) (value T, err error) {
-		if err = yaml.Unmarshal([]byte(text), &value); err != nil {
-			return none, fmt.Errorf("want the YAML of %T: %w", none, err)
+		if _, err = yamlread.DecodeLenient([]byte(text), &value); err != nil {
+			return none, err
 		}
 		return value, nil
 	}

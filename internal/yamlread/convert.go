@@ -14,21 +14,26 @@ const maxIgnored = 20
 
 // A converter expands a syntax tree to JSON values, and checks them against a Go type.
 type converter struct {
-	lenient bool  // see DecodeLenient
-	path    []any // the keys and indexes that lead to the current node
-	ignored []*Error
+	lenient     bool  // see DecodeLenient
+	linesBefore int   // see Batch.Read
+	path        []any // the keys and indexes that lead to the current node
+	ignored     []*Error
 }
 
 // read converts an input. A nil type accepts any value.
 func (c *converter) read(data []byte, t reflect.Type) (Document, error) {
-	root, rest, err := parse(data)
+	parsed, err := parse(data)
 	if err != nil {
 		return Document{}, err
 	}
-	if rest != nil {
-		c.ignored = append(c.ignored, rest)
+	return c.convert(parsed, t)
+}
+
+func (c *converter) convert(parsed tree, t reflect.Type) (Document, error) {
+	if parsed.rest != nil {
+		c.ignored = append(c.ignored, parsed.rest)
 	}
-	value, err := c.value(root, t)
+	value, err := c.value(parsed.root, t)
 	if err != nil {
 		return Document{}, err
 	}
@@ -92,7 +97,7 @@ func (c *converter) addMembers(object map[string]any, n *yaml.Node, t reflect.Ty
 		}
 		if earlier := seen[name]; earlier != nil {
 			c.ignore(key, "a key appears twice: remove one of them", func() string {
-				return fmt.Sprintf("the key %.63q replaces the one on line %d: remove one of them", written, earlier.Line)
+				return fmt.Sprintf("the key %.63q replaces the one on line %d: remove one of them", written, c.linesBefore+earlier.Line)
 			})
 		}
 		seen[name] = key

@@ -33,13 +33,17 @@ func expandsTooFar(line int) *Error {
 }
 
 func tooDeep(line int) *Error {
-	return &Error{Line: line, Message: fmt.Sprintf("the document is nested more than %d levels deep: flatten it, and do not use an alias inside its own anchor", maxDepth)}
+	return &Error{Line: line, Message: fmt.Sprintf("the document is nested more than %d levels deep: flatten it", maxDepth)}
 }
 
-// checkIndicators counts the characters that can start a node or a comment. It also counts
-// those inside strings, because only the parser can tell them apart.
-func checkIndicators(text []byte) error {
-	count := 0
+func tooDense() *Error {
+	return &Error{Message: fmt.Sprintf("the document has more than %d YAML indicators (, : ? [ { # -): split it, or move large data out of it", maxIndicators)}
+}
+
+// Indicators counts the characters that can start a node or a comment, which bounds the
+// cost of parsing text. It also counts those inside strings, because only the parser can
+// tell them apart.
+func Indicators(text []byte) (count int) {
 	for i, c := range text {
 		switch c {
 		case ',', ':', '?', '[', '{', '#':
@@ -50,38 +54,49 @@ func checkIndicators(text []byte) error {
 			}
 		}
 	}
-	if count > maxIndicators {
-		return &Error{Message: fmt.Sprintf("the document has more than %d of the characters , : ? [ { # and '- ': split it, or move large data out of it", maxIndicators)}
-	}
-	return nil
+	return count
 }
 
-// checkExpansion subtracts the expanded size of n from budget, without expanding it. Every
-// visit costs budget, which bounds the time as well.
-func checkExpansion(n *yaml.Node, budget *int, depth int) *Error {
-	if depth > maxDepth {
-		return tooDeep(n.Line)
+// An extent is the size and depth of a node after expansion.
+type extent struct{ bytes, levels int }
+
+// A meter measures a document without expanding it. It visits each node once.
+type meter struct {
+	anchors map[*yaml.Node]extent
+	total   int // the expanded size so far
+	aliased int // the part of total that aliases add
+}
+
+// measure adds n to the total, and returns the number of levels in n.
+func (m *meter) measure(n *yaml.Node, depth int) (levels int, err error) {
+	start := m.total
+	if n.Alias == nil {
+		m.total, levels = m.total+nodeOverhead+escapedLength(n.Value), 1
+	} else if anchor, complete := m.anchors[n.Alias]; complete {
+		m.total, m.aliased, levels = m.total+anchor.bytes, m.aliased+anchor.bytes, anchor.levels
+	} else {
+		return 0, &Error{Line: n.Line, Message: "an alias refers to a value that contains it, or to another document: remove the alias"}
 	}
-	if n.Alias != nil {
-		err := checkExpansion(n.Alias, budget, depth)
-		if err != nil {
-			err.Line = n.Line // the use is more helpful than the anchor
-		}
-		return err
-	}
-	*budget -= nodeOverhead + escapedLength(n.Value)
 	if n.Kind == yaml.MappingNode {
-		*budget -= mappingOverhead
+		m.total += mappingOverhead
 	}
-	if *budget < 0 {
-		return expandsTooFar(n.Line)
+	if m.total > MaxBytes {
+		return 0, expandsTooFar(n.Line)
+	}
+	if depth+levels > maxDepth {
+		return 0, tooDeep(n.Line)
 	}
 	for _, child := range n.Content {
-		if err := checkExpansion(child, budget, depth+1); err != nil {
-			return err
+		below, err := m.measure(child, depth+1)
+		if err != nil {
+			return 0, err
 		}
+		levels = max(levels, below+1)
 	}
-	return nil
+	if n.Anchor != "" {
+		m.anchors[n] = extent{m.total - start, levels}
+	}
+	return levels, nil
 }
 
 // escapedLength counts six bytes for the ASCII characters that JSON writes as \u00XX.

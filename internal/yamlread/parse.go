@@ -16,31 +16,36 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// parse returns the first non-empty document, within the limits, and what is wrong with
-// the rest of the input.
-func parse(data []byte) (root *yaml.Node, rest *Error, err error) {
+// A tree is the first non-empty document of an input, within the limits.
+type tree struct {
+	root    *yaml.Node
+	rest    *Error // what is wrong with the rest of the input
+	aliased int    // the bytes that expansion will add
+}
+
+func parse(data []byte) (parsed tree, err error) {
 	if len(data) > MaxBytes {
-		return nil, nil, tooLarge()
+		return tree{}, tooLarge()
 	}
 	text, err := toUTF8(data)
-	if err != nil {
-		return nil, nil, err
-	}
-	if err := checkIndicators(text); err != nil {
-		return nil, nil, err
-	}
-	if json.Valid(text) {
-		root, err = parseJSON(text)
-	} else {
-		root, rest, err = parseYAML(text)
+	switch {
+	case err != nil:
+	case Indicators(text) > maxIndicators:
+		err = tooDense()
+	case json.Valid(text):
+		parsed.root, err = parseJSON(text)
+	default:
+		parsed.root, parsed.rest, err = parseYAML(text)
 	}
 	if err != nil {
-		return nil, nil, err
+		return tree{}, err
 	}
-	if err := checkExpansion(root, new(MaxBytes), 1); err != nil {
-		return nil, nil, err
+	m := meter{anchors: map[*yaml.Node]extent{}}
+	if _, err := m.measure(parsed.root, 0); err != nil {
+		return tree{}, err
 	}
-	return root, rest, nil
+	parsed.aliased = m.aliased
+	return parsed, nil
 }
 
 // toUTF8 handles the byte order marks and the UTF-16 that Windows editors write.

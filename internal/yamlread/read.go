@@ -81,8 +81,8 @@ func DecodeLenient(data []byte, into any) (warnings []*Error, err error) {
 // Tree returns the syntax tree of the first non-empty document, for its lines and
 // columns. The tree is within the limits, so following its aliases is safe.
 func Tree(data []byte) (*yaml.Node, error) {
-	root, _, err := parse(data)
-	return root, err
+	parsed, err := parse(data)
+	return parsed.root, err
 }
 
 // undecodable wraps an error that the converter did not foresee.

@@ -17,11 +17,11 @@ var accepted = map[string]string{
 	"\ufeffb: 1\r\na: |\r\n  x\r\n":         `{"a":"x\n","b":1}`,
 	"\xff\xfea\x00:\x00 \x001\x00":          `{"a":1}`,
 	"[yes, No, on, 'no', !!str y, ~, 010, 0x1f, 1_000, 1.10, 1e3, 2001-01-01, 1:30, !!binary aGk=, !x 1]": `[true,false,true,"no","y",null,8,31,1000,1.1,1000,"2001-01-01","1:30","hi","1"]`,
-	"{1: a, on: b, 1.50: c}":                                      `{"1":"a","1.5":"c","true":"b"}`,
-	"a: &a {p: 1, q: 1}\nb: {<<: [{p: 2}, *a], q: 3}":             `{"a":{"p":1,"q":1},"b":{"p":2,"q":3}}`,
-	"{\n\t\"b\": \"\\ud83d\\ude00\\/\", \"a\": [1.0, \"no\"]}":    `{"a":[1,"no"],"b":"😀/"}`,
-	`{"<<": {"a": 9007199254740993, "b": null, "c": false}}`:      `{"\u003c\u003c":{"a":9007199254740993,"b":null,"c":false}}`,
-	strings.Repeat("[", maxDepth) + strings.Repeat("]", maxDepth): strings.Repeat("[", maxDepth) + strings.Repeat("]", maxDepth),
+	"{1: a, on: b, 1.50: c}":                                   `{"1":"a","1.5":"c","true":"b"}`,
+	"a: &a {p: 1, q: 1}\nb: {<<: [{p: 2}, *a], q: 3}":          `{"a":{"p":1,"q":1},"b":{"p":2,"q":3}}`,
+	"{\n\t\"b\": \"\\ud83d\\ude00\\/\", \"a\": [1.0, \"no\"]}": `{"a":[1,"no"],"b":"😀/"}`,
+	`{"<<": {"a": 9007199254740993, "b": null, "c": false}}`:   `{"\u003c\u003c":{"a":9007199254740993,"b":null,"c":false}}`,
+	nested(maxDepth, ""):                                       nested(maxDepth, ""),
 }
 
 func TestToJSONValues(t *testing.T) {
@@ -75,16 +75,21 @@ func doubling(format string) string {
 	return text.String()
 }
 
+func nested(levels int, inner string) string {
+	return strings.Repeat("[", levels) + inner + strings.Repeat("]", levels)
+}
+
 func TestLimits(t *testing.T) {
-	const expands, deep, dense = "expands to more than 4 MiB", "more than 200 levels", "more than 100000 of the characters"
+	const expands, deep, dense = "expands to more than 4 MiB", "more than 200 levels", "more than 100000 YAML indicators"
 	for name, c := range map[string]struct{ input, want string }{
 		"aliases of a string": {aliasInput(), "line 2: the document " + expands},
 		"nested aliases":      {doubling("[*a%[2]d, *a%[2]d]"), expands},
 		"merge keys":          {doubling("{<<: [*a%[2]d, *a%[2]d]}"), expands},
 		"escapes":             {"a: &a " + strings.Repeat("<", 100_000) + "\nb: [*a,*a,*a,*a,*a,*a,*a]", expands},
-		"alias cycle":         {"&a [*a]", deep},
-		"merge cycle":         {"&a {<<: *a}", deep},
-		"deep JSON":           {strings.Repeat("[", maxDepth+1) + strings.Repeat("]", maxDepth+1), deep},
+		"alias cycle":         {"&a [*a]", "contains it"},
+		"merge cycle":         {"&a {<<: *a}", "contains it"},
+		"deep aliases":        {"- &a " + nested(150, "") + "\n- " + nested(50, "*a"), deep},
+		"deep JSON":           {nested(maxDepth+1, ""), deep},
 		"deep YAML":           {strings.Repeat("- ", 20_000), deep},
 		"flow list":           {"[" + strings.Repeat("a,", maxIndicators) + "]", dense},
 		"block list":          {strings.Repeat("-\u0085", maxIndicators+1), dense},

@@ -7,29 +7,31 @@ import (
 	"fmt"
 	"io"
 	"regexp"
-	"strconv"
 	"strings"
 
 	yamlv3 "go.yaml.in/yaml/v3"
 	kjson "k8s.io/apimachinery/pkg/util/json"
-	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
+	"millrace/internal/yamlread"
 )
 
 // A document is one YAML document or JSON value of a file.
 type document struct {
-	file   *file
-	text   []byte
-	offset int          // lines before text
-	root   *yamlv3.Node // parsed on first use
+	file    *file
+	text    []byte
+	offset  int // lines before text
+	located int // calls of locate
 }
 
 // split separates the documents before parsing, so that a syntax error hides no other document.
-func (f *file) split(text []byte) []*document {
+func (f *file) split(text []byte) ([]*document, error) {
 	ends := jsonEnds(text)
 	if ends == nil {
 		ends = yamlEnds(text)
+	}
+	if len(ends) > maxDocuments {
+		return nil, fmt.Errorf("the file has more than %d documents: split it", maxDocuments)
 	}
 	documents := make([]*document, len(ends))
 	start, offset := 0, 0
@@ -37,31 +39,34 @@ func (f *file) split(text []byte) []*document {
 		documents[i] = &document{file: f, text: text[start:end], offset: offset}
 		start, offset = end, offset+bytes.Count(text[start:end], []byte("\n"))
 	}
-	return documents
+	return documents, nil
 }
 
-// jsonEnds returns where each value ends, or nil if text is not a stream of JSON values.
+// jsonEnds returns where each value ends, or nil if text is not a stream of JSON values
+// of a size that the reader accepts.
 func jsonEnds(text []byte) (ends []int) {
-	for decoder := json.NewDecoder(bytes.NewReader(text)); ; {
-		if err := decoder.Decode(new(json.RawMessage)); errors.Is(err, io.EOF) {
-			return ends
+	limited := &io.LimitedReader{R: bytes.NewReader(text)}
+	for decoder := json.NewDecoder(limited); len(ends) <= maxDocuments; {
+		limited.N = yamlread.MaxBytes
+		if err := decoder.Decode(new(json.RawMessage)); errors.Is(err, io.EOF) && limited.N > 0 {
+			break
 		} else if err != nil {
 			return nil
 		}
 		ends = append(ends, int(decoder.InputOffset()))
 	}
+	return ends
 }
 
 var (
-	separator   = regexp.MustCompile(`^---(\s|$)`)
-	directives  = regexp.MustCompile(`^(\s|#.*\n|%.*\n)*$`)
-	syntaxError = regexp.MustCompile(`(?s)^(?:yaml: )?(?:line (\d+): )?(.*)`)
+	separator  = regexp.MustCompile(`^(---|%YAML)(\s|$)`)
+	directives = regexp.MustCompile(`^(\s|#.*\n|%.*\n)*$`)
 )
 
 func yamlEnds(text []byte) (ends []int) {
 	at := 0
 	for line := range bytes.Lines(text) {
-		if separator.Match(line) {
+		if at > 0 && len(ends) < maxDocuments && (line[0] == '-' || line[0] == '%') && separator.Match(line) {
 			ends = append(ends, at)
 		}
 		at += len(line)
@@ -69,43 +74,36 @@ func yamlEnds(text []byte) (ends []int) {
 	return append(ends, at)
 }
 
-func (d *document) load(cfg Config) {
-	raw, duplicates := d.text, false
-	var err error
-	if !json.Valid(raw) {
-		if raw, err = yaml.YAMLToJSONStrict(d.text); err != nil {
-			raw, err = yaml.YAMLToJSON(d.text)
-			duplicates = true
-		}
-	}
+func (d *document) load(batch *yamlread.Batch, cfg Config) {
+	content, err := batch.Read(d.text, d.offset)
 	var value any
 	if err == nil {
-		err = kjson.Unmarshal(raw, &value)
+		err = kjson.Unmarshal(content.JSON, &value)
 	}
 	if err != nil {
-		d.reportSyntax(err)
+		d.reportUnreadable(err)
 		return
 	}
 	before := len(d.file.objects)
 	d.add(value, "", cfg)
-	if duplicates && len(d.file.objects) > before {
-		d.reportDuplicates(d.node())
+	if len(d.file.objects) == before {
+		return
+	}
+	// These are warnings, because kubectl sends the same values and the cluster accepts them.
+	for _, ignored := range content.Ignored {
+		d.report(&yamlv3.Node{Line: ignored.Line, Column: ignored.Column}, Warning, "", ignored.Message)
 	}
 }
 
-// reportSyntax ignores unrelated files in a directory, such as Helm templates.
-func (d *document) reportSyntax(err error) {
-	if directives.Match(d.text) || !d.file.explicit && !bytes.Contains(d.text, []byte(crds.Group+"/v")) {
+func (d *document) reportUnreadable(err error) {
+	if !d.file.isRelevant(d.text) || len(d.text) <= yamlread.MaxBytes && directives.Match(d.text) {
 		return
 	}
-	parts := syntaxError.FindStringSubmatch(err.Error())
-	line, _ := strconv.Atoi(parts[1])
-	message := parts[2]
-	if before, _, found := bytes.Cut(d.text, []byte("{{")); found && strings.Contains(message, "map key") {
-		line = 1 + bytes.Count(before, []byte("\n"))
-		message = "a {{ placeholder }} is not quoted: put it in quotes, or render the template first"
+	problem, ok := errors.AsType[*yamlread.Error](err)
+	if !ok {
+		problem = &yamlread.Error{Message: err.Error()}
 	}
-	d.report(&yamlv3.Node{Line: line}, Error, "", "invalid YAML: "+message)
+	d.report(&yamlv3.Node{Line: problem.Line, Column: problem.Column}, Error, "", problem.Message)
 }
 
 // add checks a value if it is a Tekton object, or its items if it is a List.

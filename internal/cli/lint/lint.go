@@ -16,6 +16,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"millrace/crds/validation"
+	"millrace/internal/yamlread"
 )
 
 // Config holds the cluster settings to assume. The zero value is Tekton's defaults.
@@ -68,11 +69,12 @@ func Check(paths []string, stdin io.Reader, cfg Config) (Report, error) {
 	if err != nil {
 		return Report{}, err
 	}
+	var batch yamlread.Batch
 	var group errgroup.Group
 	group.SetLimit(runtime.GOMAXPROCS(0))
 	for _, f := range files {
 		group.Go(func() error {
-			f.load(stdin, cfg)
+			f.load(stdin, &batch, cfg)
 			return nil
 		})
 	}
@@ -84,6 +86,7 @@ func Check(paths []string, stdin io.Reader, cfg Config) (Report, error) {
 		for _, o := range f.objects {
 			references{o, index, cfg.DefaultWorkspace}.check()
 		}
+		f.dropTree()
 		slices.SortStableFunc(f.findings, func(a, b Finding) int { return cmp.Or(a.Line-b.Line, a.Column-b.Column) })
 		report.Objects += len(f.objects)
 		report.Findings = append(report.Findings, slices.Compact(f.findings)...)

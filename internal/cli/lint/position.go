@@ -1,28 +1,37 @@
 package lint
 
 import (
-	"fmt"
 	"strconv"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"millrace/internal/yamlread"
 )
+
+// maxLocated bounds the time spent on a document's positions. Further findings point to its start.
+const maxLocated = 1000
 
 // node returns the document's syntax tree, or an empty node if it cannot be parsed.
 func (d *document) node() *yaml.Node {
-	if d.root == nil {
-		d.root = &yaml.Node{}
-		if yaml.Unmarshal(d.text, d.root) == nil && len(d.root.Content) > 0 {
-			d.root = d.root.Content[0]
+	if d.file.parsed != d {
+		d.file.parsed, d.file.root = d, &yaml.Node{}
+		if root, err := yamlread.Tree(d.text); err == nil {
+			d.file.root = root
 		}
 	}
-	return d.root
+	return d.file.root
 }
+
+func (f *file) dropTree() { f.parsed, f.root = nil, nil }
 
 // locate returns the key or list item that a field path names. For a field that is
 // absent, it returns the closest parent.
 func (d *document) locate(path string) *yaml.Node {
 	at, value := d.node(), d.node()
+	if d.located++; d.located > maxLocated {
+		return at
+	}
 	path = strings.NewReplacer("[", ".", "]", "").Replace(path) + "."
 	for path != "" {
 		key, child, rest := descend(value, path)
@@ -73,7 +82,11 @@ func member(n *yaml.Node, path string) (key, value *yaml.Node, rest string) {
 	n = resolve(n)
 	for i := 0; n.Kind == yaml.MappingNode && i+1 < len(n.Content); i += 2 {
 		k, v := n.Content[i], n.Content[i+1]
-		switch after, matches := strings.CutPrefix(path, k.Value+"."); {
+		after, matches := strings.CutPrefix(path, k.Value)
+		if matches {
+			after, matches = strings.CutPrefix(after, ".")
+		}
+		switch {
 		case matches && (key == nil || len(after) <= len(rest)):
 			key, value, rest = k, v, after
 		case k.Tag == "!!merge" && v.Kind == yaml.SequenceNode:
@@ -93,18 +106,4 @@ func resolve(n *yaml.Node) *yaml.Node {
 		return n.Alias
 	}
 	return n
-}
-
-// reportDuplicates only warns, because kubectl sends the last value and the cluster accepts it.
-func (d *document) reportDuplicates(n *yaml.Node) {
-	lines := map[string]int{}
-	for i, child := range n.Content {
-		if n.Kind == yaml.MappingNode && i%2 == 0 && child.Tag != "!!merge" {
-			if line, ok := lines[child.Value]; ok {
-				d.report(child, Warning, "", fmt.Sprintf("the key %q replaces the one on line %d: remove one of them", child.Value, d.offset+line))
-			}
-			lines[child.Value] = child.Line
-		}
-		d.reportDuplicates(child)
-	}
 }

@@ -2,12 +2,11 @@ package prune
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
 
-	"sigs.k8s.io/yaml"
+	"millrace/internal/yamlread"
 )
 
 // The values of enforcedConfigLevel.
@@ -143,14 +142,19 @@ func validateGroups(path string, groups []group, global *limits) error {
 	return nil
 }
 
-// decode rejects unknown fields, because a misspelled exception would delete what it was meant to keep.
+// decode accepts what Tekton's pruner accepts, unless a part of the text would be lost or
+// changed: a dropped exception would delete what it was meant to keep.
 func decode(data map[string]string, key string, into any) error {
 	text, ok := data[key]
 	if !ok {
 		return fmt.Errorf("the key %s is missing: put the policy under it", key)
 	}
-	if err := yaml.UnmarshalStrict([]byte(text), into); err != nil {
-		return fmt.Errorf("%s: %w", key, cmp.Or(errors.Unwrap(err), err))
+	warnings, err := yamlread.DecodeLenient([]byte(text), into)
+	if len(warnings) > 0 {
+		err = warnings[0]
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", key, err)
 	}
 	return nil
 }

@@ -101,7 +101,7 @@ func TestPlan(t *testing.T) {
 			{"parent", 1, "", ""}, {"busy", 1, "Unknown", "ownerReferences: [{kind: PipelineRun, uid: parent}]"},
 			{"running", 1, "Unknown", ""}, {"terminating", 1, "", "deletionTimestamp: '2000-01-01T00:00:00Z'"}}},
 
-		{name: "typo", global: "historyLimit: 0, namespace: {}", problem: `unknown field "namespace"`},
+		{name: "typo", global: "historyLimit: 0, namespace: {}", problem: `namespace: unknown field: did you mean "namespaces"?`},
 		{name: "negative", global: "historyLimit: -1", problem: "global-config.historyLimit: -1"},
 		{name: "duration", global: "ttlSecondsAfterFinished: 1h", problem: "ttlSecondsAfterFinished"},
 		{name: "level", global: "historyLimit: 0, enforcedConfigLevel: cluster", problem: "enforcedConfigLevel"},

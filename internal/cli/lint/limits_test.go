@@ -1,0 +1,47 @@
+package lint
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+// aliasedTask is five lines that repeat a string of the given size 1,000 times.
+func aliasedTask(size int) string {
+	return "---\napiVersion: tekton.dev/v1\nkind: Task\nmetadata: {name: t}\n" +
+		"spec: {steps: [{image: i, args: [&a " + strings.Repeat("x", size) + strings.Repeat(", *a", 1000) + "]}]}\n"
+}
+
+func TestLimits(t *testing.T) {
+	const duplicate = "---\napiVersion: tekton.dev/v1\nkind: Task\nmetadata: {name: &a t}\nspec: {steps: [{image: *a}]}\nkind: Task\n"
+	const warning = `<stdin>:%d:1: warning: the key "kind" replaces the one on line %d: remove one of them`
+	for name, c := range map[string]struct {
+		input   string
+		objects int
+		want    []string
+	}{
+		"aliases hide no other document": {aliasedTask(200_000) + duplicate, 1, []string{
+			"<stdin>:5:1: the document expands to more than 4 MiB: use fewer aliases, or split it", fmt.Sprintf(warning, 11, 8),
+		}},
+		"documents share the expansion limit": {aliasedTask(3000) + aliasedTask(3000) + duplicate, 2, []string{
+			"<stdin>:6:1: together with other documents, this one expands to more than 4 MiB: use fewer aliases", fmt.Sprintf(warning, 16, 13),
+		}},
+		"large JSON value": {`{} "` + strings.Repeat("x", 9<<20) + `"`, 0, []string{"<stdin>:1:1: the document is larger than 4 MiB: split it"}},
+		"YAML documents":   {strings.Repeat("---\n", maxDocuments+1), 0, []string{"<stdin>:1:1: the file has more than 20000 documents: split it"}},
+		"JSON documents":   {strings.Repeat("{}", maxDocuments+1), 0, []string{"<stdin>:1:1: the file has more than 20000 documents: split it"}},
+		"dense documents": {strings.Repeat("--- ["+strings.Repeat("a,", 90_000)+"]\n", 6), 0, []string{
+			"<stdin>:1:1: the file has more than 500000 YAML indicators (, : ? [ { # -): split it",
+		}},
+	} {
+		report := check(t, c.input, "-")
+		var got []string
+		for _, f := range report.Findings {
+			got = append(got, f.String())
+		}
+		if diff := cmp.Diff(c.want, got); diff != "" || report.Objects != c.objects {
+			t.Errorf("%s: %d objects, want %d\n%s", name, report.Objects, c.objects, diff)
+		}
+	}
+}

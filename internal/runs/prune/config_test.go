@@ -1,0 +1,44 @@
+package prune
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+func TestPolicyThatWouldBeMisreadIsRejected(t *testing.T) {
+	for text, want := range map[string]string{
+		"ttlSecondsAfterFinished: 600\n---\nnamespaces: {p1: {}}\n":                              "line 2: a second YAML document starts here: remove it, or merge it into the first",
+		"pipelineRuns: [&a " + strings.Repeat("x", 200_000) + strings.Repeat(", *a", 1000) + "]": "line 1: the document expands to more than 4 MiB: use fewer aliases, or split it",
+		"historyLimit: 9\nhistorylimit: 1":                                                       `line 2: the key "historylimit" replaces the one on line 1: remove one of them`,
+		"historyLimits: 9":                                                                       `line 1: historyLimits: unknown field: did you mean "historyLimit"?`,
+		"ttlSecondsAfterFinished: 1h":                                                            "line 1: ttlSecondsAfterFinished: must be a whole number, not a string: write one without quotes or a unit",
+	} {
+		if _, err := parseGlobal(map[string]string{globalKey: text}); err == nil || err.Error() != "global-config: "+want {
+			t.Errorf("global %.60q: %v; want %s", text, err, want)
+		}
+		if _, err := parseNamespace(map[string]string{namespaceKey: text}, &limits{}); err == nil || err.Error() != "ns-config: "+want {
+			t.Errorf("namespace %.60q: %v; want %s", text, err, want)
+		}
+	}
+}
+
+func TestNamespaceNameThatYAMLChangesIsRejected(t *testing.T) {
+	const want = `global-config: line 1: namespaces: 007 is read as "7": put it in quotes`
+	if _, err := parseGlobal(map[string]string{globalKey: "namespaces: {007: {}}"}); err == nil || err.Error() != want {
+		t.Errorf("%v; want %s", err, want)
+	}
+}
+
+func TestPolicyAcceptsUnquotedLabelsAndAnyCase(t *testing.T) {
+	const text = "---\npipelineruns:\n- selector: [{matchLabels: {keep: true, tier: 1}}]\n  TTLSecondsAfterFinished: 60\n---\n"
+	got, err := parseNamespace(map[string]string{namespaceKey: text}, &limits{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := []group{{limits: limits{TTL: new(int32(60))}, Selector: []selector{{MatchLabels: map[string]string{"keep": "true", "tier": "1"}}}}}
+	if diff := cmp.Diff(want, got.PipelineRuns, cmp.AllowUnexported(group{})); diff != "" {
+		t.Error(diff)
+	}
+}

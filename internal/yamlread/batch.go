@@ -1,0 +1,29 @@
+package yamlread
+
+import (
+	"fmt"
+	"sync/atomic"
+)
+
+// freeGrowth is the multiple of a document's size that its aliases may add at no cost to a
+// Batch. Text without aliases can expand as much.
+const freeGrowth = 10
+
+// A Batch reads documents that stay in memory together, so that many small documents cannot
+// each expand to the limit. The zero value is ready, and is safe for concurrent use.
+type Batch struct {
+	excess atomic.Int64 // the bytes that aliases added beyond freeGrowth
+}
+
+// Read is like the function Read, with one expansion limit for the whole batch. The
+// linesBefore data in its file are added to lines that a Message mentions.
+func (b *Batch) Read(data []byte, linesBefore int) (Document, error) {
+	parsed, err := parse(data)
+	if err != nil {
+		return Document{}, err
+	}
+	if excess := int64(parsed.aliased - freeGrowth*len(data)); excess > 0 && b.excess.Add(excess) > MaxBytes {
+		return Document{}, &Error{Message: fmt.Sprintf("together with other documents, this one expands to more than %d MiB: use fewer aliases", MaxBytes>>20)}
+	}
+	return (&converter{linesBefore: linesBefore}).convert(parsed, nil)
+}
