@@ -5,9 +5,9 @@ import (
 	"sync/atomic"
 )
 
-// freeGrowth is the multiple of a document's size that its aliases may add at no cost to a
-// Batch. Text without aliases can expand as much.
-const freeGrowth = 10
+// freeGrowth returns the bytes that aliases may add to a document at no cost to a Batch, so
+// that any number of documents can make ordinary use of them.
+func freeGrowth(size int) int { return min(10*size, 16<<10) }
 
 // A Batch reads documents that stay in memory together, so that many small documents cannot
 // each expand to the limit. The zero value is ready, and is safe for concurrent use.
@@ -22,7 +22,7 @@ func (b *Batch) Read(data []byte, linesBefore int) (Document, error) {
 	if err != nil {
 		return Document{}, err
 	}
-	if excess := int64(parsed.aliased - freeGrowth*len(data)); excess > 0 && b.excess.Add(excess) > MaxBytes {
+	if excess := int64(parsed.aliased - freeGrowth(len(data))); excess > 0 && b.excess.Add(excess) > MaxBytes {
 		return Document{}, &Error{Message: fmt.Sprintf("together with other documents, this one expands to more than %d MiB: use fewer aliases", MaxBytes>>20)}
 	}
 	return (&converter{linesBefore: linesBefore}).convert(parsed, nil)

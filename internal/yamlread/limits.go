@@ -17,8 +17,8 @@ const (
 	maxIndicators = 100_000
 
 	// The bytes that a node adds to the expanded size, besides its text.
-	nodeOverhead    = 16
-	mappingOverhead = 48
+	nodeOverhead    = 32
+	mappingOverhead = 32
 )
 
 // tagDirective matches %TAG, whose prefix the parser copies into every node that uses it.

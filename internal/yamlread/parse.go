@@ -50,6 +50,9 @@ func parse(data []byte) (parsed tree, err error) {
 
 // toUTF8 handles the byte order marks and the UTF-16 that Windows editors write.
 func toUTF8(data []byte) ([]byte, error) {
+	if utf8.Valid(data) {
+		return bytes.TrimPrefix(data, []byte("\ufeff")), nil
+	}
 	text, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), data)
 	if err != nil || !utf8.Valid(text) {
 		return nil, &Error{Message: "invalid YAML: the document is not text: save it as UTF-8"}

@@ -16,12 +16,15 @@ import (
 	"millrace/internal/yamlread"
 )
 
+// maxFindings limits a document's findings of each severity, because locating each takes time.
+const maxFindings = 100
+
 // A document is one YAML document or JSON value of a file.
 type document struct {
-	file    *file
-	text    []byte
-	offset  int // lines before text
-	located int // calls of locate
+	file   *file
+	text   []byte
+	offset int              // lines before text
+	counts map[Severity]int // of findings
 }
 
 // split separates the documents before parsing, so that a syntax error hides no other document.
@@ -36,7 +39,7 @@ func (f *file) split(text []byte) ([]*document, error) {
 	documents := make([]*document, len(ends))
 	start, offset := 0, 0
 	for i, end := range ends {
-		documents[i] = &document{file: f, text: text[start:end], offset: offset}
+		documents[i] = &document{file: f, text: text[start:end], offset: offset, counts: map[Severity]int{}}
 		start, offset = end, offset+bytes.Count(text[start:end], []byte("\n"))
 	}
 	return documents, nil
@@ -126,6 +129,15 @@ func (d *document) add(value any, prefix string, cfg Config) {
 		o := &object{document: d, prefix: prefix, kind: kind}
 		d.file.objects = append(d.file.objects, o)
 		o.admit(apiVersion, fields, cfg)
+	}
+}
+
+// reportField reports a finding at the position of path, up to maxFindings.
+func (d *document) reportField(path string, severity Severity, field, message string) {
+	if d.counts[severity]++; d.counts[severity] <= maxFindings {
+		d.report(d.locate(path), severity, field, message)
+	} else if d.counts[severity] == maxFindings+1 {
+		d.report(d.node(), severity, "", fmt.Sprintf("the document has more than %d %ss: fix these to see the rest", maxFindings, severity))
 	}
 }
 

@@ -19,7 +19,7 @@ import (
 )
 
 const (
-	maxFileSize       = 64 << 20
+	maxFileSize       = 16 << 20
 	maxFileIndicators = 500_000
 	maxDocuments      = 20_000
 	stdinName         = "<stdin>"

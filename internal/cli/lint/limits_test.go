@@ -45,3 +45,25 @@ func TestLimits(t *testing.T) {
 		}
 	}
 }
+
+func TestFindingsOfADocumentAreLimited(t *testing.T) {
+	report := check(t, "apiVersion: tekton.dev/v1\nkind: Task\nmetadata: {name: t}\nspec: {steps: [{image: i, args: ["+strings.Repeat("1,", 150)+"]}]}", "-")
+	const want = "<stdin>:1:1: the document has more than 100 errors: fix these to see the rest"
+	if report.Errors != 101 || report.Findings[0].String() != want {
+		t.Errorf("%d errors, starting with %s", report.Errors, report.Findings[0])
+	}
+}
+
+func TestOrdinaryAliasesDoNotCountAgainstTheSharedLimit(t *testing.T) {
+	document := "--- [&a " + strings.Repeat("x", 1000) + strings.Repeat(", *a", 9) + "]\n"
+	if report := check(t, strings.Repeat(document, 500), "-"); len(report.Findings) > 0 {
+		t.Error(report.Findings[0])
+	}
+}
+
+func TestDirectiveBelongsToTheNextDocument(t *testing.T) {
+	const task = "%YAML 1.1\n---\n{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: t}, spec: {steps: [{image: i}]}}\n...\n"
+	if report := check(t, task+task, "-"); report.Objects != 2 || len(report.Findings) > 0 {
+		t.Errorf("%+v", report)
+	}
+}

@@ -128,5 +128,5 @@ func (o *object) reportText(severity Severity, text string) {
 }
 
 func (o *object) report(severity Severity, path, message string) {
-	o.document.report(o.document.locate(o.prefix+path), severity, path, message)
+	o.document.reportField(o.prefix+path, severity, path, message)
 }

@@ -9,9 +9,6 @@ import (
 	"millrace/internal/yamlread"
 )
 
-// maxLocated bounds the time spent on a document's positions. Further findings point to its start.
-const maxLocated = 1000
-
 // node returns the document's syntax tree, or an empty node if it cannot be parsed.
 func (d *document) node() *yaml.Node {
 	if d.file.parsed != d {
@@ -29,9 +26,6 @@ func (f *file) dropTree() { f.parsed, f.root = nil, nil }
 // absent, it returns the closest parent.
 func (d *document) locate(path string) *yaml.Node {
 	at, value := d.node(), d.node()
-	if d.located++; d.located > maxLocated {
-		return at
-	}
 	path = strings.NewReplacer("[", ".", "]", "").Replace(path) + "."
 	for path != "" {
 		key, child, rest := descend(value, path)
