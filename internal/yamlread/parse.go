@@ -6,9 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"strconv"
-	"strings"
 	"unicode/utf8"
 
 	"go.yaml.in/yaml/v3"
@@ -65,14 +63,14 @@ func parseYAML(text []byte) (root *yaml.Node, rest *Error, err error) {
 		return nil, nil, &Error{Message: "the %TAG directive is not supported: remove it"}
 	}
 	decoder := yaml.NewDecoder(bytes.NewReader(text))
-	first, syntax := nextDocument(decoder)
+	first, syntax := nextDocument(decoder, text)
 	if syntax != nil {
 		return nil, nil, syntax
 	}
 	if first == nil {
 		return &yaml.Node{Kind: yaml.ScalarNode, Tag: nullTag}, nil, nil
 	}
-	second, rest := nextDocument(decoder)
+	second, rest := nextDocument(decoder, text)
 	if second != nil {
 		rest = &Error{Line: second.Line, Column: second.Column, Message: "a second YAML document starts here: remove it, or merge it into the first"}
 	}
@@ -80,29 +78,18 @@ func parseYAML(text []byte) (root *yaml.Node, rest *Error, err error) {
 }
 
 // nextDocument skips empty documents. It returns nil at the end of the input.
-func nextDocument(decoder *yaml.Decoder) (*yaml.Node, *Error) {
+func nextDocument(decoder *yaml.Decoder, text []byte) (*yaml.Node, *Error) {
 	for {
 		document := new(yaml.Node)
 		switch err := decoder.Decode(document); {
 		case errors.Is(err, io.EOF):
 			return nil, nil
 		case err != nil:
-			return nil, syntaxError(err)
+			return nil, syntaxError(err, text)
 		case document.Content[0].Kind != yaml.ScalarNode || document.Content[0].Tag != nullTag:
 			return document, nil
 		}
 	}
-}
-
-var parserMessage = regexp.MustCompile(`(?s)^(?:yaml: )?(?:line (\d+): )?(.{0,200})`)
-
-func syntaxError(err error) *Error {
-	parts := parserMessage.FindStringSubmatch(err.Error())
-	line, _ := strconv.Atoi(parts[1])
-	if strings.HasPrefix(parts[2], "exceeded max depth") {
-		return tooDeep(line)
-	}
-	return &Error{Line: line, Message: "invalid YAML: " + parts[2], redacted: "invalid YAML: check the syntax"}
 }
 
 // A jsonParser builds the same tree from JSON. The YAML parser rejects some valid JSON,
@@ -125,7 +112,7 @@ func (p *jsonParser) node() (*yaml.Node, error) {
 	n := &yaml.Node{Kind: yaml.ScalarNode, Line: p.line, Column: p.column}
 	token, err := p.decoder.Token()
 	if err != nil {
-		return nil, syntaxError(err)
+		return nil, syntaxError(err, p.text)
 	}
 	switch token := token.(type) {
 	case nil:
@@ -155,7 +142,7 @@ func (p *jsonParser) children(parent *yaml.Node) error {
 		parent.Content = append(parent.Content, child)
 	}
 	if _, err := p.decoder.Token(); err != nil {
-		return syntaxError(err)
+		return syntaxError(err, p.text)
 	}
 	return nil
 }

@@ -82,7 +82,22 @@ func (v value[T]) FromJSON(given any) (string, error) {
 	if v.kind == "duration" {
 		return "", fmt.Errorf("is %v: want a duration with a unit, such as 90s", given)
 	}
-	return "", fmt.Errorf("is %v: want %s", given, article(v.kind))
+	return "", fmt.Errorf("is %v: want %s%s", given, article(v.kind), v.quotingFix(given))
+}
+
+// quotingFix returns the fix for a value that has the wrong type only because of quotes.
+func (v value[T]) quotingFix(given any) string {
+	switch given := given.(type) {
+	case string:
+		if _, err := v.parse(given); err == nil && (v.kind == "integer" || v.kind == "boolean") {
+			return "; remove the quotes"
+		}
+	case bool, json.Number:
+		if _, ok := v.fromJSON(fmt.Sprint(given)); ok {
+			return "; put the value in quotes"
+		}
+	}
+	return ""
 }
 
 func article(kind string) string {

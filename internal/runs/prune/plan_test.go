@@ -110,6 +110,7 @@ func TestPlan(t *testing.T) {
 		{name: "default ceiling", global: byNamespace, namespace: "ttlSecondsAfterFinished: 2592001", problem: "limit of 2592000"},
 		{name: "sum", global: byNamespace, namespace: "taskRuns: [{selector: [{}], historyLimit: 60}, {selector: [{}], historyLimit: 60}]", problem: "add up to 120"},
 		{name: "empty group", global: byNamespace, namespace: "historyLimit: 0, taskRuns: [{historyLimit: 1}]", problem: "ns-config.taskRuns[0]"},
+		{name: "aliases", global: byNamespace + ", historyLimit: 0", namespace: "taskRuns: [&a " + strings.Repeat("x", 200_000) + strings.Repeat(", *a", 1000) + "]", problem: "expands to more than 4 MiB"},
 		{name: "bad annotation", global: "historyLimit: 0", runs: []fixture{{"a", 1, "", annotated("ttlSecondsAfterFinished: 7d")}}, problem: `ttlSecondsAfterFinished: "7d"`},
 	} {
 		if c.runs == nil {

@@ -1,0 +1,48 @@
+package yamlread
+
+import (
+	"bytes"
+	"regexp"
+	"strconv"
+	"strings"
+)
+
+var parserMessage = regexp.MustCompile(`(?s)^(?:yaml: )?(?:line (\d+): )?(.{0,200})`)
+
+// slips are common causes of syntax errors that the parser's messages do not name.
+var slips = []struct {
+	line *regexp.Regexp
+	fix  string
+}{
+	{regexp.MustCompile("^```"), "remove the Markdown code fence"},
+	{regexp.MustCompile(`^ *\t`), "indent with spaces, not tabs"},
+	{regexp.MustCompile(`(^ *-?|:)\x{a0}`), "replace the no-break space with a plain space"},
+}
+
+func syntaxError(err error, text []byte) *Error {
+	parts := parserMessage.FindStringSubmatch(err.Error())
+	line, _ := strconv.Atoi(parts[1])
+	if strings.HasPrefix(parts[2], "exceeded max depth") {
+		return tooDeep(line)
+	}
+	e := &Error{Line: line, Message: "invalid YAML: " + parts[2], redacted: "invalid YAML: check the syntax"}
+	if at, fix := slipNear(line, text); fix != "" {
+		e.Line, e.Message = at, e.Message+": "+fix
+	}
+	return e
+}
+
+// slipNear also searches the adjacent lines, because the parser can be off by one.
+func slipNear(reported int, text []byte) (number int, fix string) {
+	for line := range bytes.Lines(text) {
+		if number++; number > reported+1 {
+			break
+		}
+		for _, slip := range slips {
+			if number >= reported-1 && slip.line.Match(line[:min(len(line), 200)]) {
+				return number, slip.fix
+			}
+		}
+	}
+	return 0, ""
+}
