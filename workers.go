@@ -52,6 +52,7 @@ func (a *app) resolutionHooks(c controller) resolution.Hooks {
 	})
 	verifier := trust.Verifier{API: a.API.Tekton, NoMatch: func() trust.NoMatchPolicy { return a.API.Settings.Now().NoMatchPolicy }}
 	hooks.Verify, hooks.Checksum = verifier.Verify, trust.Checksum
+	hooks.Admit = a.API.DryRuns.Admit
 	return hooks
 }
 
@@ -137,6 +138,7 @@ func (a *app) addPipelineRunWorkers() {
 		Resolution: a.resolutionHooks(c),
 		Groups:     &a.groups,
 		Objects:    client,
+		Pins:       client,
 	})
 	a.addWorkers(c, a.pipelineRunReconciler.Reconcile, a.activePipelineRuns,
 		a.pipelineRuns, a.taskRuns, a.customRuns, a.pipelines, a.tasks)

@@ -23,6 +23,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/config"
+	"millrace/internal/dryrun"
 	"millrace/internal/leader"
 	"millrace/internal/manager/events"
 	"millrace/internal/metrics"
@@ -53,6 +54,7 @@ type Clients struct {
 
 	Images    taskrun.Images
 	Resolvers *resolver.Service
+	DryRuns   *dryrun.Admitter
 	Recorder  *events.Recorder
 	close     func() // stops the resolvers and the recorder
 
@@ -123,6 +125,7 @@ func newClients(cfg config.Config, rc *rest.Config, registry *metrics.Registry, 
 		Core: core, Transport: transport, Dial: transport.Dial, SSH: resolver.DefaultSSHFiles(),
 		Namespace: cfg.ResolversNamespace(), ArtifactHub: cfg.ArtifactHub, TektonHub: cfg.TektonHub,
 	})
+	c.DryRuns = dryrun.New(c.Tekton)
 	c.Recorder = events.Start(c.Core, registry.Events())
 	c.close = func() { c.Resolvers.Close(); c.Recorder.Close() }
 	return c, nil

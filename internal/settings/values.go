@@ -71,7 +71,7 @@ const (
 
 // TaskRuns fills in what the settings say about TaskRuns.
 func (v *Values) TaskRuns(c *taskrun.Config) {
-	c.ResolutionTimeout = v.ResolutionTimeout
+	c.ResolutionTimeout, c.DefaultResolver = v.ResolutionTimeout, v.DefaultResolver
 	c.ResultsFrom = v.ResultsFrom
 	c.MaxResultSize = v.MaxResultSize
 	c.CompressMessages = v.CompressMessages
@@ -103,7 +103,7 @@ func (v *Values) TaskRuns(c *taskrun.Config) {
 
 // PipelineRuns fills in what they say about PipelineRuns.
 func (v *Values) PipelineRuns(c *pipelinerun.Config) {
-	c.ResolutionTimeout = v.ResolutionTimeout
+	c.ResolutionTimeout, c.DefaultResolver = v.ResolutionTimeout, v.DefaultResolver
 	c.Alpha = v.APIFields == Alpha
 	c.ParamEnum = v.ParamEnum
 	c.CEL = v.CEL

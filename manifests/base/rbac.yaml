@@ -28,10 +28,17 @@ rules:
   resourceNames: [resolvers-feature-flags, resolver-cache-config, git-resolver-config, bundleresolver-config,
     http-resolver-config, hubresolver-config, cluster-resolver-config]
   verbs: [get]
-# For external resolvers (see --resolvers).
+# To pin the remote definitions of a PipelineRun, and to call external resolvers.
 - apiGroups: [resolution.tekton.dev]
   resources: [resolutionrequests]
   verbs: [get, create]
+- apiGroups: [resolution.tekton.dev]
+  resources: [resolutionrequests/status]
+  verbs: [patch]
+# Only for dry runs, which pass remote definitions through admission policies.
+- apiGroups: [tekton.dev]
+  resources: [tasks, pipelines, stepactions]
+  verbs: [create]
 # To verify the signatures of resolved Tasks and Pipelines.
 - apiGroups: [tekton.dev]
   resources: [verificationpolicies]

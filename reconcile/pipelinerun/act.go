@@ -62,6 +62,8 @@ func (r *Reconciler) do(ctx context.Context, key types.NamespacedName, o *observ
 		return false, r.cancel(ctx, key, a)
 	case createAssistant:
 		return r.createAssistant(ctx, o, a.Set)
+	case createPin:
+		return o.created(a.Pin.Name, r.createPin(ctx, a.Pin))
 	case shareClaim:
 		return r.shareClaim(ctx, o, a.Claim)
 	case deleteObject:

@@ -59,18 +59,18 @@ func (d *decision) invalidGraph(r *refusal) *refusal {
 }
 
 // rules are those of admission, as this run's configuration has them.
-func (d *decision) rules() validation.Options {
+func (c Config) rules() validation.Options {
 	return validation.Options{
-		Strict: true, Alpha: d.config.Alpha, ParamEnum: d.config.ParamEnum, CEL: d.config.CEL, MaxMatrix: d.config.MaxMatrix,
-		Stable: d.config.Stable, Artifacts: d.config.Artifacts, DisableInlineSpec: d.config.DisableInlineSpec,
-		Defaults: defaulting.Defaults{Timeout: d.config.DefaultTimeout},
+		Strict: true, Alpha: c.Alpha, ParamEnum: c.ParamEnum, CEL: c.CEL, MaxMatrix: c.MaxMatrix,
+		Stable: c.Stable, Artifacts: c.Artifacts, DisableInlineSpec: c.DisableInlineSpec,
+		Defaults: defaulting.Defaults{Timeout: c.DefaultTimeout, Resolver: c.DefaultResolver},
 	}
 }
 
 func (d *decision) checkRun(*crds.PipelineSpec) *refusal {
 	run := *d.Run
 	run.Spec.Params = d.runSpec.Params // result text in them is not a reference
-	if errs := validation.RunningPipelineRun(&run, d.rules()); len(errs) > 0 {
+	if errs := validation.RunningPipelineRun(&run, d.config.rules()); len(errs) > 0 {
 		return invalid("PipelineRun %s can't be Run: %s", d.key(), words(errs))
 	}
 	if n := len(pipelineName(d.Run)); n > reconcile.MaxName {
@@ -83,7 +83,7 @@ func (d *decision) checkSpec(spec *crds.PipelineSpec) *refusal {
 	if isRerun(d.Run) {
 		return nil // the source validated it before substitution
 	}
-	if errs, _ := validation.PipelineSpec(spec, field.NewPath("spec"), d.rules()); len(errs) > 0 {
+	if errs, _ := validation.PipelineSpec(spec, field.NewPath("spec"), d.config.rules()); len(errs) > 0 {
 		return d.badSpec("%s", words(errs))
 	}
 	for _, t := range d.tasks {

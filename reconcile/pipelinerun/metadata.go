@@ -2,12 +2,11 @@ package pipelinerun
 
 import (
 	"cmp"
-	"maps"
 
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"millrace/crds/defaulting"
-	"millrace/reconcile/call"
+	"millrace/reconcile/resolution"
 )
 
 // withMetadata labels a run before the plan's first write, so that tkn also finds
@@ -30,9 +29,7 @@ func (d *decision) withMetadata(p Plan) Plan {
 func (d *decision) fromPipeline() PatchMetadata {
 	patch := PatchMetadata{Labels: map[string]string{}}
 	if d.Pipeline != nil && !d.Run.IsPending() {
-		patch.Labels = call.Missing(d.Pipeline.Labels, d.Run.Labels)
-		patch.Annotations = call.Missing(d.Pipeline.Annotations, d.Run.Annotations)
-		maps.DeleteFunc(patch.Annotations, func(key, _ string) bool { return staysWith(key) })
+		patch.Labels, patch.Annotations = resolution.Inherited(d.Pipeline, d.Run)
 	}
 	if name := d.pipelineLabel(); d.Run.Labels[labelPipeline] != name && len(validation.IsValidLabelValue(name)) == 0 {
 		patch.Labels[labelPipeline] = name

@@ -9,10 +9,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"millrace/crds"
-	"millrace/crds/conversion"
 	"millrace/internal/runs/coschedule"
 	"millrace/reconcile"
-	"millrace/reconcile/variables"
+	"millrace/reconcile/resolution"
 )
 
 // Labels and annotations that tkn, dashboards and Tekton's own tests look for.
@@ -37,15 +36,10 @@ const (
 	annotationClaims = "millrace.dev/pipeline-claims"
 )
 
-// staysWith reports whether an annotation describes only the object that has it.
-func staysWith(annotation string) bool {
-	return annotation == annotationLastApplied || annotation == crds.AnnotationRerunOf || annotation == variables.LiteralsAnnotation || conversion.Keeps(annotation)
-}
-
 // staysWithRun reports whether a run's annotation is withheld from its children.
 // Tekton Chains would skip a child that had its annotations from the start.
 func staysWithRun(annotation string) bool {
-	return staysWith(annotation) || annotation == annotationMessage || crds.IsReservedAnnotation(annotation)
+	return !resolution.IsInheritable(annotation) || annotation == annotationMessage || crds.IsReservedAnnotation(annotation)
 }
 
 // childName is the run of a task, or the one of a combination of its matrix. It is

@@ -12,7 +12,6 @@ import (
 	"millrace/crds"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
-	"millrace/reconcile/resolution"
 )
 
 // observe collects what a plan needs, from the caches where they can be trusted.
@@ -150,41 +149,20 @@ func (r *Reconciler) observePipeline(ctx context.Context, o *observation) (err e
 	if err := r.observeSlot(ctx, o); err != nil || o.Wait != nil {
 		return err
 	}
+	setDefaultResolver(o.Run, o.config)
 	if o.Run.Annotations[crds.AnnotationRerunOf] != "" || isRerun(o.Run) {
 		return r.observeRerun(ctx, o)
 	}
 	if o.Around, err = r.around(ctx, o.Run); err != nil {
 		return err
 	}
-	switch run, ref := o.Run, pipelineRefOf(o.Run); {
-	case ref == nil || run.Spec.PipelineSpec != nil:
-	case ref.Resolver == "" && ref.Name != "":
-		o.Pipeline, o.Lookup.Err, err = r.pipeline(ctx, types.NamespacedName{Namespace: run.Namespace, Name: ref.Name})
-	case ref.Resolver != "" && ref.Name == "" && (run.HasStarted() || !run.IsPending() && !run.IsCancelled()):
-		o.Pipeline, o.Lookup, err = resolution.Lookup(ctx, r.resolutionScope(o), crds.KindPipeline, ref.ResolverRef, r.pipeline)
-	}
-	return err
+	return r.loadPipeline(ctx, o)
 }
 
 // find answers what a plan has asked for.
 func (r *Reconciler) find(ctx context.Context, key types.NamespacedName, o *observation, p Plan) error {
-	for _, name := range p.Tasks {
-		task, none, err := r.task(ctx, beside(key, name))
-		if err != nil {
-			return err
-		}
-		answer := taskAnswer{None: none}
-		if task != nil {
-			answer.Spec = &task.Spec
-		}
-		o.Tasks[name] = answer
-	}
-	for _, pipeline := range p.Pipelines {
-		_, none, err := r.pipeline(ctx, pipeline)
-		if err != nil {
-			return err
-		}
-		o.Nested[pipeline] = none
+	if err := r.loadByName(ctx, o, p); err != nil {
+		return err
 	}
 	for _, name := range p.Results {
 		results, err := r.results(ctx, key, o.kindOf(name), name)

@@ -90,6 +90,8 @@ type Parts struct {
 	Resolution resolution.Hooks
 	// Objects adds PVC cleanup, affinity assistants and takeover from Tekton. Optional.
 	Objects ObjectClient
+	// Pins makes the children of a run use the remote definitions that it resolved. Optional.
+	Pins PinClient
 	// Groups enforces the limits of concurrency groups. Optional.
 	Groups *concurrency.Groups
 }
@@ -129,7 +131,7 @@ func New(config Config, parts Parts) *Reconciler {
 func (r *Reconciler) configNow() Config {
 	c := r.config
 	c.canFetch = r.parts.Resolution.Fetch != nil
-	c.hasObjects = r.parts.Objects != nil
+	c.hasObjects, c.canPin = r.parts.Objects != nil, r.parts.Pins != nil
 	if r.parts.Settings != nil {
 		r.parts.Settings(&c)
 	}

@@ -33,7 +33,7 @@ type observation struct {
 	// Around are the pipelines of the PipelineRuns that this one is within, the next one
 	// first; looked at as long as Pipeline is.
 	Around []types.NamespacedName
-	// Remote has the outcomes of built-in resolvers, by pipeline task.
+	// Remote has the outcomes of resolvers, by pipeline task.
 	Remote map[string]remoteAnswer
 	// Tasks are the Tasks that the pipeline refers to by name, as far as a plan has
 	// asked for them.
@@ -41,6 +41,8 @@ type observation struct {
 	// Nested has an entry for each nested Pipeline that was looked up: nil if it exists,
 	// otherwise the reason it is unavailable.
 	Nested map[types.NamespacedName]error
+	// Awaited are the pending lookups of those Tasks and nested Pipelines.
+	Awaited []resolution.Outcome
 	// Children are the runs whose controller has the run's UID, whatever they are
 	// called; as summaries, which nobody changes, in no order.
 	Children []*child

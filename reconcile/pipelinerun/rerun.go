@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -17,7 +16,9 @@ import (
 	"millrace/crds/defaulting"
 	"millrace/crds/validation"
 	"millrace/internal/runs/coschedule"
+	"millrace/internal/runs/runcopy"
 	"millrace/reconcile/call"
+	"millrace/reconcile/resolution"
 	"millrace/reconcile/variables"
 )
 
@@ -38,6 +39,7 @@ type sourcePipeline struct {
 type snapshot struct {
 	annotations map[string]string
 	claims      []*metav1.PartialObjectMetadata
+	pinned      *resolution.Document // the source's remote Pipeline
 	refusal     *refusal
 }
 
@@ -55,17 +57,15 @@ func origin(run *crds.PipelineRun) (string, types.UID) {
 // observeRerun reads the source, or the pipeline that was copied from it.
 func (r *Reconciler) observeRerun(ctx context.Context, o *observation) (err error) {
 	if isRerun(o.Run) {
-		var stored sourcePipeline
-		o.Lookup.Err = json.Unmarshal([]byte(o.Run.Status.Annotations[annotationPipeline]), &stored)
-		o.Pipeline, o.Lookup.Source, o.Snapshot = &stored.Pipeline, stored.RefSource, nil
-		return nil
+		o.Snapshot = nil
+		return r.loadSourcePipeline(ctx, o)
 	}
 	o.Snapshot = &snapshot{annotations: map[string]string{}}
 	if errs := validation.Annotations(crds.KindPipelineRun, o.Run.Annotations); len(errs) > 0 {
 		o.Snapshot.refusal = invalid("%s", words(errs))
 		return nil
 	}
-	problem, err := r.takeSnapshot(ctx, o.Run, o.Snapshot)
+	problem, err := r.takeSnapshot(ctx, o)
 	if problem != "" {
 		o.Snapshot.refusal = refused(crds.PipelineRunReasonRerunUnavailable, "%s: cannot reuse PipelineRun %q: %s",
 			crds.AnnotationRerunOf, o.Run.Annotations[crds.AnnotationRerunOf], problem)
@@ -76,11 +76,13 @@ func (r *Reconciler) observeRerun(ctx context.Context, o *observation) (err erro
 const rerunAll = "; rerun all tasks instead"
 
 // takeSnapshot reads from the API server: a stale cache would repeat a succeeded task.
-func (r *Reconciler) takeSnapshot(ctx context.Context, run *crds.PipelineRun, s *snapshot) (problem string, err error) {
+func (r *Reconciler) takeSnapshot(ctx context.Context, o *observation) (problem string, err error) {
+	run, s := o.Run, o.Snapshot
 	source, problem, err := r.getSource(ctx, run)
 	if source == nil {
 		return problem, err
 	}
+	setDefaultResolver(source, o.config)
 	if field := differingField(run.Spec, source.Spec); field != "" {
 		return "spec." + field + " differs; copy it unchanged", nil
 	}
@@ -95,6 +97,13 @@ func (r *Reconciler) takeSnapshot(ctx context.Context, run *crds.PipelineRun, s 
 	if problem, err := r.findSourceClaims(ctx, loaded, s); problem != "" || err != nil {
 		return problem, err
 	}
+	if ref := pipelineRefOf(source); ref != nil && ref.Resolver != "" && o.config.canPin {
+		if doc, ok, err := r.resolutionScope(o).ReadPin(ctx, source.UID, crds.KindPipeline, ref.ResolverRef); err != nil {
+			return "", err
+		} else if ok {
+			s.pinned = &doc
+		}
+	}
 	// A child may have been missing because the source was deleted a moment ago.
 	if again, problem, err := r.getSource(ctx, run); again == nil {
 		return problem, err
@@ -104,8 +113,8 @@ func (r *Reconciler) takeSnapshot(ctx context.Context, run *crds.PipelineRun, s 
 
 func (s *snapshot) record(source *crds.PipelineRun, reused reusedChildren) error {
 	stored := sourcePipeline{Pipeline: crds.Pipeline{Spec: *source.Status.PipelineSpec}}
-	stored.Pipeline.Name, stored.Pipeline.Annotations = source.Labels[labelPipeline], maps.Clone(source.Annotations)
-	maps.DeleteFunc(stored.Pipeline.Annotations, func(name, _ string) bool { return !strings.HasPrefix(name, crds.AnnotationConcurrencyPrefix) })
+	stored.Pipeline.Name = source.Labels[labelPipeline]
+	stored.Pipeline.Labels, stored.Pipeline.Annotations = runcopy.Metadata(source)
 	if source.Status.Provenance != nil {
 		stored.RefSource = source.Status.Provenance.RefSource
 	}
@@ -207,6 +216,9 @@ func (d *decision) storeSnapshot() Plan {
 		return d.withMetadata(d.refuse(d.Snapshot.refusal))
 	}
 	p := d.annotate("the rerun copies its source", d.Snapshot.annotations)
+	if doc := d.Snapshot.pinned; doc != nil && len(d.Refused) == 0 { // without a pin, the rerun resolves again
+		p.Actions = slices.Insert(p.Actions, 0, Action(d.pin(pipelineRefOf(d.Run).ResolverRef, *doc)))
+	}
 	for _, claim := range d.Snapshot.claims {
 		// A PVC without owners was orphaned in order to keep it.
 		if owners := claim.OwnerReferences; len(owners) > 0 && !slices.ContainsFunc(owners, func(o metav1.OwnerReference) bool { return o.UID == d.Run.UID }) {

@@ -15,7 +15,7 @@ import (
 	"millrace/reconcile/resolution"
 )
 
-// A remoteRef is a pipeline task's reference to a built-in resolver.
+// A remoteRef is a pipeline task's reference to a resolver.
 type remoteRef struct {
 	task, kind string
 	ref        crds.ResolverRef
@@ -25,6 +25,7 @@ type remoteRef struct {
 type remoteAnswer struct {
 	resolution.Outcome
 
+	Ref  crds.ResolverRef
 	Spec *crds.TaskSpec
 }
 
@@ -37,13 +38,76 @@ func (d *decision) remoteOf(t *task) (remoteRef, bool) {
 	case t.TaskRef != nil && !custom(t.PipelineTask):
 		r = remoteRef{t.Name, crds.KindTask, t.TaskRef.ResolverRef}
 	}
-	return r, d.config.builtin(r.ref.Resolver) && !slices.ContainsFunc(r.ref.Params, func(p crds.Param) bool { return anyString(p.Value, hasVariables) })
+	return r, r.ref.Resolver != "" && d.config.mayResolve(r.ref.Resolver) && !slices.ContainsFunc(r.ref.Params, func(p crds.Param) bool { return anyString(p.Value, hasVariables) })
 }
 
 func (r *Reconciler) resolutionScope(o *observation) *resolution.Scope {
+	rules := o.config.rules()
+	rules.Strict = false // as in admission
 	return &resolution.Scope{
 		Hooks: r.parts.Resolution, Run: o.Run, Owner: owner(o.Run), GetRequest: r.parts.Client.GetRequest,
-		Watched: o.config.Namespace, External: o.config.Resolver, Timeout: o.config.ResolutionTimeout, Now: time.Now(),
+		Watched: o.config.Namespace, External: o.config.Resolver, Timeout: o.config.ResolutionTimeout, Now: time.Now(), Rules: &rules,
+	}
+}
+
+// setDefaultResolver completes spec.pipelineRef in memory, because admission may not have run.
+func setDefaultResolver(run *crds.PipelineRun, c Config) {
+	if ref := run.Spec.PipelineRef; ref != nil && ref.Name == "" && ref.Resolver == "" {
+		ref.Resolver = c.DefaultResolver
+	}
+}
+
+// loadPipeline loads the Pipeline of a run that has not started. The plan reports a spec
+// that has no Pipeline or more than one.
+func (r *Reconciler) loadPipeline(ctx context.Context, o *observation) (err error) {
+	run, scope := o.Run, r.resolutionScope(o)
+	switch ref := pipelineRefOf(run); {
+	case run.Spec.PipelineSpec != nil:
+		embedded := &crds.Pipeline{Spec: *run.Spec.PipelineSpec}
+		_, _, err = resolution.Load(ctx, scope, crds.KindPipeline, resolution.Reference[crds.Pipeline]{Embedded: embedded}, r.pipeline)
+		run.Spec.PipelineSpec = &embedded.Spec
+	case ref == nil, (ref.Name == "") == (ref.Resolver == ""):
+	case ref.Name != "" || resolvesNow(run):
+		from := resolution.Reference[crds.Pipeline]{Name: ref.Name, Remote: ref.ResolverRef, PinnedBy: o.pipelinePinnedBy()}
+		o.Pipeline, o.Lookup, err = resolution.Load(ctx, scope, crds.KindPipeline, from, r.pipeline)
+	}
+	return err
+}
+
+// resolvesNow is false for a run that is pending, or was cancelled before it started.
+func resolvesNow(run *crds.PipelineRun) bool {
+	return run.HasStarted() || !run.IsPending() && !run.IsCancelled()
+}
+
+// loadByName loads the Tasks and nested Pipelines that a plan asks for by name.
+func (r *Reconciler) loadByName(ctx context.Context, o *observation, p Plan) error {
+	scope := r.resolutionScope(o)
+	for _, name := range p.Tasks {
+		task, outcome, err := resolution.Load(ctx, scope, crds.KindTask, resolution.Reference[crds.Task]{Name: name}, r.task)
+		if err != nil {
+			return err
+		}
+		answer := taskAnswer{None: outcome.Err}
+		if task != nil {
+			answer.Spec = &task.Spec
+		}
+		o.Tasks[name] = answer
+		o.await(outcome)
+	}
+	for _, key := range p.Pipelines {
+		_, outcome, err := resolution.Load(ctx, scope, crds.KindPipeline, resolution.Reference[crds.Pipeline]{Name: key.Name}, r.pipeline)
+		if err != nil {
+			return err
+		}
+		o.Nested[key] = outcome.Err
+		o.await(outcome)
+	}
+	return nil
+}
+
+func (o *observation) await(outcome resolution.Outcome) {
+	if outcome.Pending {
+		o.Awaited = append(o.Awaited, outcome)
 	}
 }
 
@@ -72,9 +136,9 @@ func (r *Reconciler) findRemote(ctx context.Context, o *observation, refs []remo
 		switch {
 		case ok:
 		case one.kind == crds.KindPipeline:
-			_, answer.Outcome, err = resolution.Lookup(ctx, scope, one.kind, one.ref, r.pipeline)
+			_, answer.Outcome, err = resolution.Load(ctx, scope, one.kind, resolution.Reference[crds.Pipeline]{Remote: one.ref, PinnedBy: o.pinnedBy()}, r.pipeline)
 		default:
-			task, answer.Outcome, err = resolution.Lookup(ctx, scope, one.kind, one.ref, r.task)
+			task, answer.Outcome, err = resolution.Load(ctx, scope, one.kind, resolution.Reference[crds.Task]{Remote: one.ref, PinnedBy: o.pinnedBy()}, r.task)
 		}
 		if err != nil {
 			return err
@@ -82,6 +146,7 @@ func (r *Reconciler) findRemote(ctx context.Context, o *observation, refs []remo
 		if task != nil {
 			answer.Spec = &task.Spec
 		}
+		answer.Ref = one.ref
 		seen[id], o.Remote[one.task] = answer, answer
 		if before := o.Lookup.Condition; before == nil || before.Status == corev1.ConditionTrue || answer.Rejected != nil {
 			o.Lookup.Condition = cmp.Or(answer.Condition, before)
@@ -90,44 +155,45 @@ func (r *Reconciler) findRemote(ctx context.Context, o *observation, refs []remo
 	return nil
 }
 
-// checkRemote returns the first failed lookup, or else a pending one, if any.
-func (d *decision) checkRemote() (pending resolution.Outcome, r *refusal) {
+// checkRemote returns the first failed lookup, or else the pending ones.
+func (d *decision) checkRemote() (pending []resolution.Outcome, r *refusal) {
+	pending = slices.Clone(d.Awaited)
 	for _, t := range d.tasks {
 		switch answer := d.Remote[t.Name]; {
 		case answer.Rejected != nil:
-			return pending, refused(crds.PipelineRunReasonResourceVerificationFailed, "pipeline task %q: %v", t.Name, answer.Rejected)
+			return nil, refused(crds.PipelineRunReasonResourceVerificationFailed, "pipeline task %q: %v", t.Name, answer.Rejected)
 		case answer.Err != nil && nested(t.PipelineTask):
-			return pending, refused(crds.PipelineRunReasonCouldntGetPipeline, "Pipeline %s can't be Run; it contains child Pipelines that don't exist: pipeline task %q: %v", d.pipelineKey(), t.Name, answer.Err)
+			return nil, refused(crds.PipelineRunReasonCouldntGetPipeline, "Pipeline %s can't be Run; it contains child Pipelines that don't exist: pipeline task %q: %v", d.pipelineKey(), t.Name, answer.Err)
 		case answer.Err != nil:
-			return pending, refused(crds.PipelineRunReasonCouldntGetTask, "Pipeline %s can't be Run; it contains Tasks that don't exist: pipeline task %q: %v", d.pipelineKey(), t.Name, answer.Err)
+			return nil, refused(crds.PipelineRunReasonCouldntGetTask, "Pipeline %s can't be Run; it contains Tasks that don't exist: pipeline task %q: %v", d.pipelineKey(), t.Name, answer.Err)
 		case answer.Pending:
-			pending = answer.Outcome
+			pending = append(pending, answer.Outcome)
 		}
 	}
 	return pending, nil
 }
 
-// awaitResolver waits for a lookup and creates its ResolutionRequest, if it needs one.
-func (d *decision) awaitResolver(reason crds.PipelineRunReason, what string, pending resolution.Outcome) Plan {
+// awaitResolver waits for lookups and creates the ResolutionRequests that they need.
+func (d *decision) awaitResolver(reason crds.PipelineRunReason, what string, pending ...resolution.Outcome) Plan {
 	why := "a resolver fetches the " + what
-	if quiet := pending.Quiet(d.now); quiet > 0 {
+	if quiet := resolution.QuietAll(pending, d.now); quiet > 0 {
 		return Plan{Why: why, Requeue: quiet}
 	}
 	if r := d.answers(); r != nil {
 		return d.refuse(r)
 	}
-	message := fmt.Sprintf("PipelineRun %s awaiting remote resource", d.key())
+	message := resolution.Awaiting(crds.KindPipelineRun, d.Run, pending)
 	if d.waitsFor != "" {
 		message += "; " + d.waitsFor
 	}
 	p := d.write(why, d.set(d.Run.Status, ongoing(reason, message)))
-	switch {
-	case d.waitsFor != "":
+	if d.waitsFor != "" {
 		p.Requeue = d.retry
-	case pending.Create != nil:
-		p.Actions, p.Requeue = append(p.Actions, CreateRequest{pending.Create}), time.Second
-	default:
-		p.Requeue = d.soon()
+		return p
+	}
+	p.Requeue = d.soon()
+	for _, request := range resolution.Requests(pending) {
+		p.Actions, p.Requeue = append(p.Actions, CreateRequest{request}), time.Second
 	}
 	return p
 }

@@ -1,6 +1,7 @@
 package pipelinerun
 
 import (
+	"errors"
 	"maps"
 	"slices"
 
@@ -59,8 +60,8 @@ func (d *decision) start() Plan {
 	}
 	if pending, r := next.checkRemote(); r != nil {
 		return next.refuse(r)
-	} else if pending.Pending {
-		return d.awaitResolver(crds.PipelineRunReasonResolvingTaskRef, "tasks", pending)
+	} else if len(pending) > 0 || len(d.Refused) > 0 { // only a request or a pin can have been refused
+		return d.awaitResolver(crds.PipelineRunReasonResolvingTaskRef, "tasks", pending...)
 	}
 	if r := next.checkTasks(); r != nil {
 		return next.refuse(r)
@@ -70,7 +71,7 @@ func (d *decision) start() Plan {
 	}
 	p := next.follow()
 	p.Why = "the run has not started"
-	p.Actions = append([]Action{PatchStatus{begun.Status}}, p.Actions...)
+	p.Actions = slices.Concat(next.pins(), []Action{PatchStatus{begun.Status}}, p.Actions)
 	return p
 }
 
@@ -107,8 +108,12 @@ func (d *decision) source() (*crds.PipelineSpec, *refusal) {
 	pr, ref := d.Run, d.Run.Spec.PipelineRef
 	_, wrong := reachable(pr, d.config)
 	switch {
+	case d.Lookup.Rejected != nil:
+		return nil, refused(crds.PipelineRunReasonResourceVerificationFailed, "%v", d.Lookup.Rejected)
+	case errors.Is(d.Lookup.Err, resolution.ErrInvalid):
+		return nil, invalid("Failed dryRunValidation for PipelineRun %s: %v", pr.Name, d.Lookup.Err)
 	case isRerun(pr) && d.Lookup.Err != nil:
-		return nil, d.unresolved("status.annotations[%s] was modified: %v; create the rerun again", annotationPipeline, d.Lookup.Err)
+		return nil, d.unresolved("%v", d.Lookup.Err)
 	case isRerun(pr):
 		return &d.Pipeline.Spec, nil
 	case ref == nil && pr.Spec.PipelineSpec == nil:
@@ -125,8 +130,6 @@ func (d *decision) source() (*crds.PipelineSpec, *refusal) {
 		return nil, invalid("spec.pipelineRef.params requires a resolver; set pipelineRef.resolver, or move pipeline params to spec.params")
 	case ref.Resolver == "" && ref.Name == "":
 		return nil, d.unresolved("PipelineRun %s not providing PipelineRef or PipelineSpec: spec.pipelineRef has no name", pr.Name)
-	case d.Lookup.Rejected != nil:
-		return nil, refused(crds.PipelineRunReasonResourceVerificationFailed, "%v", d.Lookup.Rejected)
 	case d.Lookup.Err != nil:
 		return nil, d.unresolved("error when listing pipelines for pipelineRun %s: %v", pr.Name, d.Lookup.Err)
 	case d.Pipeline == nil:
@@ -143,7 +146,7 @@ func (d *decision) unresolved(format string, args ...any) *refusal {
 }
 
 // lookups plans to read the referenced Tasks and Pipelines that have not been read.
-// They are needed once, for validation; each child reads its own.
+// They are needed once, for validation and to pin the remote ones.
 func (d *decision) lookups() Plan {
 	p := Plan{Why: "the pipeline refers to Tasks or Pipelines"}
 	tasks, pipelines := map[string]bool{}, map[types.NamespacedName]bool{}

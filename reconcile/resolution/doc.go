@@ -1,9 +1,16 @@
-// Package resolution turns resolver references into Tasks, Pipelines and StepActions.
-// Every resolved object passes through [Lookup]:
+// Package resolution turns references into Tasks, Pipelines and StepActions. Every
+// definition reaches a run through [Load]:
 //
-//	cluster ─────────────────▶ cache or API server ─┐
-//	git, bundles, http, hub ─▶ Hooks.Fetch ─────────┼─▶ convert, default ─▶ Hooks.Verify
-//	external ────────────────▶ ResolutionRequest ───┘
+//	embedded in the run ────────────────────────────────────────────┐
+//	by name ─────────────────▶ cache or API server ─────────────────┼─▶ defaults
+//	pinned by a PipelineRun ─▶ ResolutionRequest ───┐               │      │ if remote
+//	cluster ─────────────────▶ cache or API server ─┼─▶ convert, ───┘      ▼
+//	git, bundles, http, hub ─▶ Hooks.Fetch ─────────┤   decode strictly  validation
+//	external ────────────────▶ ResolutionRequest ───┘                    Hooks.Verify
+//	                                                                     Hooks.Admit
+//
+// The reconciler then validates the definition against the run, and copies the metadata
+// that [Inherited] returns.
 //
 // What it promises:
 //

@@ -13,7 +13,7 @@ import (
 	"millrace/crds"
 )
 
-// Hooks connect [Lookup] to the rest of the controller. Each may be nil. An error
+// Hooks connect [Load] to the rest of the controller. Each may be nil. An error
 // that a hook returns is transient, and the reconcile is retried.
 type Hooks struct {
 	// Fetch implements the resolvers for which IsRemote is true. It must not wait for
@@ -23,6 +23,9 @@ type Hooks struct {
 	ClusterPolicy func(context.Context) (ClusterPolicy, error)
 	// Verify checks every Task and Pipeline that any resolver delivers.
 	Verify func(context.Context, Document) (Verdict, error)
+	// Admit applies the cluster's admission policies to a remote definition. It returns
+	// the spec if a policy changed it. The error of a denial wraps ErrInvalid.
+	Admit func(ctx context.Context, q Query, metadata metav1.ObjectMeta, spec []byte) ([]byte, Outcome, error)
 	// Checksum returns the SHA-256 digest that the cluster resolver reports for a JSON
 	// document. Its errors fail the run. Default: the digest that Source computes.
 	Checksum func(raw []byte) ([]byte, error)

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/crds/validation"
 )
 
 // maxRunBytes limits the JSON of all objects that one run resolves.
@@ -30,6 +31,9 @@ type Scope struct {
 	GetRequest func(context.Context, types.NamespacedName) (*crds.ResolutionRequest, error)
 	Timeout    time.Duration // of one resolution; default: one minute
 	Now        time.Time
+	// Rules are the cluster's validation options and defaults. Default: Tekton's defaults,
+	// and no validation.
+	Rules *validation.Options
 
 	bytes int
 }
@@ -41,55 +45,65 @@ type Outcome struct {
 	Source *crds.RefSource
 	Err    error // permanent
 
+	// Document is what a resolver delivered, and Pinned is set if it came from a pin.
+	Document *Document
+	Pinned   bool
+
 	Pending bool
 	// Create is the ResolutionRequest that a pending lookup still needs.
 	Create *crds.ResolutionRequest
 	// Started is set while a built-in resolver is fetching.
 	Started time.Time
+	// Poll is set while a new run waits for a missing object. It is the time until the next read.
+	Poll time.Duration
+	// Obstacle is the error that a pending lookup is retrying, for the run's condition.
+	Obstacle error
 }
 
 // Quiet returns how much longer a pending run should wait without updating its status.
 // Most fetches complete in that time and so cost no write.
 func (o Outcome) Quiet(now time.Time) time.Duration {
-	return max(0, o.Started.Add(5*time.Second).Sub(now))
+	return max(o.Poll, o.Started.Add(5*time.Second).Sub(now))
+}
+
+// Awaiting returns the condition message of a run that waits for pending lookups.
+func Awaiting(kind string, run metav1.Object, pending []Outcome) string {
+	message := fmt.Sprintf("%s %s/%s awaiting remote resource", kind, run.GetNamespace(), run.GetName())
+	for _, out := range pending {
+		if out.Obstacle != nil {
+			return message + "; retrying: " + out.Obstacle.Error()
+		}
+	}
+	return message
+}
+
+// Requests returns the distinct ResolutionRequests that pending lookups still need.
+func Requests(pending []Outcome) []*crds.ResolutionRequest {
+	var requests []*crds.ResolutionRequest
+	seen := map[string]bool{}
+	for _, out := range pending {
+		if request := out.Create; request != nil && !seen[request.Name] {
+			seen[request.Name] = true
+			requests = append(requests, request)
+		}
+	}
+	return requests
+}
+
+// QuietAll returns the shortest Quiet of pending lookups.
+func QuietAll(pending []Outcome, now time.Time) time.Duration {
+	var shortest time.Duration
+	for i, out := range pending {
+		if quiet := out.Quiet(now); i == 0 || quiet < shortest {
+			shortest = quiet
+		}
+	}
+	return shortest
 }
 
 // Finder reads an object from the cluster. It returns the object, a permanent reason
 // why there is none, or a transient error.
 type Finder[T any] func(context.Context, types.NamespacedName) (object *T, none, err error)
-
-// Lookup resolves ref to a Task, Pipeline or StepAction and verifies it. The object is
-// nil if the outcome is pending, failed or rejected. A returned error is transient.
-func Lookup[T any](ctx context.Context, s *Scope, kind string, ref crds.ResolverRef, find Finder[T]) (*T, Outcome, error) {
-	var data []byte
-	var out Outcome
-	var err error
-	switch {
-	case s.bytes > maxRunBytes:
-		out.Err = fmt.Errorf("the run's resolved objects exceed %d MiB: use fewer or smaller ones", maxRunBytes>>20)
-	case ref.Resolver == ClusterResolver:
-		data, out, err = fromCluster(ctx, s, kind, ref, find)
-	case s.External != nil && s.External(ref.Resolver):
-		data, out, err = s.fromRequest(ctx, ref)
-	case s.Fetch != nil && IsRemote(ref.Resolver):
-		data, out, err = s.Fetch(ctx, Query{Run: s.Run, Kind: kind, Ref: ref, Timeout: cmp.Or(s.Timeout, time.Minute)})
-	default:
-		out.Err = fmt.Errorf("resolver %.63q is not enabled: add it to --resolvers, or apply the %s to the cluster and refer to it by name", ref.Resolver, kind)
-	}
-	if err != nil || out.Pending || out.Err != nil {
-		return nil, out, err
-	}
-	var object *T
-	object, data, out.Err = decode[T](data, kind)
-	s.bytes += len(data)
-	if object != nil && s.Verify != nil && kind != crds.KindStepAction {
-		out.Verdict, err = s.Verify(ctx, Document{Namespace: s.Run.GetNamespace(), Kind: kind, Raw: data, Source: out.Source})
-	}
-	if err != nil || out.Rejected != nil {
-		return nil, out, err
-	}
-	return object, out, nil
-}
 
 // fromRequest reads the run's ResolutionRequest from the API server.
 func (s *Scope) fromRequest(ctx context.Context, ref crds.ResolverRef) ([]byte, Outcome, error) {
@@ -118,7 +132,7 @@ func fromCluster[T any](ctx context.Context, s *Scope, kind string, ref crds.Res
 	key, invalid := Cluster(ref, kind, cmp.Or(policy.DefaultNamespace, s.Run.GetNamespace()))
 	var object *T
 	if out.Err = cmp.Or(invalid, policy.check(key), Within(s.Watched, key)); out.Err == nil {
-		object, out.Err, err = find(ctx, key)
+		object, out, err = fromName(ctx, s, key, find)
 	}
 	if object == nil {
 		return nil, out, err

@@ -93,9 +93,9 @@ func TestBadDocumentsAreRejectedWithoutQuotes(t *testing.T) {
 	for document, want := range map[string]string{
 		"canary":                         "not return a Kubernetes object",
 		"a: *canary":                     "invalid YAML",
-		"a: b\nc: canary: d":             "check line 2",
+		"a: b\nc: canary: d":             "line 2",
 		"{apiVersion: v1, kind: canary}": "outside the group",
-		"a: &a [*a]":                     "use fewer aliases",
+		"a: &a [*a]":                     "inside its own anchor",
 		"a: &a " + strings.Repeat("x", 10_000) + "\nb: [" + strings.Repeat("*a,", 500) + "]": "use fewer aliases",
 	} {
 		if _, out := lookup(t, scopeWith(document), "http"); !strings.Contains(fmt.Sprint(out.Err), want) || strings.Contains(fmt.Sprint(out.Err), "canary") {

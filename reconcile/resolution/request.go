@@ -75,7 +75,11 @@ func Read[T any](request *crds.ResolutionRequest, kind string, now time.Time) (*
 		return nil, nil, err
 	}
 	object, _, err := decode[T](data, kind)
-	return object, sourceOf(request.Status), err
+	if err != nil {
+		return nil, sourceOf(request.Status), err
+	}
+	new(Scope).setDefaults(object)
+	return object, sourceOf(request.Status), nil
 }
 
 // answer accepts data without a condition, which is what Tekton's resolvers write.

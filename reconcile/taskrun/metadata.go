@@ -3,16 +3,8 @@ package taskrun
 import (
 	"maps"
 
-	"millrace/crds/conversion"
-	"millrace/reconcile/call"
-	"millrace/reconcile/variables"
+	"millrace/reconcile/resolution"
 )
-
-// staysWith reports whether an annotation describes only the object it is on, and
-// so is not propagated from a Task to its run or from a run to its pod.
-func staysWith(annotation string) bool {
-	return annotation == annotationLastApplied || annotation == variables.LiteralsAnnotation || conversion.Keeps(annotation)
-}
 
 // inheritedMetadata returns the labels and annotations that a run takes from its
 // Task, or nil if it has them all. The run's own values take precedence.
@@ -20,15 +12,13 @@ func (d decision) inheritedMetadata() *PatchMetadata {
 	if d.Task == nil {
 		return nil
 	}
-	labels := call.Missing(d.Task.Labels, d.Run.Labels)
+	labels, annotations := resolution.Inherited(d.Task, d.Run)
 	if d.Run.Labels[labelTask] != d.Task.Name {
 		labels[labelTask] = d.Task.Name
 	}
 	if _, inherited := labels[labelManagedBy]; inherited {
 		labels[labelManagedBy] = d.config.managedByLabel() // Helm may manage the Task, but not its runs
 	}
-	annotations := call.Missing(d.Task.Annotations, d.Run.Annotations)
-	maps.DeleteFunc(annotations, func(key, _ string) bool { return staysWith(key) })
 	if len(labels) == 0 && len(annotations) == 0 {
 		return nil
 	}
@@ -65,7 +55,7 @@ func (b blueprint) podLabels() map[string]string {
 func (b blueprint) podAnnotations() map[string]string {
 	annotations := map[string]string{}
 	for key, value := range b.run.Annotations {
-		if !staysWith(key) && key != labelManagedBy && key != annotationReady {
+		if resolution.IsInheritable(key) && key != labelManagedBy && key != annotationReady {
 			annotations[key] = value
 		}
 	}

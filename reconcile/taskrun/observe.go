@@ -167,21 +167,22 @@ func (r *Reconciler) observeTask(ctx context.Context, o *observation) error {
 	if run.Status.TaskSpec != nil || run.IsDone() {
 		return nil
 	}
-	ref, refused := source(run, o.config)
+	if ref := run.Spec.TaskRef; ref != nil && ref.Name == "" && ref.Resolver == "" { // admission may not have run
+		ref.Resolver = o.config.DefaultResolver
+	}
+	_, refused := source(run, o.config)
 	if refused != nil || o.Pod == nil && (run.IsPending() && !run.HasStarted() || run.IsCancelled()) {
 		return nil //nolint:nilerr // the plan reports it, or needs no Task
 	}
 	scope := r.resolutionScope(o)
-	var err error
-	switch {
-	case run.Spec.TaskRef == nil:
-	case run.Spec.TaskRef.Resolver == "":
-		o.Task, o.Lookup.Err, err = r.task(ctx, ref)
-	default:
-		o.Task, o.Lookup, err = resolution.Lookup(ctx, scope, crds.KindTask, resolverRef(run), r.task)
-	}
-	if err != nil || taskSpec(run, o.Task) == nil {
+	task, outcome, err := resolution.Load(ctx, scope, crds.KindTask, taskReference(run), r.task)
+	if o.Lookup = outcome; task == nil {
 		return err
+	}
+	if run.Spec.TaskRef == nil {
+		run.Spec.TaskSpec = &task.Spec
+	} else {
+		o.Task = task
 	}
 	return r.observeActions(ctx, o, scope)
 }
@@ -189,11 +190,11 @@ func (r *Reconciler) observeTask(ctx context.Context, o *observation) error {
 func (r *Reconciler) observeActions(ctx context.Context, o *observation, scope *resolution.Scope) error {
 	o.Actions = map[string]actionAnswer{}
 	for _, name := range actionNames(taskSpec(o.Run, o.Task)) {
-		action, none, err := r.stepAction(ctx, types.NamespacedName{Namespace: o.Run.Namespace, Name: name})
+		action, outcome, err := resolution.Load(ctx, scope, crds.KindStepAction, resolution.Reference[crds.StepAction]{Name: name}, r.stepAction)
 		if err != nil {
 			return err
 		}
-		o.Actions[name] = actionAnswer{action, resolution.Outcome{Err: none}}
+		o.Actions[name] = actionAnswer{action, outcome}
 	}
 	return r.observeRemoteActions(ctx, o, scope)
 }

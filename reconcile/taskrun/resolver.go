@@ -3,9 +3,10 @@ package taskrun
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
 	"millrace/crds/validation"
@@ -19,10 +20,25 @@ func (c Config) mayFetch(resolver string) bool {
 }
 
 func (r *Reconciler) resolutionScope(o *observation) *resolution.Scope {
+	rules := o.config.options()
+	rules.Artifacts, rules.Defaults.Resolver = o.config.Artifacts, o.config.DefaultResolver
 	return &resolution.Scope{
 		Hooks: r.parts.Resolution, Run: o.Run, Owner: owner(o.Run), GetRequest: r.parts.Client.GetRequest,
-		Watched: o.config.Namespace, External: o.config.Resolver, Timeout: o.config.ResolutionTimeout, Now: time.Now(),
+		Watched: o.config.Namespace, External: o.config.Resolver, Timeout: o.config.ResolutionTimeout, Now: time.Now(), Rules: &rules,
 	}
+}
+
+// taskReference returns where the Task of a run is. The child of a PipelineRun uses the
+// remote Task that its parent pinned.
+func taskReference(run *crds.TaskRun) resolution.Reference[crds.Task] {
+	if run.Spec.TaskRef == nil {
+		return resolution.Reference[crds.Task]{Embedded: &crds.Task{Spec: *run.Spec.TaskSpec}}
+	}
+	ref := resolution.Reference[crds.Task]{Name: run.Spec.TaskRef.Name, Remote: resolverRef(run)}
+	if parent := metav1.GetControllerOfNoCopy(run); parent != nil && parent.Kind == crds.KindPipelineRun {
+		ref.PinnedBy = parent.UID
+	}
+	return ref
 }
 
 // resolverRef returns the run's resolver reference with params and context replaced.
@@ -110,17 +126,13 @@ func (d decision) awaitResolver(reason crds.TaskRunReason, what string, pending 
 	if d.Refused != nil {
 		return d.refusedPod(d.Run.Status)
 	}
-	p := Plan{Why: "a resolver fetches the " + what, Requeue: pending[0].Quiet(d.now)}
+	p := Plan{Why: "a resolver fetches the " + what, Requeue: resolution.QuietAll(pending, d.now)}
 	if p.Requeue == 0 {
-		p = d.write(p.Why, d.set(d.Run.Status, ongoing(reason, fmt.Sprintf("TaskRun %s/%s awaiting remote resource", d.Run.Namespace, d.Run.Name))))
+		p = d.write(p.Why, d.set(d.Run.Status, ongoing(reason, resolution.Awaiting(crds.KindTaskRun, d.Run, pending))))
 		p.Requeue = d.soon()
 	}
-	created := map[string]bool{}
-	for _, outcome := range pending {
-		if request := outcome.Create; request != nil && !created[request.Name] {
-			created[request.Name] = true
-			p.Actions, p.Requeue = append(p.Actions, CreateRequest{request}), time.Second
-		}
+	for _, request := range resolution.Requests(pending) {
+		p.Actions, p.Requeue = append(p.Actions, CreateRequest{request}), time.Second
 	}
 	return p
 }

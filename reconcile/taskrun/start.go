@@ -12,6 +12,7 @@ import (
 	"millrace/reconcile"
 	"millrace/reconcile/call"
 	"millrace/reconcile/frozen"
+	"millrace/reconcile/resolution"
 )
 
 // withoutPod starts the attempt, or starts it again if its pod vanished before a
@@ -36,6 +37,8 @@ func (d decision) withoutPod() Plan {
 		return d.awaitResolver(crds.TaskRunReasonResolvingTaskRef, "task", d.Lookup)
 	case d.Lookup.Rejected != nil:
 		refused = &refusal{crds.TaskRunReasonResourceVerificationFailed, d.Lookup.Rejected.Error()}
+	case errors.Is(d.Lookup.Err, resolution.ErrInvalid):
+		refused = &refusal{crds.TaskRunReasonTaskFailedValidation, d.Lookup.Err.Error()}
 	case d.Lookup.Err != nil:
 		refused = unresolved("error when listing tasks for taskRun %s: %v", d.Run.Name, d.Lookup.Err)
 	}
@@ -61,7 +64,11 @@ func (d decision) missingAction() *refusal {
 			continue
 		}
 		if none := d.Actions[actionKey(step, i)].Err; none != nil {
-			return unresolved("failed to resolve step ref for step %q (index %d): %v", stepName(step, i), i, none)
+			refused := unresolved("failed to resolve step ref for step %q (index %d): %v", stepName(step, i), i, none)
+			if errors.Is(none, resolution.ErrInvalid) {
+				refused.reason = crds.TaskRunReasonTaskFailedValidation
+			}
+			return refused
 		}
 	}
 	return nil

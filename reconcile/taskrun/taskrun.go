@@ -110,6 +110,8 @@ type Config struct {
 	// Resolver selects the external resolvers, which are called through a
 	// ResolutionRequest even if one of that name is built in. Default: none.
 	Resolver func(name string) bool
+	// DefaultResolver is for references without a name or a resolver: default-resolver-type.
+	DefaultResolver string
 	// ResolutionTimeout limits the resolution of one reference. Default: one minute.
 	ResolutionTimeout time.Duration
 	// canFetch is set if Parts.Resolution has the built-in remote resolvers.

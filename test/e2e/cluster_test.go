@@ -27,7 +27,7 @@ func newSpace(t *testing.T) space {
 	if os.Getenv("KUBECONFIG") == "" {
 		t.Fatal("KUBECONFIG is not set: these tests need a cluster with Millrace (make test brings one up)")
 	}
-	s := space{t, "e2e-" + strings.ToLower(strings.ReplaceAll(t.Name(), "_", "-"))}
+	s := space{t, "e2e-" + strings.ToLower(strings.NewReplacer("_", "-", "/", "-").Replace(t.Name()))}
 	if len(s.ns) > 63 {
 		s.ns = strings.TrimRight(s.ns[:63], "-")
 	}

@@ -57,7 +57,7 @@ cluster() {
 install() {
   make image PLATFORM="linux/$(go env GOARCH)"
   # The image server of the cluster stands in for every registry.
-  install_millrace "$(devcluster/load-image.sh .build/image)" REGISTRY_MIRROR=http://10.99.0.1:5000 RESOLVER_ALLOWED_HOSTS=10.99.0.1
+  install_millrace "$(devcluster/load-image.sh .build/image)" REGISTRY_MIRROR=http://10.99.0.1:5000 RESOLVER_ALLOWED_HOSTS=10.99.0.1 RESOLVERS=external
 }
 
 # alpha tells whether a pipeline in a pipeline is let in.

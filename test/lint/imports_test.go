@@ -48,7 +48,7 @@ var table = map[string][]string{
 	// 4
 	"reconcile/call":           {"reconcile", "crds"},
 	"reconcile/frozen":         {},
-	"reconcile/resolution":     {"crds/conversion", "crds/defaulting", "crds"},
+	"reconcile/resolution":     {"internal/yamlread", "reconcile/variables", "crds/validation", "crds/conversion", "crds/defaulting", "crds"},
 	"reconcile/variables":      {"internal/testing/intime", "crds/defaulting", "crds/expression", "crds/reference", "crds"},
 	"reconcile/internal/shell": {"reconcile", "reconcile/call", "crds"},
 	// The built-in resolvers.
@@ -60,10 +60,11 @@ var table = map[string][]string{
 	// Optional features of runs.
 	"internal/runs/coschedule":  {"reconcile/call", "crds/defaulting", "crds"},
 	"internal/runs/concurrency": {"reconcile", "reconcile/call", "reconcile/variables", "crds/validation", "crds", "indexer", "fifo", "wire"},
-	"internal/cli/rerun":        {"internal/cli/terminal", "internal/runs/concurrency", "reconcile/call", "crds"},
+	"internal/runs/runcopy":     {"internal/runs/concurrency"},
+	"internal/cli/rerun":        {"internal/cli/terminal", "internal/runs/runcopy", "reconcile/call", "crds"},
 	// 5
 	"reconcile/taskrun":     {"internal/runs/concurrency", "internal/runs/coschedule", "internal/resolver/egress", "internal/resolver/registry", "reconcile/internal/shell", "internal/testing/intime", "internal/testing/verdicts", "reconcile", "crds/conversion", "reconcile/call", "reconcile/frozen", "reconcile/resolution", "reconcile/variables", "crds/expression", "workqueue", "indexer", "fifo", "wire", "crds/validation", "crds/defaulting", "crds/graph", "crds/reference", "crds"},
-	"reconcile/pipelinerun": {"internal/runs/concurrency", "internal/runs/coschedule", "reconcile/internal/shell", "internal/testing/verdicts", "reconcile", "crds/conversion", "reconcile/call", "reconcile/frozen", "reconcile/resolution", "reconcile/variables", "crds/expression", "workqueue", "indexer", "fifo", "wire", "crds/validation", "crds/defaulting", "crds/graph", "crds/reference", "crds"},
+	"reconcile/pipelinerun": {"internal/runs/runcopy", "internal/runs/concurrency", "internal/runs/coschedule", "reconcile/internal/shell", "internal/testing/verdicts", "reconcile", "crds/conversion", "reconcile/call", "reconcile/frozen", "reconcile/resolution", "reconcile/variables", "crds/expression", "workqueue", "indexer", "fifo", "wire", "crds/validation", "crds/defaulting", "crds/graph", "crds/reference", "crds"},
 	// The webhook's rules are pure, and so is the plan for its certificate.
 	"webhook":             {"webhook/certificate", "reconcile/variables", "crds/conversion", "crds/defaulting", "crds/validation", "crds"}, // certificate, in a test
 	"webhook/certificate": {},
@@ -80,7 +81,7 @@ var table = map[string][]string{
 	"internal/cli/man":            {},
 	"internal/testing/chaintest":  {"reflector", "fifo", "transform", "indexer", "predicate", "handler", "workqueue", "reconcile", "wire", "crds", "internal/inspect", "internal/testing/simulation/apiserver"},
 	"internal/testing/cgroup":     {},
-	"test/e2e":                    {"internal/testing/remotes", "internal/testing/audit", "internal/testing/cgroup"},
+	"test/e2e":                    {"internal/trust", "internal/testing/remotes", "internal/testing/audit", "internal/testing/cgroup"},
 	"test/e2efaults":              {"crds", "internal/testing/faultproxy", "internal/testing/simulation", "internal/testing/simulation/apiserver"},
 	"internal/testing/faultproxy": {"internal/testing/simulation", "internal/testing/simulation/apiserver"},
 	"internal/guard":              {},
@@ -95,6 +96,7 @@ var table = map[string][]string{
 	"test/operate":                {"crds", "internal/testing/audit", "internal/testing/cgroup"},
 	"test/oracle":                 {"indexer", "reflector", "fifo", "transform", "wire", "workqueue"},
 	"test/scale":                  {"internal/testing/audit"},
+	"internal/dryrun":             {"reconcile/resolution", "reconcile/call", "crds"},
 	"internal/trust":              {"reconcile/resolution", "crds/defaulting", "crds"},
 	"internal/settings":           {"internal/yamlread", "internal/runs/coschedule", "internal/trust", "internal/config/option", "reconcile/taskrun", "reconcile/pipelinerun", "crds", "transform"},
 	"internal/cli/terminal":       {},
@@ -123,7 +125,7 @@ var table = map[string][]string{
 	"internal/leader":       {"internal/config", "internal/testing/race", "reconcile", "shard"},
 
 	"internal/manager/events": {"reconcile/call"},
-	"internal/manager": {"internal/runs/cloudevents", "internal/runs/prune", "internal/manager/events", "reconcile/call", "internal/resolver", "internal/resolver/egress", "reconcile/resolution", "internal/config", "internal/guard", "internal/inspect", "internal/leader", "internal/metrics", "internal/runs", "internal/settings", "internal/tracing",
+	"internal/manager": {"internal/dryrun", "internal/runs/cloudevents", "internal/runs/prune", "internal/manager/events", "reconcile/call", "internal/resolver", "internal/resolver/egress", "reconcile/resolution", "internal/config", "internal/guard", "internal/inspect", "internal/leader", "internal/metrics", "internal/runs", "internal/settings", "internal/tracing",
 		"crds", "crds/defaulting", "crds/validation", "fifo", "handler", "indexer", "reconcile", "reconcile/pipelinerun", "reconcile/taskrun", "reflector", "shard", "transform", "webhook", "webhook/certificate", "wire", "workqueue"},
 	"internal/cli": {"internal/cli/rerun", "internal/cli/lint", "internal/cli/preflight", "internal/runs/prune", "internal/cli/complete", "internal/cli/logs", "internal/cli/man", "internal/cli/why", "internal/config", "internal/config/option", "internal/leader", "internal/manager", "internal/settings",
 		"internal/inspect", "internal/runs", "internal/testing/simulation/apiserver", "crds", "fifo", "handler", "indexer", "reconcile", "reflector", "wire", "workqueue"}, // this line: in tests

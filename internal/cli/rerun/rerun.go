@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"regexp"
 	"strings"
 	"time"
@@ -20,16 +19,11 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/cli/terminal"
-	"millrace/internal/runs/concurrency"
+	"millrace/internal/runs/runcopy"
 	"millrace/reconcile/call"
 )
 
-var (
-	rerunSuffix = regexp.MustCompile(`-r-[a-z0-9]{5}$`)
-	// perRun matches the labels and annotations in which tools keep state about one run.
-	perRun = regexp.MustCompile(`^((chains|results|pipelinesascode)\.tekton\.dev/|kubectl\.kubernetes\.io/|pruner\.tekton\.dev/historyLimitCheckProcessed$|` +
-		`tekton\.dev/pipelinerunSpanContext$|millrace\.dev/(status-message|rerun-of)$)`)
-)
+var rerunSuffix = regexp.MustCompile(`-r-[a-z0-9]{5}$`)
 
 // Create creates the copy and returns its key. With failed, the copy reuses succeeded tasks.
 func Create(ctx context.Context, api rest.Interface, key types.NamespacedName, failed bool) (types.NamespacedName, error) {
@@ -59,11 +53,7 @@ func copyOf(source *crds.PipelineRun, failed bool) *crds.PipelineRun {
 	run.Spec.Status = ""
 	base := rerunSuffix.ReplaceAllString(source.Name, "")
 	run.GenerateName = strings.TrimRight(base[:min(len(base), 55)], ".-") + "-r-" // 63 with the generated suffix
-	run.Labels, run.Annotations = maps.Clone(source.Labels), maps.Clone(source.Annotations)
-	for _, metadata := range []map[string]string{run.Labels, run.Annotations} {
-		maps.DeleteFunc(metadata, func(name, _ string) bool { return perRun.MatchString(name) })
-	}
-	concurrency.Strip(run.Labels, run.Annotations)
+	run.Labels, run.Annotations = runcopy.Metadata(source)
 	if failed {
 		metav1.SetMetaDataAnnotation(&run.ObjectMeta, crds.AnnotationRerunOf, source.Name)
 	}

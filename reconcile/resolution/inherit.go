@@ -1,0 +1,38 @@
+package resolution
+
+import (
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/crds"
+	"millrace/crds/conversion"
+	"millrace/reconcile/variables"
+)
+
+// Inherited returns the labels and annotations that a run takes from its definition and
+// does not have yet. The run's own values take precedence.
+func Inherited(definition, run metav1.Object) (labels, annotations map[string]string) {
+	labels, annotations = map[string]string{}, map[string]string{}
+	for name, value := range definition.GetLabels() {
+		if _, own := run.GetLabels()[name]; !own {
+			labels[name] = value
+		}
+	}
+	for name, value := range definition.GetAnnotations() {
+		if _, own := run.GetAnnotations()[name]; !own && IsInheritable(name) {
+			annotations[name] = value
+		}
+	}
+	return labels, annotations
+}
+
+// IsInheritable reports whether an annotation passes from a definition to its run, and
+// from a run to its children and pods. The others describe only the object they are on.
+func IsInheritable(annotation string) bool {
+	switch annotation {
+	case corev1.LastAppliedConfigAnnotation, crds.AnnotationRerunOf, variables.LiteralsAnnotation:
+		return false
+	default:
+		return !conversion.Keeps(annotation)
+	}
+}

@@ -1,0 +1,94 @@
+package resolution
+
+import (
+	"bytes"
+	"compress/gzip"
+	"context"
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"io"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+)
+
+// A pin is a ResolutionRequest in which a PipelineRun stores a document that it resolved.
+// Its children and reruns read the pin, so they use the same version after the source has
+// changed or the controller has restarted.
+//
+// The document and its source are in the status, which users cannot write. Otherwise a
+// user could forge provenance, or choose which VerificationPolicy applies.
+
+// pinResolver is the resolver label of a pin. No resolver controller selects it.
+const pinResolver = "millrace-pin"
+
+// pinName derives a name from the run's UID, so a recreated run has its own pins.
+func pinName(run types.UID, kind string, ref crds.ResolverRef) string {
+	id, err := json.Marshal([]any{run, kind, ref})
+	if err != nil {
+		panic(err) // the values are strings
+	}
+	sum := sha256.Sum256(id)
+	return fmt.Sprintf("pin-%x", sum[:16])
+}
+
+// NewPin returns the pin in which owner stores the document that ref resolved to.
+func NewPin(owner metav1.OwnerReference, ref crds.ResolverRef, doc Document, now metav1.Time) *crds.ResolutionRequest {
+	var compressed bytes.Buffer
+	w := gzip.NewWriter(&compressed)
+	_, _ = w.Write(doc.Raw) // writing to a buffer cannot fail
+	_ = w.Close()
+
+	pin := Request(doc.Namespace, owner.Name, owner, ref)
+	pin.Name, pin.Labels[crds.LabelResolver] = pinName(owner.UID, doc.Kind, ref), pinResolver
+	pin.Status = crds.ResolutionRequestStatus{
+		Conditions: crds.Conditions{{Type: crds.ConditionSucceeded, Status: corev1.ConditionTrue, LastTransitionTime: now}},
+		Data:       base64.StdEncoding.EncodeToString(compressed.Bytes()),
+		RefSource:  doc.Source,
+	}
+	return pin
+}
+
+// ReadPin returns the document that a PipelineRun pinned for ref, and whether there is one.
+func (s *Scope) ReadPin(ctx context.Context, run types.UID, kind string, ref crds.ResolverRef) (Document, bool, error) {
+	data, out, err := s.fromPin(ctx, run, kind, ref)
+	return Document{Namespace: s.Run.GetNamespace(), Kind: kind, Raw: data, Source: out.Source}, out.Pinned && out.Err == nil, err
+}
+
+// fromPin reads a pin from the API server. The outcome is not Pinned if there is none.
+func (s *Scope) fromPin(ctx context.Context, run types.UID, kind string, ref crds.ResolverRef) ([]byte, Outcome, error) {
+	if run == "" {
+		return nil, Outcome{}, nil
+	}
+	pin, err := s.GetRequest(ctx, types.NamespacedName{Namespace: s.Run.GetNamespace(), Name: pinName(run, kind, ref)})
+	switch {
+	case apierrors.IsNotFound(err), err == nil && pin.Status.Data == "": // the status is a second write
+		return nil, Outcome{}, nil
+	case err != nil:
+		return nil, Outcome{}, fmt.Errorf("get ResolutionRequest: %w", err)
+	}
+	out := Outcome{Pinned: true, Source: pin.Status.RefSource}
+	data, err := decompress(pin.Status.Data)
+	if err != nil {
+		out.Err = fmt.Errorf("status.data of ResolutionRequest %s was modified: %w; create the run again", pin.Name, err)
+	}
+	return data, out, nil
+}
+
+func decompress(encoded string) ([]byte, error) {
+	r, err := gzip.NewReader(base64.NewDecoder(base64.StdEncoding, bytes.NewBufferString(encoded)))
+	if err != nil {
+		return nil, err
+	}
+	data, err := io.ReadAll(io.LimitReader(r, maxRunBytes+1))
+	if len(data) > maxRunBytes {
+		return nil, fmt.Errorf("it holds more than %d MiB", maxRunBytes>>20)
+	}
+	return data, err
+}
