@@ -40,6 +40,8 @@ func unused() map[string]string {
 		"get configmaps hubresolver-config":      "likewise",
 		"get configmaps cluster-resolver-config": "likewise",
 
+		"create stepactions.tekton.dev": "a dry run of a remote StepAction: test/e2e has one",
+
 		"get statefulsets.apps":    "the model has no affinity assistants: make e2e-nodes does",
 		"create statefulsets.apps": "likewise",
 		"delete statefulsets.apps": "likewise",

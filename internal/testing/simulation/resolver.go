@@ -19,7 +19,8 @@ const resolverName = "git"
 // resolves has the resolver answer each request some time after it was made.
 func (w *World) resolves(wait time.Duration) {
 	w.listen(func(e apiserver.Exchange) {
-		if e.Resource == "resolutionrequests" && e.Committed() && e.Before == nil {
+		created := e.Resource == "resolutionrequests" && e.Committed() && e.Before == nil
+		if created && apiserver.As[crds.ResolutionRequest](e.After).Labels[crds.LabelResolver] == resolverName {
 			w.Agenda.After(wait, func() { w.answer(e) })
 		}
 	})
