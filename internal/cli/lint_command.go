@@ -36,7 +36,7 @@ func lintCommand() *cobra.Command {
 				return &usageError{err}
 			}
 			cfg.Strict = strict
-			defer debug.SetGCPercent(debug.SetGCPercent(100)) // the controller's setting trades time for memory
+			defer debug.SetGCPercent(debug.SetGCPercent(75)) // the controller's setting trades time for memory
 			report, err := lint.Check(paths, c.InOrStdin(), cfg)
 			if err != nil {
 				return &usageError{err}

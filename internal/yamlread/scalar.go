@@ -19,7 +19,7 @@ const (
 )
 
 // booleans are those of YAML 1.1. The parser implements YAML 1.2, which has fewer.
-var booleans = map[string]bool{
+var booleans = map[string]bool{ //nolint:gochecknoglobals // a constant table
 	"true": true, "True": true, "TRUE": true, "false": false, "False": false, "FALSE": false,
 	"yes": true, "Yes": true, "YES": true, "no": false, "No": false, "NO": false,
 	"on": true, "On": true, "ON": true, "off": false, "Off": false, "OFF": false,

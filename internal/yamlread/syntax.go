@@ -10,7 +10,7 @@ import (
 var parserMessage = regexp.MustCompile(`(?s)^(?:yaml: )?(?:line (\d+): )?(.{0,200})`)
 
 // slips are common causes of syntax errors that the parser's messages do not name.
-var slips = []struct {
+var slips = []struct { //nolint:gochecknoglobals // a constant table
 	line *regexp.Regexp
 	fix  string
 }{

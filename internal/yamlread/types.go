@@ -34,7 +34,8 @@ func hasKind(t reflect.Type, kinds ...reflect.Kind) bool {
 		!pointer.Implements(reflect.TypeFor[json.Unmarshaler]()) && !pointer.Implements(reflect.TypeFor[encoding.TextUnmarshaler]())
 }
 
-var fieldCache sync.Map // reflect.Type to the result of fieldsOf
+// fieldCache holds the result of fieldsOf for each type.
+var fieldCache sync.Map //nolint:gochecknoglobals // types never change
 
 // fieldsOf returns the fields of a struct by JSON name, including those of embedded structs.
 func fieldsOf(t reflect.Type) map[string]reflect.Type {
