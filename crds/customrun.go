@@ -69,6 +69,7 @@ type EmbeddedCustomRunSpec struct {
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:pruning:PreserveUnknownFields
 	// +kubebuilder:validation:Type=object
+	// +nullable
 	Spec json.RawMessage `json:"spec,omitempty"`
 }
 

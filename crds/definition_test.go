@@ -54,7 +54,7 @@ type schema struct {
 
 // Claim 5.
 func TestDefinitionsStaySmall(t *testing.T) {
-	const most = 200_000
+	const most = 240_000
 	for file := range kinds {
 		raw, err := yaml.YAMLToJSON(read(t, file))
 		if err != nil {

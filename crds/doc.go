@@ -20,7 +20,7 @@
 //     none of the three becomes the string of its own text (see ParamValue).
 //  4. A condition's lastTransitionTime moves when its status does, and at no
 //     other time.
-//  5. Each CustomResourceDefinition stays under 200,000 bytes of JSON, because
+//  5. Each CustomResourceDefinition stays under 240,000 bytes of JSON, because
 //     client-side `kubectl apply` keeps a copy in an annotation and the server
 //     refuses annotations above 262,144.
 //  6. A rule of a definition refuses nothing that Tekton accepts, stands at spec or

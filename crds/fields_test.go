@@ -28,7 +28,7 @@ func TestSchemaHasTheFieldsOfTheTypes(t *testing.T) {
 func compareFields(t *testing.T, path string, goType reflect.Type, s schema) {
 	t.Helper()
 	switch goType = element(goType); {
-	case s.Preserve || s.IntOrString || scalar(s.Type):
+	case s.Preserve && s.Properties == nil || s.IntOrString || scalar(s.Type):
 		return
 	case goType.Kind() == reflect.Slice && s.Items != nil:
 		compareFields(t, path+"[]", goType.Elem(), *s.Items)

@@ -136,6 +136,7 @@ type EmbeddedTask struct {
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:pruning:PreserveUnknownFields
 	// +kubebuilder:validation:Type=object
+	// +nullable
 	Spec json.RawMessage `json:"spec,omitempty"`
 	// Labels and annotations for the run that is made.
 	Metadata PipelineTaskMetadata `json:"metadata,omitzero"`

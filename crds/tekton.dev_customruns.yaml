@@ -77,12 +77,14 @@ spec:
                       - name
                       - value
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     type: array
                   resolver:
                     description: 'Who fetches the definition: cluster, git, http,
                       bundles, hub or one of your own.'
                     type: string
                 type: object
+                x-kubernetes-preserve-unknown-fields: true
                 x-kubernetes-validations:
                 - fieldPath: .apiVersion
                   message: specify the apiVersion of the custom task
@@ -115,11 +117,14 @@ spec:
                         description: Labels, which win over those of the PipelineRun.
                         type: object
                     type: object
+                    x-kubernetes-preserve-unknown-fields: true
                   spec:
                     description: The spec, in that controller's own words.
+                    nullable: true
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                 type: object
+                x-kubernetes-preserve-unknown-fields: true
                 x-kubernetes-validations:
                 - fieldPath: .apiVersion
                   message: specify the apiVersion of the custom task
@@ -144,6 +149,7 @@ spec:
                   - name
                   - value
                   type: object
+                  x-kubernetes-preserve-unknown-fields: true
                 type: array
               retries:
                 description: How often the custom-task controller is to try again.
@@ -203,6 +209,7 @@ spec:
                             - key
                             - path
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         name:
                           description: The name.
@@ -211,6 +218,7 @@ spec:
                           description: Go on without it if it is not there.
                           type: boolean
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     csi:
                       description: A volume that a CSI driver makes for the pod.
                       properties:
@@ -228,6 +236,7 @@ spec:
                               description: The name.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         readOnly:
                           description: Mount it without the right to write.
                           type: boolean
@@ -239,6 +248,7 @@ spec:
                       required:
                       - driver
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     emptyDir:
                       description: A directory that lives as long as the pod.
                       properties:
@@ -258,6 +268,7 @@ spec:
                           pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                           x-kubernetes-int-or-string: true
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     name:
                       description: The declared name.
                       type: string
@@ -273,6 +284,7 @@ spec:
                       required:
                       - claimName
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     projected:
                       description: Several sources in one directory.
                       properties:
@@ -317,6 +329,7 @@ spec:
                                           - key
                                           - operator
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       matchLabels:
                                         additionalProperties:
@@ -324,6 +337,7 @@ spec:
                                         description: Labels that must have these values.
                                         type: object
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   name:
                                     description: One bundle, by its name.
                                     type: string
@@ -344,6 +358,7 @@ spec:
                                 required:
                                 - path
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               configMap:
                                 description: The keys of a ConfigMap as files.
                                 properties:
@@ -372,6 +387,7 @@ spec:
                                       - key
                                       - path
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   name:
                                     description: The name.
@@ -380,6 +396,7 @@ spec:
                                     description: Go on without it if it is not there.
                                     type: boolean
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               downwardAPI:
                                 description: Facts about the pod as files.
                                 properties:
@@ -400,6 +417,7 @@ spec:
                                           required:
                                           - fieldPath
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         mode:
                                           description: The permission bits of the
                                             file; defaultMode when left out.
@@ -429,6 +447,7 @@ spec:
                                           required:
                                           - resource
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         user:
                                           description: The user ID that owns the file;
                                             defaultUser when left out.
@@ -437,8 +456,10 @@ spec:
                                       required:
                                       - path
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               podCertificate:
                                 description: A key and a certificate for the pod,
                                   made and renewed.
@@ -478,6 +499,7 @@ spec:
                                 - keyType
                                 - signerName
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               secret:
                                 description: The keys of a Secret as files.
                                 properties:
@@ -506,6 +528,7 @@ spec:
                                       - key
                                       - path
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   name:
                                     description: The name.
@@ -514,6 +537,7 @@ spec:
                                     description: Go on without it if it is not there.
                                     type: boolean
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               serviceAccountToken:
                                 description: A token of the ServiceAccount as a file.
                                 properties:
@@ -537,9 +561,12 @@ spec:
                                 required:
                                 - path
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     secret:
                       description: The keys of a Secret as files.
                       properties:
@@ -577,6 +604,7 @@ spec:
                             - key
                             - path
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         optional:
                           description: Go on without it if it is not there.
@@ -585,6 +613,7 @@ spec:
                           description: The Secret.
                           type: string
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     subPath:
                       description: A directory of the volume to mount instead of its
                         root.
@@ -629,6 +658,7 @@ spec:
                               description: The namespace.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         spec:
                           description: What to make.
                           properties:
@@ -655,6 +685,7 @@ spec:
                               - kind
                               - name
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             dataSourceRef:
                               description: 'What to fill the volume from: any object
                                 that knows how.'
@@ -675,6 +706,7 @@ spec:
                               - kind
                               - name
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             resources:
                               description: How much it needs.
                               properties:
@@ -697,6 +729,7 @@ spec:
                                   description: How much it needs; storage is the size.
                                   type: object
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             selector:
                               description: Which volumes will do, by their labels.
                               properties:
@@ -720,6 +753,7 @@ spec:
                                     - key
                                     - operator
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 matchLabels:
                                   additionalProperties:
@@ -727,6 +761,7 @@ spec:
                                   description: Labels that must have these values.
                                   type: object
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             storageClassName:
                               description: The class of storage; the cluster's own
                                 when left out.
@@ -741,6 +776,7 @@ spec:
                               description: The volume to bind to.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         status:
                           description: Where it stands; for who fills it in.
                           properties:
@@ -800,6 +836,7 @@ spec:
                                 - status
                                 - type
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             currentVolumeAttributesClassName:
                               description: The class that the volume has.
@@ -830,6 +867,7 @@ spec:
                                     - reason
                                     - status
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   maxItems: 16
                                   type: array
                                 lastTransitionTime:
@@ -837,6 +875,7 @@ spec:
                                   format: date-time
                                   type: string
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             modifyVolumeStatus:
                               description: How a change of class fares.
                               properties:
@@ -849,14 +888,18 @@ spec:
                               required:
                               - status
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             phase:
                               description: Pending, Bound or Lost.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                   required:
                   - name
                   type: object
+                  x-kubernetes-preserve-unknown-fields: true
                   x-kubernetes-validations:
                   - message: specify exactly one of volumeClaimTemplate, persistentVolumeClaim,
                       emptyDir, configMap, secret, projected and csi
@@ -876,6 +919,7 @@ spec:
                       != ""'
                 type: array
             type: object
+            x-kubernetes-preserve-unknown-fields: true
             x-kubernetes-validations:
             - fieldPath: .customRef
               message: specify exactly one of customRef and customSpec

@@ -79,6 +79,7 @@ spec:
                   - name
                   - value
                   type: object
+                  x-kubernetes-preserve-unknown-fields: true
                 type: array
               pipelineRef:
                 description: The pipeline to run, by name or through a resolver. Excludes
@@ -108,12 +109,14 @@ spec:
                       - name
                       - value
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     type: array
                   resolver:
                     description: 'Who fetches the definition: cluster, git, http,
                       bundles, hub or one of your own.'
                     type: string
                 type: object
+                x-kubernetes-preserve-unknown-fields: true
                 x-kubernetes-validations:
                 - fieldPath: .name
                   message: 'name and resolver are mutually exclusive: remove one of
@@ -184,8 +187,10 @@ spec:
                                       - name
                                       - value
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             params:
                               description: Array parameters, of which each run takes
@@ -204,8 +209,10 @@ spec:
                                 - name
                                 - value
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         name:
                           description: What other tasks of the pipeline call this
                             one; a DNS label, unique in the pipeline.
@@ -234,6 +241,7 @@ spec:
                             - name
                             - value
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         pipelineRef:
                           description: The Pipeline to run as a task, by name or through
@@ -264,12 +272,14 @@ spec:
                                 - name
                                 - value
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             resolver:
                               description: 'Who fetches the definition: cluster, git,
                                 http, bundles, hub or one of your own.'
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         pipelineSpec:
                           description: The pipeline to run as a task, given here.
                             Needs the feature flag enable-api-fields=alpha.
@@ -319,12 +329,14 @@ spec:
                                 - name
                                 - value
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             resolver:
                               description: 'Who fetches the definition: cluster, git,
                                 http, bundles, hub or one of your own.'
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                           x-kubernetes-validations:
                           - fieldPath: .name
                             message: 'name and resolver are mutually exclusive: remove
@@ -366,6 +378,7 @@ spec:
                                     PipelineRun.
                                   type: object
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             params:
                               description: What a run may or must set.
                               items:
@@ -405,6 +418,7 @@ spec:
                                           - string
                                           type: string
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     description: The keys of an object parameter.
                                     type: object
                                   type:
@@ -419,6 +433,7 @@ spec:
                                 required:
                                 - name
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             results:
                               description: What the steps write to $(results.<name>.path).
@@ -445,6 +460,7 @@ spec:
                                           - string
                                           type: string
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     description: The keys of an object result.
                                     type: object
                                   type:
@@ -462,6 +478,7 @@ spec:
                                 required:
                                 - name
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             sidecars:
                               description: Containers that run beside the steps and
@@ -495,6 +512,7 @@ spec:
                                           required:
                                           - name
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       limits:
                                         additionalProperties:
@@ -513,6 +531,7 @@ spec:
                                           x-kubernetes-int-or-string: true
                                         type: object
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   env:
                                     description: Environment variables.
                                     items:
@@ -534,6 +553,7 @@ spec:
                                               required:
                                               - key
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             fieldRef:
                                               properties:
                                                 apiVersion:
@@ -543,6 +563,7 @@ spec:
                                               required:
                                               - fieldPath
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             fileKeyRef:
                                               properties:
                                                 key:
@@ -558,6 +579,7 @@ spec:
                                               - path
                                               - volumeName
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             resourceFieldRef:
                                               properties:
                                                 containerName:
@@ -573,6 +595,7 @@ spec:
                                               required:
                                               - resource
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             secretKeyRef:
                                               properties:
                                                 key:
@@ -584,10 +607,13 @@ spec:
                                               required:
                                               - key
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                       required:
                                       - name
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   envFrom:
                                     description: ConfigMaps and Secrets whose keys
@@ -601,6 +627,7 @@ spec:
                                             optional:
                                               type: boolean
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         prefix:
                                           type: string
                                         secretRef:
@@ -610,7 +637,9 @@ spec:
                                             optional:
                                               type: boolean
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   image:
                                     description: The image to run.
@@ -631,6 +660,7 @@ spec:
                                                   type: string
                                                 type: array
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           httpGet:
                                             properties:
                                               host:
@@ -646,6 +676,7 @@ spec:
                                                   - name
                                                   - value
                                                   type: object
+                                                  x-kubernetes-preserve-unknown-fields: true
                                                 type: array
                                               path:
                                                 type: string
@@ -661,6 +692,7 @@ spec:
                                             required:
                                             - port
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           sleep:
                                             properties:
                                               seconds:
@@ -669,6 +701,7 @@ spec:
                                             required:
                                             - seconds
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           tcpSocket:
                                             properties:
                                               host:
@@ -681,7 +714,9 @@ spec:
                                             required:
                                             - port
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       preStop:
                                         properties:
                                           exec:
@@ -691,6 +726,7 @@ spec:
                                                   type: string
                                                 type: array
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           httpGet:
                                             properties:
                                               host:
@@ -706,6 +742,7 @@ spec:
                                                   - name
                                                   - value
                                                   type: object
+                                                  x-kubernetes-preserve-unknown-fields: true
                                                 type: array
                                               path:
                                                 type: string
@@ -721,6 +758,7 @@ spec:
                                             required:
                                             - port
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           sleep:
                                             properties:
                                               seconds:
@@ -729,6 +767,7 @@ spec:
                                             required:
                                             - seconds
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           tcpSocket:
                                             properties:
                                               host:
@@ -741,10 +780,13 @@ spec:
                                             required:
                                             - port
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       stopSignal:
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   livenessProbe:
                                     description: How to tell that the sidecar is alive;
                                       it is restarted when not.
@@ -756,6 +798,7 @@ spec:
                                               type: string
                                             type: array
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       failureThreshold:
                                         format: int32
                                         type: integer
@@ -771,6 +814,7 @@ spec:
                                         required:
                                         - port
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       httpGet:
                                         properties:
                                           host:
@@ -786,6 +830,7 @@ spec:
                                               - name
                                               - value
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             type: array
                                           path:
                                             type: string
@@ -801,6 +846,7 @@ spec:
                                         required:
                                         - port
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       initialDelaySeconds:
                                         format: int32
                                         type: integer
@@ -822,6 +868,7 @@ spec:
                                         required:
                                         - port
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       terminationGracePeriodSeconds:
                                         format: int64
                                         type: integer
@@ -829,6 +876,7 @@ spec:
                                         format: int32
                                         type: integer
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   name:
                                     description: Names the container sidecar-<name>;
                                       a DNS label, unique in the task.
@@ -852,6 +900,7 @@ spec:
                                       required:
                                       - containerPort
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   readinessProbe:
                                     description: How to tell that the sidecar is ready;
@@ -864,6 +913,7 @@ spec:
                                               type: string
                                             type: array
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       failureThreshold:
                                         format: int32
                                         type: integer
@@ -879,6 +929,7 @@ spec:
                                         required:
                                         - port
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       httpGet:
                                         properties:
                                           host:
@@ -894,6 +945,7 @@ spec:
                                               - name
                                               - value
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             type: array
                                           path:
                                             type: string
@@ -909,6 +961,7 @@ spec:
                                         required:
                                         - port
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       initialDelaySeconds:
                                         format: int32
                                         type: integer
@@ -930,6 +983,7 @@ spec:
                                         required:
                                         - port
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       terminationGracePeriodSeconds:
                                         format: int64
                                         type: integer
@@ -937,6 +991,7 @@ spec:
                                         format: int32
                                         type: integer
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   restartPolicy:
                                     description: 'Always, which holds for every sidecar:
                                       it is started before the steps, restarted when
@@ -962,6 +1017,7 @@ spec:
                                         required:
                                         - type
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       capabilities:
                                         properties:
                                           add:
@@ -973,6 +1029,7 @@ spec:
                                               type: string
                                             type: array
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       privileged:
                                         type: boolean
                                       procMount:
@@ -998,6 +1055,7 @@ spec:
                                           user:
                                             type: string
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       seccompProfile:
                                         properties:
                                           localhostProfile:
@@ -1007,6 +1065,7 @@ spec:
                                         required:
                                         - type
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       windowsOptions:
                                         properties:
                                           gmsaCredentialSpec:
@@ -1018,7 +1077,9 @@ spec:
                                           runAsUserName:
                                             type: string
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   startupProbe:
                                     description: How to tell that the sidecar has
                                       started; the other probes wait for it.
@@ -1030,6 +1091,7 @@ spec:
                                               type: string
                                             type: array
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       failureThreshold:
                                         format: int32
                                         type: integer
@@ -1045,6 +1107,7 @@ spec:
                                         required:
                                         - port
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       httpGet:
                                         properties:
                                           host:
@@ -1060,6 +1123,7 @@ spec:
                                               - name
                                               - value
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             type: array
                                           path:
                                             type: string
@@ -1075,6 +1139,7 @@ spec:
                                         required:
                                         - port
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       initialDelaySeconds:
                                         format: int32
                                         type: integer
@@ -1096,6 +1161,7 @@ spec:
                                         required:
                                         - port
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       terminationGracePeriodSeconds:
                                         format: int64
                                         type: integer
@@ -1103,6 +1169,7 @@ spec:
                                         format: int32
                                         type: integer
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   stdin:
                                     description: Keep standard input open.
                                     type: boolean
@@ -1134,6 +1201,7 @@ spec:
                                       - devicePath
                                       - name
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   volumeMounts:
                                     description: Where the sidecar sees volumes of
@@ -1162,6 +1230,7 @@ spec:
                                       - mountPath
                                       - name
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   workingDir:
                                     description: The directory to start in.
@@ -1188,11 +1257,13 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               maxItems: 10000
                               type: array
                             spec:
                               description: The spec of a custom task, in that controller's
                                 own words.
+                              nullable: true
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             stepTemplate:
@@ -1223,6 +1294,7 @@ spec:
                                         required:
                                         - name
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       type: array
                                     limits:
                                       additionalProperties:
@@ -1241,6 +1313,7 @@ spec:
                                         x-kubernetes-int-or-string: true
                                       type: object
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 env:
                                   description: Environment variables; a step's own
                                     of the same name wins.
@@ -1263,6 +1336,7 @@ spec:
                                             required:
                                             - key
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           fieldRef:
                                             properties:
                                               apiVersion:
@@ -1272,6 +1346,7 @@ spec:
                                             required:
                                             - fieldPath
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           fileKeyRef:
                                             properties:
                                               key:
@@ -1287,6 +1362,7 @@ spec:
                                             - path
                                             - volumeName
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           resourceFieldRef:
                                             properties:
                                               containerName:
@@ -1302,6 +1378,7 @@ spec:
                                             required:
                                             - resource
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           secretKeyRef:
                                             properties:
                                               key:
@@ -1313,10 +1390,13 @@ spec:
                                             required:
                                             - key
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                     required:
                                     - name
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 envFrom:
                                   description: ConfigMaps and Secrets whose keys become
@@ -1330,6 +1410,7 @@ spec:
                                           optional:
                                             type: boolean
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       prefix:
                                         type: string
                                       secretRef:
@@ -1339,7 +1420,9 @@ spec:
                                           optional:
                                             type: boolean
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 image:
                                   description: The image of steps that name none.
@@ -1362,6 +1445,7 @@ spec:
                                       required:
                                       - type
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     capabilities:
                                       properties:
                                         add:
@@ -1373,6 +1457,7 @@ spec:
                                             type: string
                                           type: array
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     privileged:
                                       type: boolean
                                     procMount:
@@ -1398,6 +1483,7 @@ spec:
                                         user:
                                           type: string
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     seccompProfile:
                                       properties:
                                         localhostProfile:
@@ -1407,6 +1493,7 @@ spec:
                                       required:
                                       - type
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     windowsOptions:
                                       properties:
                                         gmsaCredentialSpec:
@@ -1418,7 +1505,9 @@ spec:
                                         runAsUserName:
                                           type: string
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 volumeDevices:
                                   description: Block devices that each step sees.
                                   items:
@@ -1431,6 +1520,7 @@ spec:
                                     - devicePath
                                     - name
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 volumeMounts:
                                   description: Where each step sees volumes of the
@@ -1459,12 +1549,14 @@ spec:
                                     - mountPath
                                     - name
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 workingDir:
                                   description: The directory that steps start in if
                                     they name none.
                                   type: string
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             steps:
                               description: The containers to run, in this order, each
                                 after the one before has ended well.
@@ -1498,6 +1590,7 @@ spec:
                                           required:
                                           - name
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       limits:
                                         additionalProperties:
@@ -1516,6 +1609,7 @@ spec:
                                           x-kubernetes-int-or-string: true
                                         type: object
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   displayName:
                                     description: A name for people.
                                     type: string
@@ -1540,6 +1634,7 @@ spec:
                                               required:
                                               - key
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             fieldRef:
                                               properties:
                                                 apiVersion:
@@ -1549,6 +1644,7 @@ spec:
                                               required:
                                               - fieldPath
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             fileKeyRef:
                                               properties:
                                                 key:
@@ -1564,6 +1660,7 @@ spec:
                                               - path
                                               - volumeName
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             resourceFieldRef:
                                               properties:
                                                 containerName:
@@ -1579,6 +1676,7 @@ spec:
                                               required:
                                               - resource
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             secretKeyRef:
                                               properties:
                                                 key:
@@ -1590,10 +1688,13 @@ spec:
                                               required:
                                               - key
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                       required:
                                       - name
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   envFrom:
                                     description: ConfigMaps and Secrets whose keys
@@ -1607,6 +1708,7 @@ spec:
                                             optional:
                                               type: boolean
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         prefix:
                                           type: string
                                         secretRef:
@@ -1616,7 +1718,9 @@ spec:
                                             optional:
                                               type: boolean
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   image:
                                     description: The image to run.
@@ -1652,6 +1756,7 @@ spec:
                                       - name
                                       - value
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   ref:
                                     description: The StepAction to run instead of
@@ -1679,6 +1784,7 @@ spec:
                                           - name
                                           - value
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       resolver:
                                         description: 'Who fetches the definition:
@@ -1686,6 +1792,7 @@ spec:
                                           of your own.'
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   results:
                                     description: What the step writes to $(step.results.<name>.path).
                                     items:
@@ -1712,6 +1819,7 @@ spec:
                                                 - string
                                                 type: string
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           description: The keys of an object result.
                                           type: object
                                         type:
@@ -1726,6 +1834,7 @@ spec:
                                       required:
                                       - name
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   script:
                                     description: A text to run instead of a command;
@@ -1747,6 +1856,7 @@ spec:
                                         required:
                                         - type
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       capabilities:
                                         properties:
                                           add:
@@ -1758,6 +1868,7 @@ spec:
                                               type: string
                                             type: array
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       privileged:
                                         type: boolean
                                       procMount:
@@ -1783,6 +1894,7 @@ spec:
                                           user:
                                             type: string
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       seccompProfile:
                                         properties:
                                           localhostProfile:
@@ -1792,6 +1904,7 @@ spec:
                                         required:
                                         - type
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       windowsOptions:
                                         properties:
                                           gmsaCredentialSpec:
@@ -1803,7 +1916,9 @@ spec:
                                           runAsUserName:
                                             type: string
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   stderrConfig:
                                     description: Where to copy what the step writes
                                       to standard error.
@@ -1813,6 +1928,7 @@ spec:
                                           one is relative to the working directory.
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   stdoutConfig:
                                     description: Where to copy what the step writes
                                       to standard output.
@@ -1822,6 +1938,7 @@ spec:
                                           one is relative to the working directory.
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   timeout:
                                     description: How long the step may take, such
                                       as 90s or 1h30m; no limit when left out.
@@ -1839,6 +1956,7 @@ spec:
                                       - devicePath
                                       - name
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   volumeMounts:
                                     description: Where the step sees volumes of the
@@ -1867,6 +1985,7 @@ spec:
                                       - mountPath
                                       - name
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   when:
                                     description: Run the step only if all of these
@@ -1898,6 +2017,7 @@ spec:
                                             type: string
                                           type: array
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   workingDir:
                                     description: The directory to start in.
@@ -1924,6 +2044,7 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               maxItems: 10000
                               type: array
                             volumes:
@@ -1945,6 +2066,7 @@ spec:
                                     required:
                                     - volumeID
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   azureDisk:
                                     properties:
                                       cachingMode:
@@ -1963,6 +2085,7 @@ spec:
                                     - diskName
                                     - diskURI
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   azureFile:
                                     properties:
                                       readOnly:
@@ -1975,6 +2098,7 @@ spec:
                                     - secretName
                                     - shareName
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   cephfs:
                                     properties:
                                       monitors:
@@ -1992,11 +2116,13 @@ spec:
                                           name:
                                             type: string
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       user:
                                         type: string
                                     required:
                                     - monitors
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   cinder:
                                     properties:
                                       fsType:
@@ -2008,11 +2134,13 @@ spec:
                                           name:
                                             type: string
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       volumeID:
                                         type: string
                                     required:
                                     - volumeID
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   configMap:
                                     properties:
                                       defaultMode:
@@ -2038,12 +2166,14 @@ spec:
                                           - key
                                           - path
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       name:
                                         type: string
                                       optional:
                                         type: boolean
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   csi:
                                     properties:
                                       driver:
@@ -2055,6 +2185,7 @@ spec:
                                           name:
                                             type: string
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       readOnly:
                                         type: boolean
                                       volumeAttributes:
@@ -2064,6 +2195,7 @@ spec:
                                     required:
                                     - driver
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   downwardAPI:
                                     properties:
                                       defaultMode:
@@ -2084,6 +2216,7 @@ spec:
                                               required:
                                               - fieldPath
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             mode:
                                               format: int32
                                               type: integer
@@ -2104,14 +2237,17 @@ spec:
                                               required:
                                               - resource
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             user:
                                               format: int64
                                               type: integer
                                           required:
                                           - path
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   emptyDir:
                                     properties:
                                       medium:
@@ -2126,6 +2262,7 @@ spec:
                                         pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                         x-kubernetes-int-or-string: true
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   ephemeral:
                                     properties:
                                       volumeClaimTemplate:
@@ -2153,6 +2290,7 @@ spec:
                                               namespace:
                                                 type: string
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           spec:
                                             properties:
                                               accessModes:
@@ -2171,6 +2309,7 @@ spec:
                                                 - kind
                                                 - name
                                                 type: object
+                                                x-kubernetes-preserve-unknown-fields: true
                                               dataSourceRef:
                                                 properties:
                                                   apiGroup:
@@ -2185,6 +2324,7 @@ spec:
                                                 - kind
                                                 - name
                                                 type: object
+                                                x-kubernetes-preserve-unknown-fields: true
                                               resources:
                                                 properties:
                                                   limits:
@@ -2204,6 +2344,7 @@ spec:
                                                       x-kubernetes-int-or-string: true
                                                     type: object
                                                 type: object
+                                                x-kubernetes-preserve-unknown-fields: true
                                               selector:
                                                 properties:
                                                   matchExpressions:
@@ -2221,12 +2362,14 @@ spec:
                                                       - key
                                                       - operator
                                                       type: object
+                                                      x-kubernetes-preserve-unknown-fields: true
                                                     type: array
                                                   matchLabels:
                                                     additionalProperties:
                                                       type: string
                                                     type: object
                                                 type: object
+                                                x-kubernetes-preserve-unknown-fields: true
                                               storageClassName:
                                                 type: string
                                               volumeAttributesClassName:
@@ -2236,10 +2379,13 @@ spec:
                                               volumeName:
                                                 type: string
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                         required:
                                         - spec
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   fc:
                                     properties:
                                       fsType:
@@ -2258,6 +2404,7 @@ spec:
                                           type: string
                                         type: array
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   flexVolume:
                                     properties:
                                       driver:
@@ -2275,9 +2422,11 @@ spec:
                                           name:
                                             type: string
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                     required:
                                     - driver
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   flocker:
                                     properties:
                                       datasetName:
@@ -2285,6 +2434,7 @@ spec:
                                       datasetUUID:
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   gcePersistentDisk:
                                     properties:
                                       fsType:
@@ -2299,6 +2449,7 @@ spec:
                                     required:
                                     - pdName
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   gitRepo:
                                     properties:
                                       directory:
@@ -2310,6 +2461,7 @@ spec:
                                     required:
                                     - repository
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   glusterfs:
                                     properties:
                                       endpoints:
@@ -2322,6 +2474,7 @@ spec:
                                     - endpoints
                                     - path
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   hostPath:
                                     properties:
                                       path:
@@ -2331,6 +2484,7 @@ spec:
                                     required:
                                     - path
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   image:
                                     properties:
                                       pullPolicy:
@@ -2338,6 +2492,7 @@ spec:
                                       reference:
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   iscsi:
                                     properties:
                                       chapAuthDiscovery:
@@ -2366,6 +2521,7 @@ spec:
                                           name:
                                             type: string
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       targetPortal:
                                         type: string
                                     required:
@@ -2373,6 +2529,7 @@ spec:
                                     - lun
                                     - targetPortal
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   name:
                                     type: string
                                   nfs:
@@ -2387,6 +2544,7 @@ spec:
                                     - path
                                     - server
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   persistentVolumeClaim:
                                     properties:
                                       claimName:
@@ -2396,6 +2554,7 @@ spec:
                                     required:
                                     - claimName
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   photonPersistentDisk:
                                     properties:
                                       fsType:
@@ -2405,6 +2564,7 @@ spec:
                                     required:
                                     - pdID
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   portworxVolume:
                                     properties:
                                       fsType:
@@ -2416,6 +2576,7 @@ spec:
                                     required:
                                     - volumeID
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   projected:
                                     properties:
                                       defaultMode:
@@ -2446,12 +2607,14 @@ spec:
                                                         - key
                                                         - operator
                                                         type: object
+                                                        x-kubernetes-preserve-unknown-fields: true
                                                       type: array
                                                     matchLabels:
                                                       additionalProperties:
                                                         type: string
                                                       type: object
                                                   type: object
+                                                  x-kubernetes-preserve-unknown-fields: true
                                                 name:
                                                   type: string
                                                 optional:
@@ -2466,6 +2629,7 @@ spec:
                                               required:
                                               - path
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             configMap:
                                               properties:
                                                 items:
@@ -2485,12 +2649,14 @@ spec:
                                                     - key
                                                     - path
                                                     type: object
+                                                    x-kubernetes-preserve-unknown-fields: true
                                                   type: array
                                                 name:
                                                   type: string
                                                 optional:
                                                   type: boolean
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             downwardAPI:
                                               properties:
                                                 items:
@@ -2505,6 +2671,7 @@ spec:
                                                         required:
                                                         - fieldPath
                                                         type: object
+                                                        x-kubernetes-preserve-unknown-fields: true
                                                       mode:
                                                         format: int32
                                                         type: integer
@@ -2525,14 +2692,17 @@ spec:
                                                         required:
                                                         - resource
                                                         type: object
+                                                        x-kubernetes-preserve-unknown-fields: true
                                                       user:
                                                         format: int64
                                                         type: integer
                                                     required:
                                                     - path
                                                     type: object
+                                                    x-kubernetes-preserve-unknown-fields: true
                                                   type: array
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             podCertificate:
                                               properties:
                                                 certificateChainPath:
@@ -2559,6 +2729,7 @@ spec:
                                               - keyType
                                               - signerName
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             secret:
                                               properties:
                                                 items:
@@ -2578,12 +2749,14 @@ spec:
                                                     - key
                                                     - path
                                                     type: object
+                                                    x-kubernetes-preserve-unknown-fields: true
                                                   type: array
                                                 name:
                                                   type: string
                                                 optional:
                                                   type: boolean
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             serviceAccountToken:
                                               properties:
                                                 audience:
@@ -2599,9 +2772,12 @@ spec:
                                               required:
                                               - path
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   quobyte:
                                     properties:
                                       group:
@@ -2620,6 +2796,7 @@ spec:
                                     - registry
                                     - volume
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   rbd:
                                     properties:
                                       fsType:
@@ -2641,12 +2818,14 @@ spec:
                                           name:
                                             type: string
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       user:
                                         type: string
                                     required:
                                     - image
                                     - monitors
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   scaleIO:
                                     properties:
                                       fsType:
@@ -2662,6 +2841,7 @@ spec:
                                           name:
                                             type: string
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       sslEnabled:
                                         type: boolean
                                       storageMode:
@@ -2677,6 +2857,7 @@ spec:
                                     - secretRef
                                     - system
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   secret:
                                     properties:
                                       defaultMode:
@@ -2702,12 +2883,14 @@ spec:
                                           - key
                                           - path
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       optional:
                                         type: boolean
                                       secretName:
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   storageos:
                                     properties:
                                       fsType:
@@ -2719,11 +2902,13 @@ spec:
                                           name:
                                             type: string
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       volumeName:
                                         type: string
                                       volumeNamespace:
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   vsphereVolume:
                                     properties:
                                       fsType:
@@ -2737,9 +2922,11 @@ spec:
                                     required:
                                     - volumePath
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                 required:
                                 - name
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             workspaces:
                               description: Directories that a run must or may provide.
@@ -2768,8 +2955,10 @@ spec:
                                 required:
                                 - name
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                           x-kubernetes-validations:
                           - fieldPath: .kind
                             message: specify the kind of the custom task
@@ -2809,6 +2998,7 @@ spec:
                                   type: string
                                 type: array
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         workspaces:
                           description: Which workspaces of the pipeline the task sees,
@@ -2831,10 +3021,12 @@ spec:
                             required:
                             - name
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                       required:
                       - name
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-validations:
                       - message: specify exactly one of taskRef, taskSpec, pipelineRef
                           and pipelineSpec
@@ -2887,6 +3079,7 @@ spec:
                                 - string
                                 type: string
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           description: The keys of an object parameter.
                           type: object
                         type:
@@ -2901,6 +3094,7 @@ spec:
                       required:
                       - name
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     type: array
                   results:
                     description: What the run leaves, out of the results of its tasks.
@@ -2930,6 +3124,7 @@ spec:
                       - name
                       - value
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     type: array
                   tasks:
                     description: The graph. A task runs after those that it names
@@ -2978,8 +3173,10 @@ spec:
                                       - name
                                       - value
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             params:
                               description: Array parameters, of which each run takes
@@ -2998,8 +3195,10 @@ spec:
                                 - name
                                 - value
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         name:
                           description: What other tasks of the pipeline call this
                             one; a DNS label, unique in the pipeline.
@@ -3028,6 +3227,7 @@ spec:
                             - name
                             - value
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         pipelineRef:
                           description: The Pipeline to run as a task, by name or through
@@ -3058,12 +3258,14 @@ spec:
                                 - name
                                 - value
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             resolver:
                               description: 'Who fetches the definition: cluster, git,
                                 http, bundles, hub or one of your own.'
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         pipelineSpec:
                           description: The pipeline to run as a task, given here.
                             Needs the feature flag enable-api-fields=alpha.
@@ -3113,12 +3315,14 @@ spec:
                                 - name
                                 - value
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             resolver:
                               description: 'Who fetches the definition: cluster, git,
                                 http, bundles, hub or one of your own.'
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                           x-kubernetes-validations:
                           - fieldPath: .name
                             message: 'name and resolver are mutually exclusive: remove
@@ -3160,6 +3364,7 @@ spec:
                                     PipelineRun.
                                   type: object
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             params:
                               description: What a run may or must set.
                               items:
@@ -3199,6 +3404,7 @@ spec:
                                           - string
                                           type: string
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     description: The keys of an object parameter.
                                     type: object
                                   type:
@@ -3213,6 +3419,7 @@ spec:
                                 required:
                                 - name
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             results:
                               description: What the steps write to $(results.<name>.path).
@@ -3239,6 +3446,7 @@ spec:
                                           - string
                                           type: string
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     description: The keys of an object result.
                                     type: object
                                   type:
@@ -3256,6 +3464,7 @@ spec:
                                 required:
                                 - name
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             sidecars:
                               description: Containers that run beside the steps and
@@ -3289,6 +3498,7 @@ spec:
                                           required:
                                           - name
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       limits:
                                         additionalProperties:
@@ -3307,6 +3517,7 @@ spec:
                                           x-kubernetes-int-or-string: true
                                         type: object
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   env:
                                     description: Environment variables.
                                     items:
@@ -3328,6 +3539,7 @@ spec:
                                               required:
                                               - key
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             fieldRef:
                                               properties:
                                                 apiVersion:
@@ -3337,6 +3549,7 @@ spec:
                                               required:
                                               - fieldPath
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             fileKeyRef:
                                               properties:
                                                 key:
@@ -3352,6 +3565,7 @@ spec:
                                               - path
                                               - volumeName
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             resourceFieldRef:
                                               properties:
                                                 containerName:
@@ -3367,6 +3581,7 @@ spec:
                                               required:
                                               - resource
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             secretKeyRef:
                                               properties:
                                                 key:
@@ -3378,10 +3593,13 @@ spec:
                                               required:
                                               - key
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                       required:
                                       - name
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   envFrom:
                                     description: ConfigMaps and Secrets whose keys
@@ -3395,6 +3613,7 @@ spec:
                                             optional:
                                               type: boolean
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         prefix:
                                           type: string
                                         secretRef:
@@ -3404,7 +3623,9 @@ spec:
                                             optional:
                                               type: boolean
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   image:
                                     description: The image to run.
@@ -3425,6 +3646,7 @@ spec:
                                                   type: string
                                                 type: array
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           httpGet:
                                             properties:
                                               host:
@@ -3440,6 +3662,7 @@ spec:
                                                   - name
                                                   - value
                                                   type: object
+                                                  x-kubernetes-preserve-unknown-fields: true
                                                 type: array
                                               path:
                                                 type: string
@@ -3455,6 +3678,7 @@ spec:
                                             required:
                                             - port
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           sleep:
                                             properties:
                                               seconds:
@@ -3463,6 +3687,7 @@ spec:
                                             required:
                                             - seconds
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           tcpSocket:
                                             properties:
                                               host:
@@ -3475,7 +3700,9 @@ spec:
                                             required:
                                             - port
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       preStop:
                                         properties:
                                           exec:
@@ -3485,6 +3712,7 @@ spec:
                                                   type: string
                                                 type: array
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           httpGet:
                                             properties:
                                               host:
@@ -3500,6 +3728,7 @@ spec:
                                                   - name
                                                   - value
                                                   type: object
+                                                  x-kubernetes-preserve-unknown-fields: true
                                                 type: array
                                               path:
                                                 type: string
@@ -3515,6 +3744,7 @@ spec:
                                             required:
                                             - port
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           sleep:
                                             properties:
                                               seconds:
@@ -3523,6 +3753,7 @@ spec:
                                             required:
                                             - seconds
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           tcpSocket:
                                             properties:
                                               host:
@@ -3535,10 +3766,13 @@ spec:
                                             required:
                                             - port
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       stopSignal:
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   livenessProbe:
                                     description: How to tell that the sidecar is alive;
                                       it is restarted when not.
@@ -3550,6 +3784,7 @@ spec:
                                               type: string
                                             type: array
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       failureThreshold:
                                         format: int32
                                         type: integer
@@ -3565,6 +3800,7 @@ spec:
                                         required:
                                         - port
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       httpGet:
                                         properties:
                                           host:
@@ -3580,6 +3816,7 @@ spec:
                                               - name
                                               - value
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             type: array
                                           path:
                                             type: string
@@ -3595,6 +3832,7 @@ spec:
                                         required:
                                         - port
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       initialDelaySeconds:
                                         format: int32
                                         type: integer
@@ -3616,6 +3854,7 @@ spec:
                                         required:
                                         - port
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       terminationGracePeriodSeconds:
                                         format: int64
                                         type: integer
@@ -3623,6 +3862,7 @@ spec:
                                         format: int32
                                         type: integer
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   name:
                                     description: Names the container sidecar-<name>;
                                       a DNS label, unique in the task.
@@ -3646,6 +3886,7 @@ spec:
                                       required:
                                       - containerPort
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   readinessProbe:
                                     description: How to tell that the sidecar is ready;
@@ -3658,6 +3899,7 @@ spec:
                                               type: string
                                             type: array
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       failureThreshold:
                                         format: int32
                                         type: integer
@@ -3673,6 +3915,7 @@ spec:
                                         required:
                                         - port
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       httpGet:
                                         properties:
                                           host:
@@ -3688,6 +3931,7 @@ spec:
                                               - name
                                               - value
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             type: array
                                           path:
                                             type: string
@@ -3703,6 +3947,7 @@ spec:
                                         required:
                                         - port
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       initialDelaySeconds:
                                         format: int32
                                         type: integer
@@ -3724,6 +3969,7 @@ spec:
                                         required:
                                         - port
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       terminationGracePeriodSeconds:
                                         format: int64
                                         type: integer
@@ -3731,6 +3977,7 @@ spec:
                                         format: int32
                                         type: integer
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   restartPolicy:
                                     description: 'Always, which holds for every sidecar:
                                       it is started before the steps, restarted when
@@ -3756,6 +4003,7 @@ spec:
                                         required:
                                         - type
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       capabilities:
                                         properties:
                                           add:
@@ -3767,6 +4015,7 @@ spec:
                                               type: string
                                             type: array
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       privileged:
                                         type: boolean
                                       procMount:
@@ -3792,6 +4041,7 @@ spec:
                                           user:
                                             type: string
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       seccompProfile:
                                         properties:
                                           localhostProfile:
@@ -3801,6 +4051,7 @@ spec:
                                         required:
                                         - type
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       windowsOptions:
                                         properties:
                                           gmsaCredentialSpec:
@@ -3812,7 +4063,9 @@ spec:
                                           runAsUserName:
                                             type: string
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   startupProbe:
                                     description: How to tell that the sidecar has
                                       started; the other probes wait for it.
@@ -3824,6 +4077,7 @@ spec:
                                               type: string
                                             type: array
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       failureThreshold:
                                         format: int32
                                         type: integer
@@ -3839,6 +4093,7 @@ spec:
                                         required:
                                         - port
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       httpGet:
                                         properties:
                                           host:
@@ -3854,6 +4109,7 @@ spec:
                                               - name
                                               - value
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             type: array
                                           path:
                                             type: string
@@ -3869,6 +4125,7 @@ spec:
                                         required:
                                         - port
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       initialDelaySeconds:
                                         format: int32
                                         type: integer
@@ -3890,6 +4147,7 @@ spec:
                                         required:
                                         - port
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       terminationGracePeriodSeconds:
                                         format: int64
                                         type: integer
@@ -3897,6 +4155,7 @@ spec:
                                         format: int32
                                         type: integer
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   stdin:
                                     description: Keep standard input open.
                                     type: boolean
@@ -3928,6 +4187,7 @@ spec:
                                       - devicePath
                                       - name
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   volumeMounts:
                                     description: Where the sidecar sees volumes of
@@ -3956,6 +4216,7 @@ spec:
                                       - mountPath
                                       - name
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   workingDir:
                                     description: The directory to start in.
@@ -3982,11 +4243,13 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               maxItems: 10000
                               type: array
                             spec:
                               description: The spec of a custom task, in that controller's
                                 own words.
+                              nullable: true
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             stepTemplate:
@@ -4017,6 +4280,7 @@ spec:
                                         required:
                                         - name
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       type: array
                                     limits:
                                       additionalProperties:
@@ -4035,6 +4299,7 @@ spec:
                                         x-kubernetes-int-or-string: true
                                       type: object
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 env:
                                   description: Environment variables; a step's own
                                     of the same name wins.
@@ -4057,6 +4322,7 @@ spec:
                                             required:
                                             - key
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           fieldRef:
                                             properties:
                                               apiVersion:
@@ -4066,6 +4332,7 @@ spec:
                                             required:
                                             - fieldPath
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           fileKeyRef:
                                             properties:
                                               key:
@@ -4081,6 +4348,7 @@ spec:
                                             - path
                                             - volumeName
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           resourceFieldRef:
                                             properties:
                                               containerName:
@@ -4096,6 +4364,7 @@ spec:
                                             required:
                                             - resource
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           secretKeyRef:
                                             properties:
                                               key:
@@ -4107,10 +4376,13 @@ spec:
                                             required:
                                             - key
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                     required:
                                     - name
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 envFrom:
                                   description: ConfigMaps and Secrets whose keys become
@@ -4124,6 +4396,7 @@ spec:
                                           optional:
                                             type: boolean
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       prefix:
                                         type: string
                                       secretRef:
@@ -4133,7 +4406,9 @@ spec:
                                           optional:
                                             type: boolean
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 image:
                                   description: The image of steps that name none.
@@ -4156,6 +4431,7 @@ spec:
                                       required:
                                       - type
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     capabilities:
                                       properties:
                                         add:
@@ -4167,6 +4443,7 @@ spec:
                                             type: string
                                           type: array
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     privileged:
                                       type: boolean
                                     procMount:
@@ -4192,6 +4469,7 @@ spec:
                                         user:
                                           type: string
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     seccompProfile:
                                       properties:
                                         localhostProfile:
@@ -4201,6 +4479,7 @@ spec:
                                       required:
                                       - type
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     windowsOptions:
                                       properties:
                                         gmsaCredentialSpec:
@@ -4212,7 +4491,9 @@ spec:
                                         runAsUserName:
                                           type: string
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 volumeDevices:
                                   description: Block devices that each step sees.
                                   items:
@@ -4225,6 +4506,7 @@ spec:
                                     - devicePath
                                     - name
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 volumeMounts:
                                   description: Where each step sees volumes of the
@@ -4253,12 +4535,14 @@ spec:
                                     - mountPath
                                     - name
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 workingDir:
                                   description: The directory that steps start in if
                                     they name none.
                                   type: string
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             steps:
                               description: The containers to run, in this order, each
                                 after the one before has ended well.
@@ -4292,6 +4576,7 @@ spec:
                                           required:
                                           - name
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       limits:
                                         additionalProperties:
@@ -4310,6 +4595,7 @@ spec:
                                           x-kubernetes-int-or-string: true
                                         type: object
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   displayName:
                                     description: A name for people.
                                     type: string
@@ -4334,6 +4620,7 @@ spec:
                                               required:
                                               - key
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             fieldRef:
                                               properties:
                                                 apiVersion:
@@ -4343,6 +4630,7 @@ spec:
                                               required:
                                               - fieldPath
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             fileKeyRef:
                                               properties:
                                                 key:
@@ -4358,6 +4646,7 @@ spec:
                                               - path
                                               - volumeName
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             resourceFieldRef:
                                               properties:
                                                 containerName:
@@ -4373,6 +4662,7 @@ spec:
                                               required:
                                               - resource
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             secretKeyRef:
                                               properties:
                                                 key:
@@ -4384,10 +4674,13 @@ spec:
                                               required:
                                               - key
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                       required:
                                       - name
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   envFrom:
                                     description: ConfigMaps and Secrets whose keys
@@ -4401,6 +4694,7 @@ spec:
                                             optional:
                                               type: boolean
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         prefix:
                                           type: string
                                         secretRef:
@@ -4410,7 +4704,9 @@ spec:
                                             optional:
                                               type: boolean
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   image:
                                     description: The image to run.
@@ -4446,6 +4742,7 @@ spec:
                                       - name
                                       - value
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   ref:
                                     description: The StepAction to run instead of
@@ -4473,6 +4770,7 @@ spec:
                                           - name
                                           - value
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       resolver:
                                         description: 'Who fetches the definition:
@@ -4480,6 +4778,7 @@ spec:
                                           of your own.'
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   results:
                                     description: What the step writes to $(step.results.<name>.path).
                                     items:
@@ -4506,6 +4805,7 @@ spec:
                                                 - string
                                                 type: string
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           description: The keys of an object result.
                                           type: object
                                         type:
@@ -4520,6 +4820,7 @@ spec:
                                       required:
                                       - name
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   script:
                                     description: A text to run instead of a command;
@@ -4541,6 +4842,7 @@ spec:
                                         required:
                                         - type
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       capabilities:
                                         properties:
                                           add:
@@ -4552,6 +4854,7 @@ spec:
                                               type: string
                                             type: array
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       privileged:
                                         type: boolean
                                       procMount:
@@ -4577,6 +4880,7 @@ spec:
                                           user:
                                             type: string
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       seccompProfile:
                                         properties:
                                           localhostProfile:
@@ -4586,6 +4890,7 @@ spec:
                                         required:
                                         - type
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       windowsOptions:
                                         properties:
                                           gmsaCredentialSpec:
@@ -4597,7 +4902,9 @@ spec:
                                           runAsUserName:
                                             type: string
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   stderrConfig:
                                     description: Where to copy what the step writes
                                       to standard error.
@@ -4607,6 +4914,7 @@ spec:
                                           one is relative to the working directory.
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   stdoutConfig:
                                     description: Where to copy what the step writes
                                       to standard output.
@@ -4616,6 +4924,7 @@ spec:
                                           one is relative to the working directory.
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   timeout:
                                     description: How long the step may take, such
                                       as 90s or 1h30m; no limit when left out.
@@ -4633,6 +4942,7 @@ spec:
                                       - devicePath
                                       - name
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   volumeMounts:
                                     description: Where the step sees volumes of the
@@ -4661,6 +4971,7 @@ spec:
                                       - mountPath
                                       - name
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   when:
                                     description: Run the step only if all of these
@@ -4692,6 +5003,7 @@ spec:
                                             type: string
                                           type: array
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   workingDir:
                                     description: The directory to start in.
@@ -4718,6 +5030,7 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               maxItems: 10000
                               type: array
                             volumes:
@@ -4739,6 +5052,7 @@ spec:
                                     required:
                                     - volumeID
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   azureDisk:
                                     properties:
                                       cachingMode:
@@ -4757,6 +5071,7 @@ spec:
                                     - diskName
                                     - diskURI
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   azureFile:
                                     properties:
                                       readOnly:
@@ -4769,6 +5084,7 @@ spec:
                                     - secretName
                                     - shareName
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   cephfs:
                                     properties:
                                       monitors:
@@ -4786,11 +5102,13 @@ spec:
                                           name:
                                             type: string
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       user:
                                         type: string
                                     required:
                                     - monitors
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   cinder:
                                     properties:
                                       fsType:
@@ -4802,11 +5120,13 @@ spec:
                                           name:
                                             type: string
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       volumeID:
                                         type: string
                                     required:
                                     - volumeID
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   configMap:
                                     properties:
                                       defaultMode:
@@ -4832,12 +5152,14 @@ spec:
                                           - key
                                           - path
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       name:
                                         type: string
                                       optional:
                                         type: boolean
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   csi:
                                     properties:
                                       driver:
@@ -4849,6 +5171,7 @@ spec:
                                           name:
                                             type: string
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       readOnly:
                                         type: boolean
                                       volumeAttributes:
@@ -4858,6 +5181,7 @@ spec:
                                     required:
                                     - driver
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   downwardAPI:
                                     properties:
                                       defaultMode:
@@ -4878,6 +5202,7 @@ spec:
                                               required:
                                               - fieldPath
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             mode:
                                               format: int32
                                               type: integer
@@ -4898,14 +5223,17 @@ spec:
                                               required:
                                               - resource
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             user:
                                               format: int64
                                               type: integer
                                           required:
                                           - path
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   emptyDir:
                                     properties:
                                       medium:
@@ -4920,6 +5248,7 @@ spec:
                                         pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                         x-kubernetes-int-or-string: true
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   ephemeral:
                                     properties:
                                       volumeClaimTemplate:
@@ -4947,6 +5276,7 @@ spec:
                                               namespace:
                                                 type: string
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           spec:
                                             properties:
                                               accessModes:
@@ -4965,6 +5295,7 @@ spec:
                                                 - kind
                                                 - name
                                                 type: object
+                                                x-kubernetes-preserve-unknown-fields: true
                                               dataSourceRef:
                                                 properties:
                                                   apiGroup:
@@ -4979,6 +5310,7 @@ spec:
                                                 - kind
                                                 - name
                                                 type: object
+                                                x-kubernetes-preserve-unknown-fields: true
                                               resources:
                                                 properties:
                                                   limits:
@@ -4998,6 +5330,7 @@ spec:
                                                       x-kubernetes-int-or-string: true
                                                     type: object
                                                 type: object
+                                                x-kubernetes-preserve-unknown-fields: true
                                               selector:
                                                 properties:
                                                   matchExpressions:
@@ -5015,12 +5348,14 @@ spec:
                                                       - key
                                                       - operator
                                                       type: object
+                                                      x-kubernetes-preserve-unknown-fields: true
                                                     type: array
                                                   matchLabels:
                                                     additionalProperties:
                                                       type: string
                                                     type: object
                                                 type: object
+                                                x-kubernetes-preserve-unknown-fields: true
                                               storageClassName:
                                                 type: string
                                               volumeAttributesClassName:
@@ -5030,10 +5365,13 @@ spec:
                                               volumeName:
                                                 type: string
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                         required:
                                         - spec
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   fc:
                                     properties:
                                       fsType:
@@ -5052,6 +5390,7 @@ spec:
                                           type: string
                                         type: array
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   flexVolume:
                                     properties:
                                       driver:
@@ -5069,9 +5408,11 @@ spec:
                                           name:
                                             type: string
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                     required:
                                     - driver
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   flocker:
                                     properties:
                                       datasetName:
@@ -5079,6 +5420,7 @@ spec:
                                       datasetUUID:
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   gcePersistentDisk:
                                     properties:
                                       fsType:
@@ -5093,6 +5435,7 @@ spec:
                                     required:
                                     - pdName
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   gitRepo:
                                     properties:
                                       directory:
@@ -5104,6 +5447,7 @@ spec:
                                     required:
                                     - repository
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   glusterfs:
                                     properties:
                                       endpoints:
@@ -5116,6 +5460,7 @@ spec:
                                     - endpoints
                                     - path
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   hostPath:
                                     properties:
                                       path:
@@ -5125,6 +5470,7 @@ spec:
                                     required:
                                     - path
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   image:
                                     properties:
                                       pullPolicy:
@@ -5132,6 +5478,7 @@ spec:
                                       reference:
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   iscsi:
                                     properties:
                                       chapAuthDiscovery:
@@ -5160,6 +5507,7 @@ spec:
                                           name:
                                             type: string
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       targetPortal:
                                         type: string
                                     required:
@@ -5167,6 +5515,7 @@ spec:
                                     - lun
                                     - targetPortal
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   name:
                                     type: string
                                   nfs:
@@ -5181,6 +5530,7 @@ spec:
                                     - path
                                     - server
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   persistentVolumeClaim:
                                     properties:
                                       claimName:
@@ -5190,6 +5540,7 @@ spec:
                                     required:
                                     - claimName
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   photonPersistentDisk:
                                     properties:
                                       fsType:
@@ -5199,6 +5550,7 @@ spec:
                                     required:
                                     - pdID
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   portworxVolume:
                                     properties:
                                       fsType:
@@ -5210,6 +5562,7 @@ spec:
                                     required:
                                     - volumeID
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   projected:
                                     properties:
                                       defaultMode:
@@ -5240,12 +5593,14 @@ spec:
                                                         - key
                                                         - operator
                                                         type: object
+                                                        x-kubernetes-preserve-unknown-fields: true
                                                       type: array
                                                     matchLabels:
                                                       additionalProperties:
                                                         type: string
                                                       type: object
                                                   type: object
+                                                  x-kubernetes-preserve-unknown-fields: true
                                                 name:
                                                   type: string
                                                 optional:
@@ -5260,6 +5615,7 @@ spec:
                                               required:
                                               - path
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             configMap:
                                               properties:
                                                 items:
@@ -5279,12 +5635,14 @@ spec:
                                                     - key
                                                     - path
                                                     type: object
+                                                    x-kubernetes-preserve-unknown-fields: true
                                                   type: array
                                                 name:
                                                   type: string
                                                 optional:
                                                   type: boolean
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             downwardAPI:
                                               properties:
                                                 items:
@@ -5299,6 +5657,7 @@ spec:
                                                         required:
                                                         - fieldPath
                                                         type: object
+                                                        x-kubernetes-preserve-unknown-fields: true
                                                       mode:
                                                         format: int32
                                                         type: integer
@@ -5319,14 +5678,17 @@ spec:
                                                         required:
                                                         - resource
                                                         type: object
+                                                        x-kubernetes-preserve-unknown-fields: true
                                                       user:
                                                         format: int64
                                                         type: integer
                                                     required:
                                                     - path
                                                     type: object
+                                                    x-kubernetes-preserve-unknown-fields: true
                                                   type: array
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             podCertificate:
                                               properties:
                                                 certificateChainPath:
@@ -5353,6 +5715,7 @@ spec:
                                               - keyType
                                               - signerName
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             secret:
                                               properties:
                                                 items:
@@ -5372,12 +5735,14 @@ spec:
                                                     - key
                                                     - path
                                                     type: object
+                                                    x-kubernetes-preserve-unknown-fields: true
                                                   type: array
                                                 name:
                                                   type: string
                                                 optional:
                                                   type: boolean
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             serviceAccountToken:
                                               properties:
                                                 audience:
@@ -5393,9 +5758,12 @@ spec:
                                               required:
                                               - path
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   quobyte:
                                     properties:
                                       group:
@@ -5414,6 +5782,7 @@ spec:
                                     - registry
                                     - volume
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   rbd:
                                     properties:
                                       fsType:
@@ -5435,12 +5804,14 @@ spec:
                                           name:
                                             type: string
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       user:
                                         type: string
                                     required:
                                     - image
                                     - monitors
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   scaleIO:
                                     properties:
                                       fsType:
@@ -5456,6 +5827,7 @@ spec:
                                           name:
                                             type: string
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       sslEnabled:
                                         type: boolean
                                       storageMode:
@@ -5471,6 +5843,7 @@ spec:
                                     - secretRef
                                     - system
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   secret:
                                     properties:
                                       defaultMode:
@@ -5496,12 +5869,14 @@ spec:
                                           - key
                                           - path
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       optional:
                                         type: boolean
                                       secretName:
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   storageos:
                                     properties:
                                       fsType:
@@ -5513,11 +5888,13 @@ spec:
                                           name:
                                             type: string
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       volumeName:
                                         type: string
                                       volumeNamespace:
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   vsphereVolume:
                                     properties:
                                       fsType:
@@ -5531,9 +5908,11 @@ spec:
                                     required:
                                     - volumePath
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                 required:
                                 - name
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             workspaces:
                               description: Directories that a run must or may provide.
@@ -5562,8 +5941,10 @@ spec:
                                 required:
                                 - name
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                           x-kubernetes-validations:
                           - fieldPath: .kind
                             message: specify the kind of the custom task
@@ -5603,6 +5984,7 @@ spec:
                                   type: string
                                 type: array
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         workspaces:
                           description: Which workspaces of the pipeline the task sees,
@@ -5625,10 +6007,12 @@ spec:
                             required:
                             - name
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                       required:
                       - name
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-validations:
                       - message: specify exactly one of taskRef, taskSpec, pipelineRef
                           and pipelineSpec
@@ -5661,8 +6045,10 @@ spec:
                       required:
                       - name
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     type: array
                 type: object
+                x-kubernetes-preserve-unknown-fields: true
               status:
                 description: Cancelled stops everything; CancelledRunFinally stops
                   the tasks and runs those of finally; StoppedRunFinally starts no
@@ -5690,12 +6076,16 @@ spec:
                           items:
                             properties:
                               name:
+                                description: One of the claims of the pod.
                                 type: string
                               request:
+                                description: One of the requests of that claim; all
+                                  when left out.
                                 type: string
                             required:
                             - name
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         limits:
                           additionalProperties:
@@ -5716,6 +6106,7 @@ spec:
                           description: What it is sure to get.
                           type: object
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     metadata:
                       description: Labels and annotations of its TaskRuns.
                       properties:
@@ -5730,6 +6121,7 @@ spec:
                           description: Labels, which win over those of the PipelineRun.
                           type: object
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     pipelineTaskName:
                       description: The task, as the pipeline names it.
                       type: string
@@ -5745,6 +6137,7 @@ spec:
                               description: Which nodes.
                               properties:
                                 preferredDuringSchedulingIgnoredDuringExecution:
+                                  description: Nodes that are preferred.
                                   items:
                                     properties:
                                       preference:
@@ -5764,6 +6157,7 @@ spec:
                                               - key
                                               - operator
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             type: array
                                           matchFields:
                                             items:
@@ -5780,8 +6174,10 @@ spec:
                                               - key
                                               - operator
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             type: array
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       weight:
                                         format: int32
                                         type: integer
@@ -5789,8 +6185,10 @@ spec:
                                     - preference
                                     - weight
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 requiredDuringSchedulingIgnoredDuringExecution:
+                                  description: Nodes that will do; no others.
                                   properties:
                                     nodeSelectorTerms:
                                       items:
@@ -5810,6 +6208,7 @@ spec:
                                               - key
                                               - operator
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             type: array
                                           matchFields:
                                             items:
@@ -5826,17 +6225,22 @@ spec:
                                               - key
                                               - operator
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             type: array
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       type: array
                                   required:
                                   - nodeSelectorTerms
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             podAffinity:
                               description: Beside which pods.
                               properties:
                                 preferredDuringSchedulingIgnoredDuringExecution:
+                                  description: Pods that are preferred as neighbours.
                                   items:
                                     properties:
                                       podAffinityTerm:
@@ -5858,12 +6262,14 @@ spec:
                                                   - key
                                                   - operator
                                                   type: object
+                                                  x-kubernetes-preserve-unknown-fields: true
                                                 type: array
                                               matchLabels:
                                                 additionalProperties:
                                                   type: string
                                                 type: object
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           matchLabelKeys:
                                             items:
                                               type: string
@@ -5889,12 +6295,14 @@ spec:
                                                   - key
                                                   - operator
                                                   type: object
+                                                  x-kubernetes-preserve-unknown-fields: true
                                                 type: array
                                               matchLabels:
                                                 additionalProperties:
                                                   type: string
                                                 type: object
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           namespaces:
                                             items:
                                               type: string
@@ -5904,6 +6312,7 @@ spec:
                                         required:
                                         - topologyKey
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       weight:
                                         format: int32
                                         type: integer
@@ -5911,8 +6320,10 @@ spec:
                                     - podAffinityTerm
                                     - weight
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 requiredDuringSchedulingIgnoredDuringExecution:
+                                  description: Pods that must be neighbours.
                                   items:
                                     properties:
                                       labelSelector:
@@ -5932,12 +6343,14 @@ spec:
                                               - key
                                               - operator
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             type: array
                                           matchLabels:
                                             additionalProperties:
                                               type: string
                                             type: object
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       matchLabelKeys:
                                         items:
                                           type: string
@@ -5963,12 +6376,14 @@ spec:
                                               - key
                                               - operator
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             type: array
                                           matchLabels:
                                             additionalProperties:
                                               type: string
                                             type: object
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       namespaces:
                                         items:
                                           type: string
@@ -5978,12 +6393,15 @@ spec:
                                     required:
                                     - topologyKey
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   type: array
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             podAntiAffinity:
                               description: Apart from which pods.
                               properties:
                                 preferredDuringSchedulingIgnoredDuringExecution:
+                                  description: Pods to keep away from if possible.
                                   items:
                                     properties:
                                       podAffinityTerm:
@@ -6005,12 +6423,14 @@ spec:
                                                   - key
                                                   - operator
                                                   type: object
+                                                  x-kubernetes-preserve-unknown-fields: true
                                                 type: array
                                               matchLabels:
                                                 additionalProperties:
                                                   type: string
                                                 type: object
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           matchLabelKeys:
                                             items:
                                               type: string
@@ -6036,12 +6456,14 @@ spec:
                                                   - key
                                                   - operator
                                                   type: object
+                                                  x-kubernetes-preserve-unknown-fields: true
                                                 type: array
                                               matchLabels:
                                                 additionalProperties:
                                                   type: string
                                                 type: object
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           namespaces:
                                             items:
                                               type: string
@@ -6051,6 +6473,7 @@ spec:
                                         required:
                                         - topologyKey
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       weight:
                                         format: int32
                                         type: integer
@@ -6058,8 +6481,10 @@ spec:
                                     - podAffinityTerm
                                     - weight
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 requiredDuringSchedulingIgnoredDuringExecution:
+                                  description: Pods to keep away from.
                                   items:
                                     properties:
                                       labelSelector:
@@ -6079,12 +6504,14 @@ spec:
                                               - key
                                               - operator
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             type: array
                                           matchLabels:
                                             additionalProperties:
                                               type: string
                                             type: object
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       matchLabelKeys:
                                         items:
                                           type: string
@@ -6110,12 +6537,14 @@ spec:
                                               - key
                                               - operator
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             type: array
                                           matchLabels:
                                             additionalProperties:
                                               type: string
                                             type: object
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       namespaces:
                                         items:
                                           type: string
@@ -6125,9 +6554,12 @@ spec:
                                     required:
                                     - topologyKey
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   type: array
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         automountServiceAccountToken:
                           description: Whether the pod gets a token for the API server.
                           type: boolean
@@ -6149,6 +6581,7 @@ spec:
                                   value:
                                     type: string
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             searches:
                               description: Domains to search.
@@ -6156,6 +6589,7 @@ spec:
                                 type: string
                               type: array
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         dnsPolicy:
                           description: ClusterFirst, ClusterFirstWithHostNet, Default
                             or None.
@@ -6170,10 +6604,14 @@ spec:
                           items:
                             properties:
                               name:
+                                description: What the variable is called.
                                 type: string
                               value:
+                                description: Its value; may hold $(NAME) of variables
+                                  before it.
                                 type: string
                               valueFrom:
+                                description: Where its value comes from.
                                 properties:
                                   configMapKeyRef:
                                     properties:
@@ -6186,6 +6624,7 @@ spec:
                                     required:
                                     - key
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   fieldRef:
                                     properties:
                                       apiVersion:
@@ -6195,6 +6634,7 @@ spec:
                                     required:
                                     - fieldPath
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   fileKeyRef:
                                     properties:
                                       key:
@@ -6210,6 +6650,7 @@ spec:
                                     - path
                                     - volumeName
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   resourceFieldRef:
                                     properties:
                                       containerName:
@@ -6225,6 +6666,7 @@ spec:
                                     required:
                                     - resource
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   secretKeyRef:
                                     properties:
                                       key:
@@ -6236,24 +6678,30 @@ spec:
                                     required:
                                     - key
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                             required:
                             - name
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         hostAliases:
                           description: Further lines of the pod's hosts file.
                           items:
                             properties:
                               hostnames:
+                                description: The names.
                                 items:
                                   type: string
                                 type: array
                               ip:
+                                description: The address.
                                 type: string
                             required:
                             - ip
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         hostNetwork:
                           description: Use the network of the node.
@@ -6267,8 +6715,10 @@ spec:
                           items:
                             properties:
                               name:
+                                description: The name.
                                 type: string
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         nodeSelector:
                           additionalProperties:
@@ -6291,12 +6741,16 @@ spec:
                               description: The AppArmor profile.
                               properties:
                                 localhostProfile:
+                                  description: The profile's file on the node, for
+                                    type Localhost.
                                   type: string
                                 type:
+                                  description: Localhost, RuntimeDefault or Unconfined.
                                   type: string
                               required:
                               - type
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             fsGroup:
                               description: The group that owns volumes.
                               format: int64
@@ -6323,24 +6777,33 @@ spec:
                               description: The SELinux labels.
                               properties:
                                 level:
+                                  description: The level.
                                   type: string
                                 role:
+                                  description: The role.
                                   type: string
                                 type:
+                                  description: The type.
                                   type: string
                                 user:
+                                  description: The user.
                                   type: string
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             seccompProfile:
                               description: The seccomp profile.
                               properties:
                                 localhostProfile:
+                                  description: The profile's file on the node, for
+                                    type Localhost.
                                   type: string
                                 type:
+                                  description: Localhost, RuntimeDefault or Unconfined.
                                   type: string
                               required:
                               - type
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             supplementalGroups:
                               description: Further group IDs.
                               items:
@@ -6363,42 +6826,59 @@ spec:
                                 - name
                                 - value
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             windowsOptions:
                               description: What holds on Windows.
                               properties:
                                 gmsaCredentialSpec:
+                                  description: The credential itself.
                                   type: string
                                 gmsaCredentialSpecName:
+                                  description: The name of the credential.
                                   type: string
                                 hostProcess:
+                                  description: Run as a process of the node.
                                   type: boolean
                                 runAsUserName:
+                                  description: The user to run as.
                                   type: string
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         tolerations:
                           description: Taints of nodes that the pod may ignore.
                           items:
                             properties:
                               effect:
+                                description: NoSchedule, PreferNoSchedule or NoExecute;
+                                  all when left out.
                                 type: string
                               key:
+                                description: The taint; all when left out.
                                 type: string
                               operator:
+                                description: Equal (when left out), Exists, Lt or
+                                  Gt.
                                 type: string
                               tolerationSeconds:
+                                description: How long to stay on a node that has the
+                                  taint; for ever when left out.
                                 format: int64
                                 type: integer
                               value:
+                                description: The value that the taint must have.
                                 type: string
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         topologySpreadConstraints:
                           description: How pods are to be spread over nodes and zones.
                           items:
                             properties:
                               labelSelector:
+                                description: Which pods count.
                                 properties:
                                   matchExpressions:
                                     items:
@@ -6415,41 +6895,56 @@ spec:
                                       - key
                                       - operator
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   matchLabels:
                                     additionalProperties:
                                       type: string
                                     type: object
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               matchLabelKeys:
+                                description: Labels in whose values pods must be alike
+                                  to count.
                                 items:
                                   type: string
                                 type: array
                               maxSkew:
+                                description: By how many pods places may differ.
                                 format: int32
                                 type: integer
                               minDomains:
+                                description: How many places there must be at least.
                                 format: int32
                                 type: integer
                               nodeAffinityPolicy:
+                                description: Honor or Ignore nodeAffinity when places
+                                  are counted.
                                 type: string
                               nodeTaintsPolicy:
+                                description: Honor or Ignore taints when places are
+                                  counted.
                                 type: string
                               topologyKey:
+                                description: The label of nodes that says which place
+                                  they are in.
                                 type: string
                               whenUnsatisfiable:
+                                description: DoNotSchedule, or ScheduleAnyway.
                                 type: string
                             required:
                             - maxSkew
                             - topologyKey
                             - whenUnsatisfiable
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         volumes:
                           description: Further volumes of the pod.
                           items:
                             properties:
                               awsElasticBlockStore:
+                                description: A disk of AWS.
                                 properties:
                                   fsType:
                                     type: string
@@ -6463,7 +6958,9 @@ spec:
                                 required:
                                 - volumeID
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               azureDisk:
+                                description: A disk of Azure.
                                 properties:
                                   cachingMode:
                                     type: string
@@ -6481,7 +6978,9 @@ spec:
                                 - diskName
                                 - diskURI
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               azureFile:
+                                description: A share of Azure.
                                 properties:
                                   readOnly:
                                     type: boolean
@@ -6493,7 +6992,9 @@ spec:
                                 - secretName
                                 - shareName
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               cephfs:
+                                description: A CephFS.
                                 properties:
                                   monitors:
                                     items:
@@ -6510,12 +7011,15 @@ spec:
                                       name:
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   user:
                                     type: string
                                 required:
                                 - monitors
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               cinder:
+                                description: A volume of OpenStack.
                                 properties:
                                   fsType:
                                     type: string
@@ -6526,12 +7030,15 @@ spec:
                                       name:
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   volumeID:
                                     type: string
                                 required:
                                 - volumeID
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               configMap:
+                                description: The keys of a ConfigMap as files.
                                 properties:
                                   defaultMode:
                                     format: int32
@@ -6556,13 +7063,17 @@ spec:
                                       - key
                                       - path
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   name:
                                     type: string
                                   optional:
                                     type: boolean
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               csi:
+                                description: A volume that a CSI driver makes for
+                                  the pod.
                                 properties:
                                   driver:
                                     type: string
@@ -6573,6 +7084,7 @@ spec:
                                       name:
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   readOnly:
                                     type: boolean
                                   volumeAttributes:
@@ -6582,7 +7094,9 @@ spec:
                                 required:
                                 - driver
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               downwardAPI:
+                                description: Facts about the pod as files.
                                 properties:
                                   defaultMode:
                                     format: int32
@@ -6602,6 +7116,7 @@ spec:
                                           required:
                                           - fieldPath
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         mode:
                                           format: int32
                                           type: integer
@@ -6622,15 +7137,20 @@ spec:
                                           required:
                                           - resource
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         user:
                                           format: int64
                                           type: integer
                                       required:
                                       - path
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               emptyDir:
+                                description: A directory that lives as long as the
+                                  pod.
                                 properties:
                                   medium:
                                     type: string
@@ -6644,7 +7164,10 @@ spec:
                                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                     x-kubernetes-int-or-string: true
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               ephemeral:
+                                description: A claim that is made for the pod and
+                                  deleted with it.
                                 properties:
                                   volumeClaimTemplate:
                                     properties:
@@ -6671,6 +7194,7 @@ spec:
                                           namespace:
                                             type: string
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       spec:
                                         properties:
                                           accessModes:
@@ -6689,6 +7213,7 @@ spec:
                                             - kind
                                             - name
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           dataSourceRef:
                                             properties:
                                               apiGroup:
@@ -6703,6 +7228,7 @@ spec:
                                             - kind
                                             - name
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           resources:
                                             properties:
                                               limits:
@@ -6722,6 +7248,7 @@ spec:
                                                   x-kubernetes-int-or-string: true
                                                 type: object
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           selector:
                                             properties:
                                               matchExpressions:
@@ -6739,12 +7266,14 @@ spec:
                                                   - key
                                                   - operator
                                                   type: object
+                                                  x-kubernetes-preserve-unknown-fields: true
                                                 type: array
                                               matchLabels:
                                                 additionalProperties:
                                                   type: string
                                                 type: object
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           storageClassName:
                                             type: string
                                           volumeAttributesClassName:
@@ -6754,11 +7283,15 @@ spec:
                                           volumeName:
                                             type: string
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                     required:
                                     - spec
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               fc:
+                                description: A unit on Fibre Channel.
                                 properties:
                                   fsType:
                                     type: string
@@ -6776,7 +7309,9 @@ spec:
                                       type: string
                                     type: array
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               flexVolume:
+                                description: A volume of a FlexVolume driver; deprecated.
                                 properties:
                                   driver:
                                     type: string
@@ -6793,17 +7328,22 @@ spec:
                                       name:
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                 required:
                                 - driver
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               flocker:
+                                description: A volume of Flocker; deprecated.
                                 properties:
                                   datasetName:
                                     type: string
                                   datasetUUID:
                                     type: string
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               gcePersistentDisk:
+                                description: A disk of Google Cloud.
                                 properties:
                                   fsType:
                                     type: string
@@ -6817,7 +7357,9 @@ spec:
                                 required:
                                 - pdName
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               gitRepo:
+                                description: A clone of a repository; deprecated.
                                 properties:
                                   directory:
                                     type: string
@@ -6828,7 +7370,9 @@ spec:
                                 required:
                                 - repository
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               glusterfs:
+                                description: A volume of Gluster; deprecated.
                                 properties:
                                   endpoints:
                                     type: string
@@ -6840,7 +7384,9 @@ spec:
                                 - endpoints
                                 - path
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               hostPath:
+                                description: A file or directory of the node.
                                 properties:
                                   path:
                                     type: string
@@ -6849,14 +7395,18 @@ spec:
                                 required:
                                 - path
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               image:
+                                description: The files of an image.
                                 properties:
                                   pullPolicy:
                                     type: string
                                   reference:
                                     type: string
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               iscsi:
+                                description: A unit on iSCSI.
                                 properties:
                                   chapAuthDiscovery:
                                     type: boolean
@@ -6884,6 +7434,7 @@ spec:
                                       name:
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   targetPortal:
                                     type: string
                                 required:
@@ -6891,9 +7442,12 @@ spec:
                                 - lun
                                 - targetPortal
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               name:
+                                description: What mounts call the volume.
                                 type: string
                               nfs:
+                                description: A directory of an NFS server.
                                 properties:
                                   path:
                                     type: string
@@ -6905,7 +7459,9 @@ spec:
                                 - path
                                 - server
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               persistentVolumeClaim:
+                                description: A claim that exists in the namespace.
                                 properties:
                                   claimName:
                                     type: string
@@ -6914,7 +7470,9 @@ spec:
                                 required:
                                 - claimName
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               photonPersistentDisk:
+                                description: A disk of Photon; deprecated.
                                 properties:
                                   fsType:
                                     type: string
@@ -6923,7 +7481,9 @@ spec:
                                 required:
                                 - pdID
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               portworxVolume:
+                                description: A volume of Portworx.
                                 properties:
                                   fsType:
                                     type: string
@@ -6934,7 +7494,9 @@ spec:
                                 required:
                                 - volumeID
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               projected:
+                                description: Several sources in one directory.
                                 properties:
                                   defaultMode:
                                     format: int32
@@ -6964,12 +7526,14 @@ spec:
                                                     - key
                                                     - operator
                                                     type: object
+                                                    x-kubernetes-preserve-unknown-fields: true
                                                   type: array
                                                 matchLabels:
                                                   additionalProperties:
                                                     type: string
                                                   type: object
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             name:
                                               type: string
                                             optional:
@@ -6984,6 +7548,7 @@ spec:
                                           required:
                                           - path
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         configMap:
                                           properties:
                                             items:
@@ -7003,12 +7568,14 @@ spec:
                                                 - key
                                                 - path
                                                 type: object
+                                                x-kubernetes-preserve-unknown-fields: true
                                               type: array
                                             name:
                                               type: string
                                             optional:
                                               type: boolean
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         downwardAPI:
                                           properties:
                                             items:
@@ -7023,6 +7590,7 @@ spec:
                                                     required:
                                                     - fieldPath
                                                     type: object
+                                                    x-kubernetes-preserve-unknown-fields: true
                                                   mode:
                                                     format: int32
                                                     type: integer
@@ -7043,14 +7611,17 @@ spec:
                                                     required:
                                                     - resource
                                                     type: object
+                                                    x-kubernetes-preserve-unknown-fields: true
                                                   user:
                                                     format: int64
                                                     type: integer
                                                 required:
                                                 - path
                                                 type: object
+                                                x-kubernetes-preserve-unknown-fields: true
                                               type: array
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         podCertificate:
                                           properties:
                                             certificateChainPath:
@@ -7077,6 +7648,7 @@ spec:
                                           - keyType
                                           - signerName
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         secret:
                                           properties:
                                             items:
@@ -7096,12 +7668,14 @@ spec:
                                                 - key
                                                 - path
                                                 type: object
+                                                x-kubernetes-preserve-unknown-fields: true
                                               type: array
                                             name:
                                               type: string
                                             optional:
                                               type: boolean
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         serviceAccountToken:
                                           properties:
                                             audience:
@@ -7117,10 +7691,14 @@ spec:
                                           required:
                                           - path
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               quobyte:
+                                description: A volume of Quobyte; deprecated.
                                 properties:
                                   group:
                                     type: string
@@ -7138,7 +7716,9 @@ spec:
                                 - registry
                                 - volume
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               rbd:
+                                description: An image of Ceph.
                                 properties:
                                   fsType:
                                     type: string
@@ -7159,13 +7739,16 @@ spec:
                                       name:
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   user:
                                     type: string
                                 required:
                                 - image
                                 - monitors
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               scaleIO:
+                                description: A volume of ScaleIO; deprecated.
                                 properties:
                                   fsType:
                                     type: string
@@ -7180,6 +7763,7 @@ spec:
                                       name:
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   sslEnabled:
                                     type: boolean
                                   storageMode:
@@ -7195,7 +7779,9 @@ spec:
                                 - secretRef
                                 - system
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               secret:
+                                description: The keys of a Secret as files.
                                 properties:
                                   defaultMode:
                                     format: int32
@@ -7220,13 +7806,16 @@ spec:
                                       - key
                                       - path
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   optional:
                                     type: boolean
                                   secretName:
                                     type: string
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               storageos:
+                                description: A volume of StorageOS; deprecated.
                                 properties:
                                   fsType:
                                     type: string
@@ -7237,12 +7826,15 @@ spec:
                                       name:
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   volumeName:
                                     type: string
                                   volumeNamespace:
                                     type: string
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               vsphereVolume:
+                                description: A disk of vSphere.
                                 properties:
                                   fsType:
                                     type: string
@@ -7255,11 +7847,14 @@ spec:
                                 required:
                                 - volumePath
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                             required:
                             - name
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     serviceAccountName:
                       description: The ServiceAccount of its pods.
                       type: string
@@ -7273,6 +7868,8 @@ spec:
                             description: What the sidecar requests and may use.
                             properties:
                               claims:
+                                description: Devices that the pod claims and the container
+                                  uses.
                                 items:
                                   properties:
                                     name:
@@ -7282,6 +7879,7 @@ spec:
                                   required:
                                   - name
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               limits:
                                 additionalProperties:
@@ -7290,6 +7888,7 @@ spec:
                                   - type: string
                                   pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                   x-kubernetes-int-or-string: true
+                                description: The most it may use.
                                 type: object
                               requests:
                                 additionalProperties:
@@ -7298,14 +7897,17 @@ spec:
                                   - type: string
                                   pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                   x-kubernetes-int-or-string: true
+                                description: What it is sure to get.
                                 type: object
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           name:
                             description: The sidecar, as the task names it.
                             type: string
                         required:
                         - name
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       type: array
                     stepSpecs:
                       description: Resources of single steps.
@@ -7317,6 +7919,8 @@ spec:
                             description: What the step requests and may use.
                             properties:
                               claims:
+                                description: Devices that the pod claims and the container
+                                  uses.
                                 items:
                                   properties:
                                     name:
@@ -7326,6 +7930,7 @@ spec:
                                   required:
                                   - name
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               limits:
                                 additionalProperties:
@@ -7334,6 +7939,7 @@ spec:
                                   - type: string
                                   pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                   x-kubernetes-int-or-string: true
+                                description: The most it may use.
                                 type: object
                               requests:
                                 additionalProperties:
@@ -7342,14 +7948,17 @@ spec:
                                   - type: string
                                   pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                   x-kubernetes-int-or-string: true
+                                description: What it is sure to get.
                                 type: object
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           name:
                             description: The step, as the task names it.
                             type: string
                         required:
                         - name
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       type: array
                     timeout:
                       description: How long one attempt may take; wins over that of
@@ -7357,6 +7966,7 @@ spec:
                       pattern: ^\+?(0|(([0-9]+(\.[0-9]*)?|\.[0-9]+)(ns|us|µs|μs|ms|s|m|h))+)$
                       type: string
                   type: object
+                  x-kubernetes-preserve-unknown-fields: true
                 type: array
               taskRunTemplate:
                 description: What every TaskRun of the run gets.
@@ -7393,6 +8003,7 @@ spec:
                                             - key
                                             - operator
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           type: array
                                         matchFields:
                                           items:
@@ -7409,8 +8020,10 @@ spec:
                                             - key
                                             - operator
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           type: array
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     weight:
                                       format: int32
                                       type: integer
@@ -7418,11 +8031,14 @@ spec:
                                   - preference
                                   - weight
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               requiredDuringSchedulingIgnoredDuringExecution:
                                 description: Nodes that will do; no others.
                                 properties:
                                   nodeSelectorTerms:
+                                    description: Kinds of nodes, one of which it must
+                                      be.
                                     items:
                                       properties:
                                         matchExpressions:
@@ -7440,6 +8056,7 @@ spec:
                                             - key
                                             - operator
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           type: array
                                         matchFields:
                                           items:
@@ -7456,13 +8073,17 @@ spec:
                                             - key
                                             - operator
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           type: array
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                 required:
                                 - nodeSelectorTerms
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           podAffinity:
                             description: Beside which pods.
                             properties:
@@ -7489,12 +8110,14 @@ spec:
                                                 - key
                                                 - operator
                                                 type: object
+                                                x-kubernetes-preserve-unknown-fields: true
                                               type: array
                                             matchLabels:
                                               additionalProperties:
                                                 type: string
                                               type: object
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         matchLabelKeys:
                                           items:
                                             type: string
@@ -7520,12 +8143,14 @@ spec:
                                                 - key
                                                 - operator
                                                 type: object
+                                                x-kubernetes-preserve-unknown-fields: true
                                               type: array
                                             matchLabels:
                                               additionalProperties:
                                                 type: string
                                               type: object
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         namespaces:
                                           items:
                                             type: string
@@ -7535,6 +8160,7 @@ spec:
                                       required:
                                       - topologyKey
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     weight:
                                       format: int32
                                       type: integer
@@ -7542,6 +8168,7 @@ spec:
                                   - podAffinityTerm
                                   - weight
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               requiredDuringSchedulingIgnoredDuringExecution:
                                 description: Pods that must be neighbours.
@@ -7564,12 +8191,14 @@ spec:
                                             - key
                                             - operator
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           type: array
                                         matchLabels:
                                           additionalProperties:
                                             type: string
                                           type: object
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     matchLabelKeys:
                                       items:
                                         type: string
@@ -7595,12 +8224,14 @@ spec:
                                             - key
                                             - operator
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           type: array
                                         matchLabels:
                                           additionalProperties:
                                             type: string
                                           type: object
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     namespaces:
                                       items:
                                         type: string
@@ -7610,8 +8241,10 @@ spec:
                                   required:
                                   - topologyKey
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type: array
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           podAntiAffinity:
                             description: Apart from which pods.
                             properties:
@@ -7638,12 +8271,14 @@ spec:
                                                 - key
                                                 - operator
                                                 type: object
+                                                x-kubernetes-preserve-unknown-fields: true
                                               type: array
                                             matchLabels:
                                               additionalProperties:
                                                 type: string
                                               type: object
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         matchLabelKeys:
                                           items:
                                             type: string
@@ -7669,12 +8304,14 @@ spec:
                                                 - key
                                                 - operator
                                                 type: object
+                                                x-kubernetes-preserve-unknown-fields: true
                                               type: array
                                             matchLabels:
                                               additionalProperties:
                                                 type: string
                                               type: object
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         namespaces:
                                           items:
                                             type: string
@@ -7684,6 +8321,7 @@ spec:
                                       required:
                                       - topologyKey
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     weight:
                                       format: int32
                                       type: integer
@@ -7691,6 +8329,7 @@ spec:
                                   - podAffinityTerm
                                   - weight
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               requiredDuringSchedulingIgnoredDuringExecution:
                                 description: Pods to keep away from.
@@ -7713,12 +8352,14 @@ spec:
                                             - key
                                             - operator
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           type: array
                                         matchLabels:
                                           additionalProperties:
                                             type: string
                                           type: object
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     matchLabelKeys:
                                       items:
                                         type: string
@@ -7744,12 +8385,14 @@ spec:
                                             - key
                                             - operator
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           type: array
                                         matchLabels:
                                           additionalProperties:
                                             type: string
                                           type: object
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     namespaces:
                                       items:
                                         type: string
@@ -7759,9 +8402,12 @@ spec:
                                   required:
                                   - topologyKey
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type: array
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       automountServiceAccountToken:
                         description: Whether the pod gets a token for the API server.
                         type: boolean
@@ -7779,10 +8425,13 @@ spec:
                             items:
                               properties:
                                 name:
+                                  description: The name.
                                   type: string
                                 value:
+                                  description: The value.
                                   type: string
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             type: array
                           searches:
                             description: Domains to search.
@@ -7790,6 +8439,7 @@ spec:
                               type: string
                             type: array
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       dnsPolicy:
                         description: ClusterFirst, ClusterFirstWithHostNet, Default
                           or None.
@@ -7814,6 +8464,7 @@ spec:
                               description: Where its value comes from.
                               properties:
                                 configMapKeyRef:
+                                  description: A key of a ConfigMap.
                                   properties:
                                     key:
                                       type: string
@@ -7824,7 +8475,9 @@ spec:
                                   required:
                                   - key
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 fieldRef:
+                                  description: A field of the pod.
                                   properties:
                                     apiVersion:
                                       type: string
@@ -7833,7 +8486,9 @@ spec:
                                   required:
                                   - fieldPath
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 fileKeyRef:
+                                  description: A key of a file in a volume.
                                   properties:
                                     key:
                                       type: string
@@ -7848,7 +8503,9 @@ spec:
                                   - path
                                   - volumeName
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 resourceFieldRef:
+                                  description: What a container requests or may use.
                                   properties:
                                     containerName:
                                       type: string
@@ -7863,7 +8520,9 @@ spec:
                                   required:
                                   - resource
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 secretKeyRef:
+                                  description: A key of a Secret.
                                   properties:
                                     key:
                                       type: string
@@ -7874,10 +8533,13 @@ spec:
                                   required:
                                   - key
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                           required:
                           - name
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         type: array
                       hostAliases:
                         description: Further lines of the pod's hosts file.
@@ -7894,6 +8556,7 @@ spec:
                           required:
                           - ip
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         type: array
                       hostNetwork:
                         description: Use the network of the node.
@@ -7910,6 +8573,7 @@ spec:
                               description: The name.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         type: array
                       nodeSelector:
                         additionalProperties:
@@ -7941,6 +8605,7 @@ spec:
                             required:
                             - type
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           fsGroup:
                             description: The group that owns volumes.
                             format: int64
@@ -7979,6 +8644,7 @@ spec:
                                 description: The user.
                                 type: string
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           seccompProfile:
                             description: The seccomp profile.
                             properties:
@@ -7992,6 +8658,7 @@ spec:
                             required:
                             - type
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           supplementalGroups:
                             description: Further group IDs.
                             items:
@@ -8007,13 +8674,16 @@ spec:
                             items:
                               properties:
                                 name:
+                                  description: The name.
                                   type: string
                                 value:
+                                  description: The value.
                                   type: string
                               required:
                               - name
                               - value
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             type: array
                           windowsOptions:
                             description: What holds on Windows.
@@ -8031,7 +8701,9 @@ spec:
                                 description: The user to run as.
                                 type: string
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       tolerations:
                         description: Taints of nodes that the pod may ignore.
                         items:
@@ -8055,6 +8727,7 @@ spec:
                               description: The value that the taint must have.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         type: array
                       topologySpreadConstraints:
                         description: How pods are to be spread over nodes and zones.
@@ -8064,6 +8737,8 @@ spec:
                               description: Which pods count.
                               properties:
                                 matchExpressions:
+                                  description: Conditions on labels, all of which
+                                    must hold.
                                   items:
                                     properties:
                                       key:
@@ -8078,12 +8753,15 @@ spec:
                                     - key
                                     - operator
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 matchLabels:
                                   additionalProperties:
                                     type: string
+                                  description: Labels that must have these values.
                                   type: object
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             matchLabelKeys:
                               description: Labels in whose values pods must be alike
                                 to count.
@@ -8118,6 +8796,7 @@ spec:
                           - topologyKey
                           - whenUnsatisfiable
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         type: array
                       volumes:
                         description: Further volumes of the pod.
@@ -8127,99 +8806,138 @@ spec:
                               description: A disk of AWS.
                               properties:
                                 fsType:
+                                  description: The file system, such as ext4.
                                   type: string
                                 partition:
+                                  description: The partition; the whole disk when
+                                    left out.
                                   format: int32
                                   type: integer
                                 readOnly:
+                                  description: Mount it without the right to write.
                                   type: boolean
                                 volumeID:
+                                  description: The ID of the volume.
                                   type: string
                               required:
                               - volumeID
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             azureDisk:
                               description: A disk of Azure.
                               properties:
                                 cachingMode:
+                                  description: None, ReadOnly or ReadWrite.
                                   type: string
                                 diskName:
+                                  description: The name of the disk.
                                   type: string
                                 diskURI:
+                                  description: The address of the disk.
                                   type: string
                                 fsType:
+                                  description: The file system, such as ext4.
                                   type: string
                                 kind:
+                                  description: Shared, Dedicated or Managed.
                                   type: string
                                 readOnly:
+                                  description: Mount it without the right to write.
                                   type: boolean
                               required:
                               - diskName
                               - diskURI
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             azureFile:
                               description: A share of Azure.
                               properties:
                                 readOnly:
+                                  description: Mount it without the right to write.
                                   type: boolean
                                 secretName:
+                                  description: The Secret with account and key.
                                   type: string
                                 shareName:
+                                  description: The name of the share.
                                   type: string
                               required:
                               - secretName
                               - shareName
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             cephfs:
                               description: A CephFS.
                               properties:
                                 monitors:
+                                  description: The addresses of the monitors.
                                   items:
                                     type: string
                                   type: array
                                 path:
+                                  description: The directory to mount; the root when
+                                    left out.
                                   type: string
                                 readOnly:
+                                  description: Mount it without the right to write.
                                   type: boolean
                                 secretFile:
+                                  description: The key's file on the node.
                                   type: string
                                 secretRef:
+                                  description: The Secret to authenticate with.
                                   properties:
                                     name:
                                       type: string
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 user:
+                                  description: The user to authenticate as; admin
+                                    when left out.
                                   type: string
                               required:
                               - monitors
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             cinder:
                               description: A volume of OpenStack.
                               properties:
                                 fsType:
+                                  description: The file system, such as ext4.
                                   type: string
                                 readOnly:
+                                  description: Mount it without the right to write.
                                   type: boolean
                                 secretRef:
+                                  description: The Secret to authenticate with.
                                   properties:
                                     name:
                                       type: string
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 volumeID:
+                                  description: The ID of the volume.
                                   type: string
                               required:
                               - volumeID
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             configMap:
                               description: The keys of a ConfigMap as files.
                               properties:
                                 defaultMode:
+                                  description: The permission bits of files that say
+                                    no other; 0644 when left out.
                                   format: int32
                                   type: integer
                                 defaultUser:
+                                  description: The user ID that owns files that name
+                                    no other.
                                   format: int64
                                   type: integer
                                 items:
+                                  description: Which keys, and as which files; all
+                                    of them when left out.
                                   items:
                                     properties:
                                       key:
@@ -8236,44 +8954,62 @@ spec:
                                     - key
                                     - path
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 name:
+                                  description: The name.
                                   type: string
                                 optional:
+                                  description: Go on without it if it is not there.
                                   type: boolean
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             csi:
                               description: A volume that a CSI driver makes for the
                                 pod.
                               properties:
                                 driver:
+                                  description: The driver to use.
                                   type: string
                                 fsType:
+                                  description: The file system, such as ext4.
                                   type: string
                                 nodePublishSecretRef:
+                                  description: The Secret that the driver gets to
+                                    mount the volume.
                                   properties:
                                     name:
                                       type: string
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 readOnly:
+                                  description: Mount it without the right to write.
                                   type: boolean
                                 volumeAttributes:
                                   additionalProperties:
                                     type: string
+                                  description: What the driver is told, in its own
+                                    words.
                                   type: object
                               required:
                               - driver
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             downwardAPI:
                               description: Facts about the pod as files.
                               properties:
                                 defaultMode:
+                                  description: The permission bits of files that say
+                                    no other; 0644 when left out.
                                   format: int32
                                   type: integer
                                 defaultUser:
+                                  description: The user ID that owns files that name
+                                    no other.
                                   format: int64
                                   type: integer
                                 items:
+                                  description: Which facts, and as which files.
                                   items:
                                     properties:
                                       fieldRef:
@@ -8285,6 +9021,7 @@ spec:
                                         required:
                                         - fieldPath
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       mode:
                                         format: int32
                                         type: integer
@@ -8305,34 +9042,43 @@ spec:
                                         required:
                                         - resource
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       user:
                                         format: int64
                                         type: integer
                                     required:
                                     - path
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   type: array
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             emptyDir:
                               description: A directory that lives as long as the pod.
                               properties:
                                 medium:
+                                  description: Memory for a file system in memory;
+                                    the node's disk when left out.
                                   type: string
                                 mode:
+                                  description: The permission bits of the directory.
                                   format: int32
                                   type: integer
                                 sizeLimit:
                                   anyOf:
                                   - type: integer
                                   - type: string
+                                  description: How large it may grow.
                                   pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                   x-kubernetes-int-or-string: true
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             ephemeral:
                               description: A claim that is made for the pod and deleted
                                 with it.
                               properties:
                                 volumeClaimTemplate:
+                                  description: The claim to make.
                                   properties:
                                     metadata:
                                       properties:
@@ -8357,6 +9103,7 @@ spec:
                                         namespace:
                                           type: string
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     spec:
                                       properties:
                                         accessModes:
@@ -8375,6 +9122,7 @@ spec:
                                           - kind
                                           - name
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         dataSourceRef:
                                           properties:
                                             apiGroup:
@@ -8389,6 +9137,7 @@ spec:
                                           - kind
                                           - name
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         resources:
                                           properties:
                                             limits:
@@ -8408,6 +9157,7 @@ spec:
                                                 x-kubernetes-int-or-string: true
                                               type: object
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         selector:
                                           properties:
                                             matchExpressions:
@@ -8425,12 +9175,14 @@ spec:
                                                 - key
                                                 - operator
                                                 type: object
+                                                x-kubernetes-preserve-unknown-fields: true
                                               type: array
                                             matchLabels:
                                               additionalProperties:
                                                 type: string
                                               type: object
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         storageClassName:
                                           type: string
                                         volumeAttributesClassName:
@@ -8440,152 +9192,207 @@ spec:
                                         volumeName:
                                           type: string
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                   required:
                                   - spec
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             fc:
                               description: A unit on Fibre Channel.
                               properties:
                                 fsType:
+                                  description: The file system, such as ext4.
                                   type: string
                                 lun:
+                                  description: The number of the unit.
                                   format: int32
                                   type: integer
                                 readOnly:
+                                  description: Mount it without the right to write.
                                   type: boolean
                                 targetWWNs:
+                                  description: The names of the targets.
                                   items:
                                     type: string
                                   type: array
                                 wwids:
+                                  description: The names of the volume; excludes targetWWNs
+                                    and lun.
                                   items:
                                     type: string
                                   type: array
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             flexVolume:
                               description: A volume of a FlexVolume driver; deprecated.
                               properties:
                                 driver:
+                                  description: The driver to use.
                                   type: string
                                 fsType:
+                                  description: The file system, such as ext4.
                                   type: string
                                 options:
                                   additionalProperties:
                                     type: string
+                                  description: What the driver is told, in its own
+                                    words.
                                   type: object
                                 readOnly:
+                                  description: Mount it without the right to write.
                                   type: boolean
                                 secretRef:
+                                  description: The Secret to authenticate with.
                                   properties:
                                     name:
                                       type: string
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                               required:
                               - driver
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             flocker:
                               description: A volume of Flocker; deprecated.
                               properties:
                                 datasetName:
+                                  description: The name of the dataset.
                                   type: string
                                 datasetUUID:
+                                  description: The ID of the dataset.
                                   type: string
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             gcePersistentDisk:
                               description: A disk of Google Cloud.
                               properties:
                                 fsType:
+                                  description: The file system, such as ext4.
                                   type: string
                                 partition:
+                                  description: The partition; the whole disk when
+                                    left out.
                                   format: int32
                                   type: integer
                                 pdName:
+                                  description: The name of the disk.
                                   type: string
                                 readOnly:
+                                  description: Mount it without the right to write.
                                   type: boolean
                               required:
                               - pdName
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             gitRepo:
                               description: A clone of a repository; deprecated.
                               properties:
                                 directory:
+                                  description: The directory to clone into.
                                   type: string
                                 repository:
+                                  description: The address of the repository.
                                   type: string
                                 revision:
+                                  description: The commit to check out.
                                   type: string
                               required:
                               - repository
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             glusterfs:
                               description: A volume of Gluster; deprecated.
                               properties:
                                 endpoints:
+                                  description: The Endpoints that name the servers.
                                   type: string
                                 path:
+                                  description: The name of the volume.
                                   type: string
                                 readOnly:
+                                  description: Mount it without the right to write.
                                   type: boolean
                               required:
                               - endpoints
                               - path
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             hostPath:
                               description: A file or directory of the node.
                               properties:
                                 path:
+                                  description: The file or directory on the node.
                                   type: string
                                 type:
+                                  description: What must be there, or may be made;
+                                    not looked at when left out.
                                   type: string
                               required:
                               - path
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             image:
                               description: The files of an image.
                               properties:
                                 pullPolicy:
+                                  description: Always, IfNotPresent or Never.
                                   type: string
                                 reference:
+                                  description: The image.
                                   type: string
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             iscsi:
                               description: A unit on iSCSI.
                               properties:
                                 chapAuthDiscovery:
+                                  description: Authenticate discovery by CHAP.
                                   type: boolean
                                 chapAuthSession:
+                                  description: Authenticate the session by CHAP.
                                   type: boolean
                                 fsType:
+                                  description: The file system, such as ext4.
                                   type: string
                                 initiatorName:
+                                  description: The name to go by.
                                   type: string
                                 iqn:
+                                  description: The name of the target.
                                   type: string
                                 iscsiInterface:
+                                  description: The interface to use.
                                   type: string
                                 lun:
+                                  description: The number of the unit.
                                   format: int32
                                   type: integer
                                 portals:
+                                  description: Further addresses of the target.
                                   items:
                                     type: string
                                   type: array
                                 readOnly:
+                                  description: Mount it without the right to write.
                                   type: boolean
                                 secretRef:
+                                  description: The Secret to authenticate with.
                                   properties:
                                     name:
                                       type: string
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 targetPortal:
+                                  description: The address of the target.
                                   type: string
                               required:
                               - iqn
                               - lun
                               - targetPortal
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             name:
                               description: What mounts call the volume.
                               type: string
@@ -8593,57 +9400,76 @@ spec:
                               description: A directory of an NFS server.
                               properties:
                                 path:
+                                  description: The directory that the server exports.
                                   type: string
                                 readOnly:
+                                  description: Mount it without the right to write.
                                   type: boolean
                                 server:
+                                  description: The name or address of the server.
                                   type: string
                               required:
                               - path
                               - server
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             persistentVolumeClaim:
                               description: A claim that exists in the namespace.
                               properties:
                                 claimName:
+                                  description: The claim.
                                   type: string
                                 readOnly:
+                                  description: Mount it without the right to write.
                                   type: boolean
                               required:
                               - claimName
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             photonPersistentDisk:
                               description: A disk of Photon; deprecated.
                               properties:
                                 fsType:
+                                  description: The file system, such as ext4.
                                   type: string
                                 pdID:
+                                  description: The ID of the disk.
                                   type: string
                               required:
                               - pdID
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             portworxVolume:
                               description: A volume of Portworx.
                               properties:
                                 fsType:
+                                  description: The file system, such as ext4.
                                   type: string
                                 readOnly:
+                                  description: Mount it without the right to write.
                                   type: boolean
                                 volumeID:
+                                  description: The ID of the volume.
                                   type: string
                               required:
                               - volumeID
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             projected:
                               description: Several sources in one directory.
                               properties:
                                 defaultMode:
+                                  description: The permission bits of files that say
+                                    no other; 0644 when left out.
                                   format: int32
                                   type: integer
                                 defaultUser:
+                                  description: The user ID that owns files that name
+                                    no other.
                                   format: int64
                                   type: integer
                                 sources:
+                                  description: What is put together.
                                   items:
                                     properties:
                                       clusterTrustBundle:
@@ -8665,12 +9491,14 @@ spec:
                                                   - key
                                                   - operator
                                                   type: object
+                                                  x-kubernetes-preserve-unknown-fields: true
                                                 type: array
                                               matchLabels:
                                                 additionalProperties:
                                                   type: string
                                                 type: object
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           name:
                                             type: string
                                           optional:
@@ -8685,6 +9513,7 @@ spec:
                                         required:
                                         - path
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       configMap:
                                         properties:
                                           items:
@@ -8704,12 +9533,14 @@ spec:
                                               - key
                                               - path
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             type: array
                                           name:
                                             type: string
                                           optional:
                                             type: boolean
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       downwardAPI:
                                         properties:
                                           items:
@@ -8724,6 +9555,7 @@ spec:
                                                   required:
                                                   - fieldPath
                                                   type: object
+                                                  x-kubernetes-preserve-unknown-fields: true
                                                 mode:
                                                   format: int32
                                                   type: integer
@@ -8744,14 +9576,17 @@ spec:
                                                   required:
                                                   - resource
                                                   type: object
+                                                  x-kubernetes-preserve-unknown-fields: true
                                                 user:
                                                   format: int64
                                                   type: integer
                                               required:
                                               - path
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             type: array
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       podCertificate:
                                         properties:
                                           certificateChainPath:
@@ -8778,6 +9613,7 @@ spec:
                                         - keyType
                                         - signerName
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       secret:
                                         properties:
                                           items:
@@ -8797,12 +9633,14 @@ spec:
                                               - key
                                               - path
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             type: array
                                           name:
                                             type: string
                                           optional:
                                             type: boolean
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       serviceAccountToken:
                                         properties:
                                           audience:
@@ -8818,97 +9656,136 @@ spec:
                                         required:
                                         - path
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   type: array
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             quobyte:
                               description: A volume of Quobyte; deprecated.
                               properties:
                                 group:
+                                  description: The group to map to.
                                   type: string
                                 readOnly:
+                                  description: Mount it without the right to write.
                                   type: boolean
                                 registry:
+                                  description: The addresses of the registry.
                                   type: string
                                 tenant:
+                                  description: The tenant that owns the volume.
                                   type: string
                                 user:
+                                  description: The user to map to.
                                   type: string
                                 volume:
+                                  description: The name of the volume.
                                   type: string
                               required:
                               - registry
                               - volume
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             rbd:
                               description: An image of Ceph.
                               properties:
                                 fsType:
+                                  description: The file system, such as ext4.
                                   type: string
                                 image:
+                                  description: The image.
                                   type: string
                                 keyring:
+                                  description: The key's file on the node.
                                   type: string
                                 monitors:
+                                  description: The addresses of the monitors.
                                   items:
                                     type: string
                                   type: array
                                 pool:
+                                  description: The pool; rbd when left out.
                                   type: string
                                 readOnly:
+                                  description: Mount it without the right to write.
                                   type: boolean
                                 secretRef:
+                                  description: The Secret to authenticate with.
                                   properties:
                                     name:
                                       type: string
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 user:
+                                  description: The user to authenticate as; admin
+                                    when left out.
                                   type: string
                               required:
                               - image
                               - monitors
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             scaleIO:
                               description: A volume of ScaleIO; deprecated.
                               properties:
                                 fsType:
+                                  description: The file system, such as ext4.
                                   type: string
                                 gateway:
+                                  description: The address of the gateway.
                                   type: string
                                 protectionDomain:
+                                  description: The protection domain.
                                   type: string
                                 readOnly:
+                                  description: Mount it without the right to write.
                                   type: boolean
                                 secretRef:
+                                  description: The Secret to authenticate with.
                                   properties:
                                     name:
                                       type: string
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 sslEnabled:
+                                  description: Talk TLS to the gateway.
                                   type: boolean
                                 storageMode:
+                                  description: ThickProvisioned or ThinProvisioned.
                                   type: string
                                 storagePool:
+                                  description: The pool.
                                   type: string
                                 system:
+                                  description: The name of the system.
                                   type: string
                                 volumeName:
+                                  description: The name of the volume.
                                   type: string
                               required:
                               - gateway
                               - secretRef
                               - system
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             secret:
                               description: The keys of a Secret as files.
                               properties:
                                 defaultMode:
+                                  description: The permission bits of files that say
+                                    no other; 0644 when left out.
                                   format: int32
                                   type: integer
                                 defaultUser:
+                                  description: The user ID that owns files that name
+                                    no other.
                                   format: int64
                                   type: integer
                                 items:
+                                  description: Which keys, and as which files; all
+                                    of them when left out.
                                   items:
                                     properties:
                                       key:
@@ -8925,53 +9802,72 @@ spec:
                                     - key
                                     - path
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 optional:
+                                  description: Go on without it if it is not there.
                                   type: boolean
                                 secretName:
+                                  description: The Secret.
                                   type: string
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             storageos:
                               description: A volume of StorageOS; deprecated.
                               properties:
                                 fsType:
+                                  description: The file system, such as ext4.
                                   type: string
                                 readOnly:
+                                  description: Mount it without the right to write.
                                   type: boolean
                                 secretRef:
+                                  description: The Secret to authenticate with.
                                   properties:
                                     name:
                                       type: string
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 volumeName:
+                                  description: The name of the volume.
                                   type: string
                                 volumeNamespace:
+                                  description: The namespace of the volume.
                                   type: string
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             vsphereVolume:
                               description: A disk of vSphere.
                               properties:
                                 fsType:
+                                  description: The file system, such as ext4.
                                   type: string
                                 storagePolicyID:
+                                  description: The ID of the storage policy.
                                   type: string
                                 storagePolicyName:
+                                  description: The name of the storage policy.
                                   type: string
                                 volumePath:
+                                  description: The path of the disk.
                                   type: string
                               required:
                               - volumePath
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                           required:
                           - name
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         type: array
                     type: object
+                    x-kubernetes-preserve-unknown-fields: true
                   serviceAccountName:
                     description: The ServiceAccount of the pods; default-service-account
                       of the configuration when left out.
                     type: string
                 type: object
+                x-kubernetes-preserve-unknown-fields: true
               timeouts:
                 description: How long the run and its parts may take.
                 properties:
@@ -8991,6 +9887,7 @@ spec:
                     pattern: ^\+?(0|(([0-9]+(\.[0-9]*)?|\.[0-9]+)(ns|us|µs|μs|ms|s|m|h))+)$
                     type: string
                 type: object
+                x-kubernetes-preserve-unknown-fields: true
                 x-kubernetes-validations:
                 - fieldPath: .tasks
                   message: 'must be greater than 0 and at most timeouts.pipeline:
@@ -9033,19 +9930,26 @@ spec:
                           items:
                             properties:
                               key:
+                                description: The key.
                                 type: string
                               mode:
+                                description: The permission bits of the file; defaultMode
+                                  when left out.
                                 format: int32
                                 type: integer
                               path:
+                                description: The file to write.
                                 type: string
                               user:
+                                description: The user ID that owns the file; defaultUser
+                                  when left out.
                                 format: int64
                                 type: integer
                             required:
                             - key
                             - path
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         name:
                           description: The name.
@@ -9054,6 +9958,7 @@ spec:
                           description: Go on without it if it is not there.
                           type: boolean
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     csi:
                       description: A volume that a CSI driver makes for the pod.
                       properties:
@@ -9071,6 +9976,7 @@ spec:
                               description: The name.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         readOnly:
                           description: Mount it without the right to write.
                           type: boolean
@@ -9082,6 +9988,7 @@ spec:
                       required:
                       - driver
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     emptyDir:
                       description: A directory that lives as long as the pod.
                       properties:
@@ -9101,6 +10008,7 @@ spec:
                           pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                           x-kubernetes-int-or-string: true
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     name:
                       description: The declared name.
                       type: string
@@ -9116,6 +10024,7 @@ spec:
                       required:
                       - claimName
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     projected:
                       description: Several sources in one directory.
                       properties:
@@ -9133,6 +10042,8 @@ spec:
                           items:
                             properties:
                               clusterTrustBundle:
+                                description: Trusted certificates of the cluster as
+                                  a file.
                                 properties:
                                   labelSelector:
                                     properties:
@@ -9151,12 +10062,14 @@ spec:
                                           - key
                                           - operator
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       matchLabels:
                                         additionalProperties:
                                           type: string
                                         type: object
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   name:
                                     type: string
                                   optional:
@@ -9171,7 +10084,9 @@ spec:
                                 required:
                                 - path
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               configMap:
+                                description: The keys of a ConfigMap as files.
                                 properties:
                                   items:
                                     items:
@@ -9190,13 +10105,16 @@ spec:
                                       - key
                                       - path
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   name:
                                     type: string
                                   optional:
                                     type: boolean
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               downwardAPI:
+                                description: Facts about the pod as files.
                                 properties:
                                   items:
                                     items:
@@ -9210,6 +10128,7 @@ spec:
                                           required:
                                           - fieldPath
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         mode:
                                           format: int32
                                           type: integer
@@ -9230,15 +10149,20 @@ spec:
                                           required:
                                           - resource
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         user:
                                           format: int64
                                           type: integer
                                       required:
                                       - path
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               podCertificate:
+                                description: A key and a certificate for the pod,
+                                  made and renewed.
                                 properties:
                                   certificateChainPath:
                                     type: string
@@ -9264,7 +10188,9 @@ spec:
                                 - keyType
                                 - signerName
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               secret:
+                                description: The keys of a Secret as files.
                                 properties:
                                   items:
                                     items:
@@ -9283,13 +10209,16 @@ spec:
                                       - key
                                       - path
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   name:
                                     type: string
                                   optional:
                                     type: boolean
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               serviceAccountToken:
+                                description: A token of the ServiceAccount as a file.
                                 properties:
                                   audience:
                                     type: string
@@ -9304,9 +10233,12 @@ spec:
                                 required:
                                 - path
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     secret:
                       description: The keys of a Secret as files.
                       properties:
@@ -9325,19 +10257,26 @@ spec:
                           items:
                             properties:
                               key:
+                                description: The key.
                                 type: string
                               mode:
+                                description: The permission bits of the file; defaultMode
+                                  when left out.
                                 format: int32
                                 type: integer
                               path:
+                                description: The file to write.
                                 type: string
                               user:
+                                description: The user ID that owns the file; defaultUser
+                                  when left out.
                                 format: int64
                                 type: integer
                             required:
                             - key
                             - path
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         optional:
                           description: Go on without it if it is not there.
@@ -9346,6 +10285,7 @@ spec:
                           description: The Secret.
                           type: string
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     subPath:
                       description: A directory of the volume to mount instead of its
                         root.
@@ -9390,6 +10330,7 @@ spec:
                               description: The namespace.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         spec:
                           description: What to make.
                           properties:
@@ -9404,31 +10345,40 @@ spec:
                                 or a claim.'
                               properties:
                                 apiGroup:
+                                  description: The group of the kind.
                                   type: string
                                 kind:
+                                  description: The kind.
                                   type: string
                                 name:
+                                  description: The name.
                                   type: string
                               required:
                               - kind
                               - name
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             dataSourceRef:
                               description: 'What to fill the volume from: any object
                                 that knows how.'
                               properties:
                                 apiGroup:
+                                  description: The group of the kind.
                                   type: string
                                 kind:
+                                  description: The kind.
                                   type: string
                                 name:
+                                  description: The name.
                                   type: string
                                 namespace:
+                                  description: The namespace.
                                   type: string
                               required:
                               - kind
                               - name
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             resources:
                               description: How much it needs.
                               properties:
@@ -9439,6 +10389,7 @@ spec:
                                     - type: string
                                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                     x-kubernetes-int-or-string: true
+                                  description: The most it may get.
                                   type: object
                                 requests:
                                   additionalProperties:
@@ -9447,12 +10398,16 @@ spec:
                                     - type: string
                                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                     x-kubernetes-int-or-string: true
+                                  description: How much it needs; storage is the size.
                                   type: object
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             selector:
                               description: Which volumes will do, by their labels.
                               properties:
                                 matchExpressions:
+                                  description: Conditions on labels, all of which
+                                    must hold.
                                   items:
                                     properties:
                                       key:
@@ -9467,12 +10422,15 @@ spec:
                                     - key
                                     - operator
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 matchLabels:
                                   additionalProperties:
                                     type: string
+                                  description: Labels that must have these values.
                                   type: object
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             storageClassName:
                               description: The class of storage; the cluster's own
                                 when left out.
@@ -9487,6 +10445,7 @@ spec:
                               description: The volume to bind to.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         status:
                           description: Where it stands; for who fills it in.
                           properties:
@@ -9540,6 +10499,7 @@ spec:
                                 - status
                                 - type
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             currentVolumeAttributesClassName:
                               description: The class that the volume has.
@@ -9548,6 +10508,7 @@ spec:
                               description: How the volume is.
                               properties:
                                 healthConditions:
+                                  description: What is known of it.
                                   items:
                                     properties:
                                       message:
@@ -9566,30 +10527,39 @@ spec:
                                     - reason
                                     - status
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   maxItems: 16
                                   type: array
                                 lastTransitionTime:
+                                  description: When that last changed.
                                   format: date-time
                                   type: string
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             modifyVolumeStatus:
                               description: How a change of class fares.
                               properties:
                                 status:
+                                  description: How the change fares.
                                   type: string
                                 targetVolumeAttributesClassName:
+                                  description: The class that is being changed to.
                                   type: string
                               required:
                               - status
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             phase:
                               description: Pending, Bound or Lost.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                   required:
                   - name
                   type: object
+                  x-kubernetes-preserve-unknown-fields: true
                   x-kubernetes-validations:
                   - message: specify exactly one of volumeClaimTemplate, persistentVolumeClaim,
                       emptyDir, configMap, secret, projected and csi
@@ -9609,6 +10579,7 @@ spec:
                       != ""'
                 type: array
             type: object
+            x-kubernetes-preserve-unknown-fields: true
             x-kubernetes-validations:
             - fieldPath: .pipelineRef
               message: specify exactly one of pipelineRef and pipelineSpec

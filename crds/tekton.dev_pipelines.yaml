@@ -95,8 +95,10 @@ spec:
                                   - name
                                   - value
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type: array
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         params:
                           description: Array parameters, of which each run takes one
@@ -115,8 +117,10 @@ spec:
                             - name
                             - value
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     name:
                       description: What other tasks of the pipeline call this one;
                         a DNS label, unique in the pipeline.
@@ -145,6 +149,7 @@ spec:
                         - name
                         - value
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       type: array
                     pipelineRef:
                       description: The Pipeline to run as a task, by name or through
@@ -175,12 +180,14 @@ spec:
                             - name
                             - value
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         resolver:
                           description: 'Who fetches the definition: cluster, git,
                             http, bundles, hub or one of your own.'
                           type: string
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     pipelineSpec:
                       description: The pipeline to run as a task, given here. Needs
                         the feature flag enable-api-fields=alpha.
@@ -228,12 +235,14 @@ spec:
                             - name
                             - value
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         resolver:
                           description: 'Who fetches the definition: cluster, git,
                             http, bundles, hub or one of your own.'
                           type: string
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-validations:
                       - fieldPath: .name
                         message: 'name and resolver are mutually exclusive: remove
@@ -274,6 +283,7 @@ spec:
                               description: Labels, which win over those of the PipelineRun.
                               type: object
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         params:
                           description: What a run may or must set.
                           items:
@@ -312,6 +322,7 @@ spec:
                                       - string
                                       type: string
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 description: The keys of an object parameter.
                                 type: object
                               type:
@@ -326,6 +337,7 @@ spec:
                             required:
                             - name
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         results:
                           description: What the steps write to $(results.<name>.path).
@@ -352,6 +364,7 @@ spec:
                                       - string
                                       type: string
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 description: The keys of an object result.
                                 type: object
                               type:
@@ -369,6 +382,7 @@ spec:
                             required:
                             - name
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         sidecars:
                           description: Containers that run beside the steps and are
@@ -407,6 +421,7 @@ spec:
                                       required:
                                       - name
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   limits:
                                     additionalProperties:
@@ -427,6 +442,7 @@ spec:
                                     description: What it is sure to get.
                                     type: object
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               env:
                                 description: Environment variables.
                                 items:
@@ -457,6 +473,7 @@ spec:
                                           required:
                                           - key
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         fieldRef:
                                           description: A field of the pod.
                                           properties:
@@ -470,6 +487,7 @@ spec:
                                           required:
                                           - fieldPath
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         fileKeyRef:
                                           description: A key of a file in a volume.
                                           properties:
@@ -491,6 +509,7 @@ spec:
                                           - path
                                           - volumeName
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         resourceFieldRef:
                                           description: What a container requests or
                                             may use.
@@ -512,6 +531,7 @@ spec:
                                           required:
                                           - resource
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         secretKeyRef:
                                           description: A key of a Secret.
                                           properties:
@@ -528,10 +548,13 @@ spec:
                                           required:
                                           - key
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                   required:
                                   - name
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               envFrom:
                                 description: ConfigMaps and Secrets whose keys become
@@ -549,6 +572,7 @@ spec:
                                             there.
                                           type: boolean
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     prefix:
                                       description: What to put before each key.
                                       type: string
@@ -563,7 +587,9 @@ spec:
                                             there.
                                           type: boolean
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               image:
                                 description: The image to run.
@@ -589,6 +615,7 @@ spec:
                                               type: string
                                             type: array
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       httpGet:
                                         description: Ask by HTTP.
                                         properties:
@@ -610,6 +637,7 @@ spec:
                                               - name
                                               - value
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             type: array
                                           path:
                                             description: What to ask for.
@@ -629,6 +657,7 @@ spec:
                                         required:
                                         - port
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       sleep:
                                         description: Wait.
                                         properties:
@@ -639,6 +668,7 @@ spec:
                                         required:
                                         - seconds
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       tcpSocket:
                                         description: Open a connection.
                                         properties:
@@ -655,7 +685,9 @@ spec:
                                         required:
                                         - port
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   preStop:
                                     description: What to do before it is stopped.
                                     properties:
@@ -669,6 +701,7 @@ spec:
                                               type: string
                                             type: array
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       httpGet:
                                         description: Ask by HTTP.
                                         properties:
@@ -690,6 +723,7 @@ spec:
                                               - name
                                               - value
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             type: array
                                           path:
                                             description: What to ask for.
@@ -709,6 +743,7 @@ spec:
                                         required:
                                         - port
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       sleep:
                                         description: Wait.
                                         properties:
@@ -719,6 +754,7 @@ spec:
                                         required:
                                         - seconds
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       tcpSocket:
                                         description: Open a connection.
                                         properties:
@@ -735,11 +771,14 @@ spec:
                                         required:
                                         - port
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   stopSignal:
                                     description: The signal to stop it with.
                                     type: string
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               livenessProbe:
                                 description: How to tell that the sidecar is alive;
                                   it is restarted when not.
@@ -754,6 +793,7 @@ spec:
                                           type: string
                                         type: array
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   failureThreshold:
                                     description: How many failures in a row count.
                                     format: int32
@@ -774,6 +814,7 @@ spec:
                                     required:
                                     - port
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   httpGet:
                                     description: Ask by HTTP.
                                     properties:
@@ -795,6 +836,7 @@ spec:
                                           - name
                                           - value
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       path:
                                         description: What to ask for.
@@ -814,6 +856,7 @@ spec:
                                     required:
                                     - port
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   initialDelaySeconds:
                                     description: How long after its start to begin.
                                     format: int32
@@ -842,6 +885,7 @@ spec:
                                     required:
                                     - port
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   terminationGracePeriodSeconds:
                                     description: How long it has to end when it is
                                       found dead.
@@ -852,6 +896,7 @@ spec:
                                     format: int32
                                     type: integer
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               name:
                                 description: Names the container sidecar-<name>; a
                                   DNS label, unique in the task.
@@ -882,6 +927,7 @@ spec:
                                   required:
                                   - containerPort
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               readinessProbe:
                                 description: How to tell that the sidecar is ready;
@@ -897,6 +943,7 @@ spec:
                                           type: string
                                         type: array
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   failureThreshold:
                                     description: How many failures in a row count.
                                     format: int32
@@ -917,6 +964,7 @@ spec:
                                     required:
                                     - port
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   httpGet:
                                     description: Ask by HTTP.
                                     properties:
@@ -938,6 +986,7 @@ spec:
                                           - name
                                           - value
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       path:
                                         description: What to ask for.
@@ -957,6 +1006,7 @@ spec:
                                     required:
                                     - port
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   initialDelaySeconds:
                                     description: How long after its start to begin.
                                     format: int32
@@ -985,6 +1035,7 @@ spec:
                                     required:
                                     - port
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   terminationGracePeriodSeconds:
                                     description: How long it has to end when it is
                                       found dead.
@@ -995,6 +1046,7 @@ spec:
                                     format: int32
                                     type: integer
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               restartPolicy:
                                 description: 'Always, which holds for every sidecar:
                                   it is started before the steps, restarted when it
@@ -1027,6 +1079,7 @@ spec:
                                     required:
                                     - type
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   capabilities:
                                     description: Rights to give or take away, one
                                       by one.
@@ -1043,6 +1096,7 @@ spec:
                                           type: string
                                         type: array
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   privileged:
                                     description: Run with all rights on the node.
                                     type: boolean
@@ -1081,6 +1135,7 @@ spec:
                                         description: The user.
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   seccompProfile:
                                     description: The seccomp profile.
                                     properties:
@@ -1095,6 +1150,7 @@ spec:
                                     required:
                                     - type
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   windowsOptions:
                                     description: What holds on Windows.
                                     properties:
@@ -1111,7 +1167,9 @@ spec:
                                         description: The user to run as.
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               startupProbe:
                                 description: How to tell that the sidecar has started;
                                   the other probes wait for it.
@@ -1126,6 +1184,7 @@ spec:
                                           type: string
                                         type: array
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   failureThreshold:
                                     description: How many failures in a row count.
                                     format: int32
@@ -1146,6 +1205,7 @@ spec:
                                     required:
                                     - port
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   httpGet:
                                     description: Ask by HTTP.
                                     properties:
@@ -1167,6 +1227,7 @@ spec:
                                           - name
                                           - value
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       path:
                                         description: What to ask for.
@@ -1186,6 +1247,7 @@ spec:
                                     required:
                                     - port
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   initialDelaySeconds:
                                     description: How long after its start to begin.
                                     format: int32
@@ -1214,6 +1276,7 @@ spec:
                                     required:
                                     - port
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   terminationGracePeriodSeconds:
                                     description: How long it has to end when it is
                                       found dead.
@@ -1224,6 +1287,7 @@ spec:
                                     format: int32
                                     type: integer
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               stdin:
                                 description: Keep standard input open.
                                 type: boolean
@@ -1257,6 +1321,7 @@ spec:
                                   - devicePath
                                   - name
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               volumeMounts:
                                 description: Where the sidecar sees volumes of the
@@ -1299,6 +1364,7 @@ spec:
                                   - mountPath
                                   - name
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               workingDir:
                                 description: The directory to start in.
@@ -1325,11 +1391,13 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                                 type: array
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           maxItems: 10000
                           type: array
                         spec:
                           description: The spec of a custom task, in that controller's
                             own words.
+                          nullable: true
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         stepTemplate:
@@ -1364,6 +1432,7 @@ spec:
                                     required:
                                     - name
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 limits:
                                   additionalProperties:
@@ -1384,6 +1453,7 @@ spec:
                                   description: What it is sure to get.
                                   type: object
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             env:
                               description: Environment variables; a step's own of
                                 the same name wins.
@@ -1415,6 +1485,7 @@ spec:
                                         required:
                                         - key
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       fieldRef:
                                         description: A field of the pod.
                                         properties:
@@ -1428,6 +1499,7 @@ spec:
                                         required:
                                         - fieldPath
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       fileKeyRef:
                                         description: A key of a file in a volume.
                                         properties:
@@ -1449,6 +1521,7 @@ spec:
                                         - path
                                         - volumeName
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       resourceFieldRef:
                                         description: What a container requests or
                                           may use.
@@ -1470,6 +1543,7 @@ spec:
                                         required:
                                         - resource
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       secretKeyRef:
                                         description: A key of a Secret.
                                         properties:
@@ -1486,10 +1560,13 @@ spec:
                                         required:
                                         - key
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                 required:
                                 - name
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             envFrom:
                               description: ConfigMaps and Secrets whose keys become
@@ -1507,6 +1584,7 @@ spec:
                                           there.
                                         type: boolean
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   prefix:
                                     description: What to put before each key.
                                     type: string
@@ -1521,7 +1599,9 @@ spec:
                                           there.
                                         type: boolean
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             image:
                               description: The image of steps that name none.
@@ -1550,6 +1630,7 @@ spec:
                                   required:
                                   - type
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 capabilities:
                                   description: Rights to give or take away, one by
                                     one.
@@ -1566,6 +1647,7 @@ spec:
                                         type: string
                                       type: array
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 privileged:
                                   description: Run with all rights on the node.
                                   type: boolean
@@ -1603,6 +1685,7 @@ spec:
                                       description: The user.
                                       type: string
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 seccompProfile:
                                   description: The seccomp profile.
                                   properties:
@@ -1616,6 +1699,7 @@ spec:
                                   required:
                                   - type
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 windowsOptions:
                                   description: What holds on Windows.
                                   properties:
@@ -1632,7 +1716,9 @@ spec:
                                       description: The user to run as.
                                       type: string
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             volumeDevices:
                               description: Block devices that each step sees.
                               items:
@@ -1647,6 +1733,7 @@ spec:
                                 - devicePath
                                 - name
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             volumeMounts:
                               description: Where each step sees volumes of the pod.
@@ -1687,12 +1774,14 @@ spec:
                                 - mountPath
                                 - name
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             workingDir:
                               description: The directory that steps start in if they
                                 name none.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         steps:
                           description: The containers to run, in this order, each
                             after the one before has ended well.
@@ -1731,6 +1820,7 @@ spec:
                                       required:
                                       - name
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   limits:
                                     additionalProperties:
@@ -1751,6 +1841,7 @@ spec:
                                     description: What it is sure to get.
                                     type: object
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               displayName:
                                 description: A name for people.
                                 type: string
@@ -1784,6 +1875,7 @@ spec:
                                           required:
                                           - key
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         fieldRef:
                                           description: A field of the pod.
                                           properties:
@@ -1797,6 +1889,7 @@ spec:
                                           required:
                                           - fieldPath
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         fileKeyRef:
                                           description: A key of a file in a volume.
                                           properties:
@@ -1818,6 +1911,7 @@ spec:
                                           - path
                                           - volumeName
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         resourceFieldRef:
                                           description: What a container requests or
                                             may use.
@@ -1839,6 +1933,7 @@ spec:
                                           required:
                                           - resource
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         secretKeyRef:
                                           description: A key of a Secret.
                                           properties:
@@ -1855,10 +1950,13 @@ spec:
                                           required:
                                           - key
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                   required:
                                   - name
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               envFrom:
                                 description: ConfigMaps and Secrets whose keys become
@@ -1876,6 +1974,7 @@ spec:
                                             there.
                                           type: boolean
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     prefix:
                                       description: What to put before each key.
                                       type: string
@@ -1890,7 +1989,9 @@ spec:
                                             there.
                                           type: boolean
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               image:
                                 description: The image to run.
@@ -1925,6 +2026,7 @@ spec:
                                   - name
                                   - value
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               ref:
                                 description: The StepAction to run instead of an image
@@ -1951,12 +2053,14 @@ spec:
                                       - name
                                       - value
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   resolver:
                                     description: 'Who fetches the definition: cluster,
                                       git, http, bundles, hub or one of your own.'
                                     type: string
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               results:
                                 description: What the step writes to $(step.results.<name>.path).
                                 items:
@@ -1982,6 +2086,7 @@ spec:
                                             - string
                                             type: string
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       description: The keys of an object result.
                                       type: object
                                     type:
@@ -1996,6 +2101,7 @@ spec:
                                   required:
                                   - name
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               script:
                                 description: A text to run instead of a command; its
@@ -2024,6 +2130,7 @@ spec:
                                     required:
                                     - type
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   capabilities:
                                     description: Rights to give or take away, one
                                       by one.
@@ -2040,6 +2147,7 @@ spec:
                                           type: string
                                         type: array
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   privileged:
                                     description: Run with all rights on the node.
                                     type: boolean
@@ -2078,6 +2186,7 @@ spec:
                                         description: The user.
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   seccompProfile:
                                     description: The seccomp profile.
                                     properties:
@@ -2092,6 +2201,7 @@ spec:
                                     required:
                                     - type
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   windowsOptions:
                                     description: What holds on Windows.
                                     properties:
@@ -2108,7 +2218,9 @@ spec:
                                         description: The user to run as.
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               stderrConfig:
                                 description: Where to copy what the step writes to
                                   standard error.
@@ -2118,6 +2230,7 @@ spec:
                                       is relative to the working directory.
                                     type: string
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               stdoutConfig:
                                 description: Where to copy what the step writes to
                                   standard output.
@@ -2127,6 +2240,7 @@ spec:
                                       is relative to the working directory.
                                     type: string
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               timeout:
                                 description: How long the step may take, such as 90s
                                   or 1h30m; no limit when left out.
@@ -2146,6 +2260,7 @@ spec:
                                   - devicePath
                                   - name
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               volumeMounts:
                                 description: Where the step sees volumes of the pod.
@@ -2187,6 +2302,7 @@ spec:
                                   - mountPath
                                   - name
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               when:
                                 description: Run the step only if all of these hold;
@@ -2218,6 +2334,7 @@ spec:
                                         type: string
                                       type: array
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               workingDir:
                                 description: The directory to start in.
@@ -2244,6 +2361,7 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                                 type: array
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           maxItems: 10000
                           type: array
                         volumes:
@@ -2271,6 +2389,7 @@ spec:
                                 required:
                                 - volumeID
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               azureDisk:
                                 description: A disk of Azure.
                                 properties:
@@ -2296,6 +2415,7 @@ spec:
                                 - diskName
                                 - diskURI
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               azureFile:
                                 description: A share of Azure.
                                 properties:
@@ -2312,6 +2432,7 @@ spec:
                                 - secretName
                                 - shareName
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               cephfs:
                                 description: A CephFS.
                                 properties:
@@ -2337,6 +2458,7 @@ spec:
                                         description: The name.
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   user:
                                     description: The user to authenticate as; admin
                                       when left out.
@@ -2344,6 +2466,7 @@ spec:
                                 required:
                                 - monitors
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               cinder:
                                 description: A volume of OpenStack.
                                 properties:
@@ -2360,12 +2483,14 @@ spec:
                                         description: The name.
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   volumeID:
                                     description: The ID of the volume.
                                     type: string
                                 required:
                                 - volumeID
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               configMap:
                                 description: The keys of a ConfigMap as files.
                                 properties:
@@ -2404,6 +2529,7 @@ spec:
                                       - key
                                       - path
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   name:
                                     description: The name.
@@ -2412,6 +2538,7 @@ spec:
                                     description: Go on without it if it is not there.
                                     type: boolean
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               csi:
                                 description: A volume that a CSI driver makes for
                                   the pod.
@@ -2430,6 +2557,7 @@ spec:
                                         description: The name.
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   readOnly:
                                     description: Mount it without the right to write.
                                     type: boolean
@@ -2442,6 +2570,7 @@ spec:
                                 required:
                                 - driver
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               downwardAPI:
                                 description: Facts about the pod as files.
                                 properties:
@@ -2472,6 +2601,7 @@ spec:
                                           required:
                                           - fieldPath
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         mode:
                                           description: The permission bits of the
                                             file; defaultMode when left out.
@@ -2501,6 +2631,7 @@ spec:
                                           required:
                                           - resource
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         user:
                                           description: The user ID that owns the file;
                                             defaultUser when left out.
@@ -2509,8 +2640,10 @@ spec:
                                       required:
                                       - path
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               emptyDir:
                                 description: A directory that lives as long as the
                                   pod.
@@ -2531,6 +2664,7 @@ spec:
                                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                     x-kubernetes-int-or-string: true
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               ephemeral:
                                 description: A claim that is made for the pod and
                                   deleted with it.
@@ -2571,6 +2705,7 @@ spec:
                                             description: The namespace.
                                             type: string
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       spec:
                                         description: What to make.
                                         properties:
@@ -2597,6 +2732,7 @@ spec:
                                             - kind
                                             - name
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           dataSourceRef:
                                             description: 'What to fill the volume
                                               from: any object that knows how.'
@@ -2617,6 +2753,7 @@ spec:
                                             - kind
                                             - name
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           resources:
                                             description: How much it needs.
                                             properties:
@@ -2640,6 +2777,7 @@ spec:
                                                   is the size.
                                                 type: object
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           selector:
                                             description: Which volumes will do, by
                                               their labels.
@@ -2665,6 +2803,7 @@ spec:
                                                   - key
                                                   - operator
                                                   type: object
+                                                  x-kubernetes-preserve-unknown-fields: true
                                                 type: array
                                               matchLabels:
                                                 additionalProperties:
@@ -2673,6 +2812,7 @@ spec:
                                                   these values.
                                                 type: object
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           storageClassName:
                                             description: The class of storage; the
                                               cluster's own when left out.
@@ -2689,10 +2829,13 @@ spec:
                                             description: The volume to bind to.
                                             type: string
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                     required:
                                     - spec
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               fc:
                                 description: A unit on Fibre Channel.
                                 properties:
@@ -2718,6 +2861,7 @@ spec:
                                       type: string
                                     type: array
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               flexVolume:
                                 description: A volume of a FlexVolume driver; deprecated.
                                 properties:
@@ -2743,9 +2887,11 @@ spec:
                                         description: The name.
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                 required:
                                 - driver
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               flocker:
                                 description: A volume of Flocker; deprecated.
                                 properties:
@@ -2756,6 +2902,7 @@ spec:
                                     description: The ID of the dataset.
                                     type: string
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               gcePersistentDisk:
                                 description: A disk of Google Cloud.
                                 properties:
@@ -2776,6 +2923,7 @@ spec:
                                 required:
                                 - pdName
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               gitRepo:
                                 description: A clone of a repository; deprecated.
                                 properties:
@@ -2791,6 +2939,7 @@ spec:
                                 required:
                                 - repository
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               glusterfs:
                                 description: A volume of Gluster; deprecated.
                                 properties:
@@ -2807,6 +2956,7 @@ spec:
                                 - endpoints
                                 - path
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               hostPath:
                                 description: A file or directory of the node.
                                 properties:
@@ -2820,6 +2970,7 @@ spec:
                                 required:
                                 - path
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               image:
                                 description: The files of an image.
                                 properties:
@@ -2830,6 +2981,7 @@ spec:
                                     description: The image.
                                     type: string
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               iscsi:
                                 description: A unit on iSCSI.
                                 properties:
@@ -2870,6 +3022,7 @@ spec:
                                         description: The name.
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   targetPortal:
                                     description: The address of the target.
                                     type: string
@@ -2878,6 +3031,7 @@ spec:
                                 - lun
                                 - targetPortal
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               name:
                                 description: What mounts call the volume.
                                 type: string
@@ -2897,6 +3051,7 @@ spec:
                                 - path
                                 - server
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               persistentVolumeClaim:
                                 description: A claim that exists in the namespace.
                                 properties:
@@ -2909,6 +3064,7 @@ spec:
                                 required:
                                 - claimName
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               photonPersistentDisk:
                                 description: A disk of Photon; deprecated.
                                 properties:
@@ -2921,6 +3077,7 @@ spec:
                                 required:
                                 - pdID
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               portworxVolume:
                                 description: A volume of Portworx.
                                 properties:
@@ -2936,6 +3093,7 @@ spec:
                                 required:
                                 - volumeID
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               projected:
                                 description: Several sources in one directory.
                                 properties:
@@ -2982,6 +3140,7 @@ spec:
                                                     - key
                                                     - operator
                                                     type: object
+                                                    x-kubernetes-preserve-unknown-fields: true
                                                   type: array
                                                 matchLabels:
                                                   additionalProperties:
@@ -2990,6 +3149,7 @@ spec:
                                                     these values.
                                                   type: object
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             name:
                                               description: One bundle, by its name.
                                               type: string
@@ -3011,6 +3171,7 @@ spec:
                                           required:
                                           - path
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         configMap:
                                           description: The keys of a ConfigMap as
                                             files.
@@ -3042,6 +3203,7 @@ spec:
                                                 - key
                                                 - path
                                                 type: object
+                                                x-kubernetes-preserve-unknown-fields: true
                                               type: array
                                             name:
                                               description: The name.
@@ -3051,6 +3213,7 @@ spec:
                                                 is not there.
                                               type: boolean
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         downwardAPI:
                                           description: Facts about the pod as files.
                                           properties:
@@ -3074,6 +3237,7 @@ spec:
                                                     required:
                                                     - fieldPath
                                                     type: object
+                                                    x-kubernetes-preserve-unknown-fields: true
                                                   mode:
                                                     description: The permission bits
                                                       of the file; defaultMode when
@@ -3106,6 +3270,7 @@ spec:
                                                     required:
                                                     - resource
                                                     type: object
+                                                    x-kubernetes-preserve-unknown-fields: true
                                                   user:
                                                     description: The user ID that
                                                       owns the file; defaultUser when
@@ -3115,8 +3280,10 @@ spec:
                                                 required:
                                                 - path
                                                 type: object
+                                                x-kubernetes-preserve-unknown-fields: true
                                               type: array
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         podCertificate:
                                           description: A key and a certificate for
                                             the pod, made and renewed.
@@ -3159,6 +3326,7 @@ spec:
                                           - keyType
                                           - signerName
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         secret:
                                           description: The keys of a Secret as files.
                                           properties:
@@ -3189,6 +3357,7 @@ spec:
                                                 - key
                                                 - path
                                                 type: object
+                                                x-kubernetes-preserve-unknown-fields: true
                                               type: array
                                             name:
                                               description: The name.
@@ -3198,6 +3367,7 @@ spec:
                                                 is not there.
                                               type: boolean
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         serviceAccountToken:
                                           description: A token of the ServiceAccount
                                             as a file.
@@ -3222,9 +3392,12 @@ spec:
                                           required:
                                           - path
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               quobyte:
                                 description: A volume of Quobyte; deprecated.
                                 properties:
@@ -3250,6 +3423,7 @@ spec:
                                 - registry
                                 - volume
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               rbd:
                                 description: An image of Ceph.
                                 properties:
@@ -3280,6 +3454,7 @@ spec:
                                         description: The name.
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   user:
                                     description: The user to authenticate as; admin
                                       when left out.
@@ -3288,6 +3463,7 @@ spec:
                                 - image
                                 - monitors
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               scaleIO:
                                 description: A volume of ScaleIO; deprecated.
                                 properties:
@@ -3310,6 +3486,7 @@ spec:
                                         description: The name.
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   sslEnabled:
                                     description: Talk TLS to the gateway.
                                     type: boolean
@@ -3330,6 +3507,7 @@ spec:
                                 - secretRef
                                 - system
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               secret:
                                 description: The keys of a Secret as files.
                                 properties:
@@ -3368,6 +3546,7 @@ spec:
                                       - key
                                       - path
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   optional:
                                     description: Go on without it if it is not there.
@@ -3376,6 +3555,7 @@ spec:
                                     description: The Secret.
                                     type: string
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               storageos:
                                 description: A volume of StorageOS; deprecated.
                                 properties:
@@ -3392,6 +3572,7 @@ spec:
                                         description: The name.
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   volumeName:
                                     description: The name of the volume.
                                     type: string
@@ -3399,6 +3580,7 @@ spec:
                                     description: The namespace of the volume.
                                     type: string
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               vsphereVolume:
                                 description: A disk of vSphere.
                                 properties:
@@ -3417,9 +3599,11 @@ spec:
                                 required:
                                 - volumePath
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                             required:
                             - name
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         workspaces:
                           description: Directories that a run must or may provide.
@@ -3448,8 +3632,10 @@ spec:
                             required:
                             - name
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-validations:
                       - fieldPath: .kind
                         message: specify the kind of the custom task
@@ -3487,6 +3673,7 @@ spec:
                               type: string
                             type: array
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       type: array
                     workspaces:
                       description: Which workspaces of the pipeline the task sees,
@@ -3509,10 +3696,12 @@ spec:
                         required:
                         - name
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       type: array
                   required:
                   - name
                   type: object
+                  x-kubernetes-preserve-unknown-fields: true
                   x-kubernetes-validations:
                   - message: specify exactly one of taskRef, taskSpec, pipelineRef
                       and pipelineSpec
@@ -3565,6 +3754,7 @@ spec:
                             - string
                             type: string
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       description: The keys of an object parameter.
                       type: object
                     type:
@@ -3579,6 +3769,7 @@ spec:
                   required:
                   - name
                   type: object
+                  x-kubernetes-preserve-unknown-fields: true
                 type: array
               results:
                 description: What the run leaves, out of the results of its tasks.
@@ -3607,6 +3798,7 @@ spec:
                   - name
                   - value
                   type: object
+                  x-kubernetes-preserve-unknown-fields: true
                 type: array
               tasks:
                 description: The graph. A task runs after those that it names in runAfter
@@ -3654,8 +3846,10 @@ spec:
                                   - name
                                   - value
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type: array
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         params:
                           description: Array parameters, of which each run takes one
@@ -3674,8 +3868,10 @@ spec:
                             - name
                             - value
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     name:
                       description: What other tasks of the pipeline call this one;
                         a DNS label, unique in the pipeline.
@@ -3704,6 +3900,7 @@ spec:
                         - name
                         - value
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       type: array
                     pipelineRef:
                       description: The Pipeline to run as a task, by name or through
@@ -3734,12 +3931,14 @@ spec:
                             - name
                             - value
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         resolver:
                           description: 'Who fetches the definition: cluster, git,
                             http, bundles, hub or one of your own.'
                           type: string
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     pipelineSpec:
                       description: The pipeline to run as a task, given here. Needs
                         the feature flag enable-api-fields=alpha.
@@ -3787,12 +3986,14 @@ spec:
                             - name
                             - value
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         resolver:
                           description: 'Who fetches the definition: cluster, git,
                             http, bundles, hub or one of your own.'
                           type: string
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-validations:
                       - fieldPath: .name
                         message: 'name and resolver are mutually exclusive: remove
@@ -3833,6 +4034,7 @@ spec:
                               description: Labels, which win over those of the PipelineRun.
                               type: object
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         params:
                           description: What a run may or must set.
                           items:
@@ -3871,6 +4073,7 @@ spec:
                                       - string
                                       type: string
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 description: The keys of an object parameter.
                                 type: object
                               type:
@@ -3885,6 +4088,7 @@ spec:
                             required:
                             - name
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         results:
                           description: What the steps write to $(results.<name>.path).
@@ -3911,6 +4115,7 @@ spec:
                                       - string
                                       type: string
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 description: The keys of an object result.
                                 type: object
                               type:
@@ -3928,6 +4133,7 @@ spec:
                             required:
                             - name
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         sidecars:
                           description: Containers that run beside the steps and are
@@ -3966,6 +4172,7 @@ spec:
                                       required:
                                       - name
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   limits:
                                     additionalProperties:
@@ -3986,6 +4193,7 @@ spec:
                                     description: What it is sure to get.
                                     type: object
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               env:
                                 description: Environment variables.
                                 items:
@@ -4016,6 +4224,7 @@ spec:
                                           required:
                                           - key
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         fieldRef:
                                           description: A field of the pod.
                                           properties:
@@ -4029,6 +4238,7 @@ spec:
                                           required:
                                           - fieldPath
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         fileKeyRef:
                                           description: A key of a file in a volume.
                                           properties:
@@ -4050,6 +4260,7 @@ spec:
                                           - path
                                           - volumeName
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         resourceFieldRef:
                                           description: What a container requests or
                                             may use.
@@ -4071,6 +4282,7 @@ spec:
                                           required:
                                           - resource
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         secretKeyRef:
                                           description: A key of a Secret.
                                           properties:
@@ -4087,10 +4299,13 @@ spec:
                                           required:
                                           - key
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                   required:
                                   - name
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               envFrom:
                                 description: ConfigMaps and Secrets whose keys become
@@ -4108,6 +4323,7 @@ spec:
                                             there.
                                           type: boolean
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     prefix:
                                       description: What to put before each key.
                                       type: string
@@ -4122,7 +4338,9 @@ spec:
                                             there.
                                           type: boolean
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               image:
                                 description: The image to run.
@@ -4148,6 +4366,7 @@ spec:
                                               type: string
                                             type: array
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       httpGet:
                                         description: Ask by HTTP.
                                         properties:
@@ -4169,6 +4388,7 @@ spec:
                                               - name
                                               - value
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             type: array
                                           path:
                                             description: What to ask for.
@@ -4188,6 +4408,7 @@ spec:
                                         required:
                                         - port
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       sleep:
                                         description: Wait.
                                         properties:
@@ -4198,6 +4419,7 @@ spec:
                                         required:
                                         - seconds
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       tcpSocket:
                                         description: Open a connection.
                                         properties:
@@ -4214,7 +4436,9 @@ spec:
                                         required:
                                         - port
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   preStop:
                                     description: What to do before it is stopped.
                                     properties:
@@ -4228,6 +4452,7 @@ spec:
                                               type: string
                                             type: array
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       httpGet:
                                         description: Ask by HTTP.
                                         properties:
@@ -4249,6 +4474,7 @@ spec:
                                               - name
                                               - value
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             type: array
                                           path:
                                             description: What to ask for.
@@ -4268,6 +4494,7 @@ spec:
                                         required:
                                         - port
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       sleep:
                                         description: Wait.
                                         properties:
@@ -4278,6 +4505,7 @@ spec:
                                         required:
                                         - seconds
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       tcpSocket:
                                         description: Open a connection.
                                         properties:
@@ -4294,11 +4522,14 @@ spec:
                                         required:
                                         - port
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   stopSignal:
                                     description: The signal to stop it with.
                                     type: string
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               livenessProbe:
                                 description: How to tell that the sidecar is alive;
                                   it is restarted when not.
@@ -4313,6 +4544,7 @@ spec:
                                           type: string
                                         type: array
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   failureThreshold:
                                     description: How many failures in a row count.
                                     format: int32
@@ -4333,6 +4565,7 @@ spec:
                                     required:
                                     - port
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   httpGet:
                                     description: Ask by HTTP.
                                     properties:
@@ -4354,6 +4587,7 @@ spec:
                                           - name
                                           - value
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       path:
                                         description: What to ask for.
@@ -4373,6 +4607,7 @@ spec:
                                     required:
                                     - port
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   initialDelaySeconds:
                                     description: How long after its start to begin.
                                     format: int32
@@ -4401,6 +4636,7 @@ spec:
                                     required:
                                     - port
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   terminationGracePeriodSeconds:
                                     description: How long it has to end when it is
                                       found dead.
@@ -4411,6 +4647,7 @@ spec:
                                     format: int32
                                     type: integer
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               name:
                                 description: Names the container sidecar-<name>; a
                                   DNS label, unique in the task.
@@ -4441,6 +4678,7 @@ spec:
                                   required:
                                   - containerPort
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               readinessProbe:
                                 description: How to tell that the sidecar is ready;
@@ -4456,6 +4694,7 @@ spec:
                                           type: string
                                         type: array
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   failureThreshold:
                                     description: How many failures in a row count.
                                     format: int32
@@ -4476,6 +4715,7 @@ spec:
                                     required:
                                     - port
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   httpGet:
                                     description: Ask by HTTP.
                                     properties:
@@ -4497,6 +4737,7 @@ spec:
                                           - name
                                           - value
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       path:
                                         description: What to ask for.
@@ -4516,6 +4757,7 @@ spec:
                                     required:
                                     - port
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   initialDelaySeconds:
                                     description: How long after its start to begin.
                                     format: int32
@@ -4544,6 +4786,7 @@ spec:
                                     required:
                                     - port
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   terminationGracePeriodSeconds:
                                     description: How long it has to end when it is
                                       found dead.
@@ -4554,6 +4797,7 @@ spec:
                                     format: int32
                                     type: integer
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               restartPolicy:
                                 description: 'Always, which holds for every sidecar:
                                   it is started before the steps, restarted when it
@@ -4586,6 +4830,7 @@ spec:
                                     required:
                                     - type
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   capabilities:
                                     description: Rights to give or take away, one
                                       by one.
@@ -4602,6 +4847,7 @@ spec:
                                           type: string
                                         type: array
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   privileged:
                                     description: Run with all rights on the node.
                                     type: boolean
@@ -4640,6 +4886,7 @@ spec:
                                         description: The user.
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   seccompProfile:
                                     description: The seccomp profile.
                                     properties:
@@ -4654,6 +4901,7 @@ spec:
                                     required:
                                     - type
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   windowsOptions:
                                     description: What holds on Windows.
                                     properties:
@@ -4670,7 +4918,9 @@ spec:
                                         description: The user to run as.
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               startupProbe:
                                 description: How to tell that the sidecar has started;
                                   the other probes wait for it.
@@ -4685,6 +4935,7 @@ spec:
                                           type: string
                                         type: array
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   failureThreshold:
                                     description: How many failures in a row count.
                                     format: int32
@@ -4705,6 +4956,7 @@ spec:
                                     required:
                                     - port
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   httpGet:
                                     description: Ask by HTTP.
                                     properties:
@@ -4726,6 +4978,7 @@ spec:
                                           - name
                                           - value
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       path:
                                         description: What to ask for.
@@ -4745,6 +4998,7 @@ spec:
                                     required:
                                     - port
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   initialDelaySeconds:
                                     description: How long after its start to begin.
                                     format: int32
@@ -4773,6 +5027,7 @@ spec:
                                     required:
                                     - port
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   terminationGracePeriodSeconds:
                                     description: How long it has to end when it is
                                       found dead.
@@ -4783,6 +5038,7 @@ spec:
                                     format: int32
                                     type: integer
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               stdin:
                                 description: Keep standard input open.
                                 type: boolean
@@ -4816,6 +5072,7 @@ spec:
                                   - devicePath
                                   - name
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               volumeMounts:
                                 description: Where the sidecar sees volumes of the
@@ -4858,6 +5115,7 @@ spec:
                                   - mountPath
                                   - name
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               workingDir:
                                 description: The directory to start in.
@@ -4884,11 +5142,13 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                                 type: array
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           maxItems: 10000
                           type: array
                         spec:
                           description: The spec of a custom task, in that controller's
                             own words.
+                          nullable: true
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         stepTemplate:
@@ -4923,6 +5183,7 @@ spec:
                                     required:
                                     - name
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 limits:
                                   additionalProperties:
@@ -4943,6 +5204,7 @@ spec:
                                   description: What it is sure to get.
                                   type: object
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             env:
                               description: Environment variables; a step's own of
                                 the same name wins.
@@ -4974,6 +5236,7 @@ spec:
                                         required:
                                         - key
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       fieldRef:
                                         description: A field of the pod.
                                         properties:
@@ -4987,6 +5250,7 @@ spec:
                                         required:
                                         - fieldPath
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       fileKeyRef:
                                         description: A key of a file in a volume.
                                         properties:
@@ -5008,6 +5272,7 @@ spec:
                                         - path
                                         - volumeName
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       resourceFieldRef:
                                         description: What a container requests or
                                           may use.
@@ -5029,6 +5294,7 @@ spec:
                                         required:
                                         - resource
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       secretKeyRef:
                                         description: A key of a Secret.
                                         properties:
@@ -5045,10 +5311,13 @@ spec:
                                         required:
                                         - key
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                 required:
                                 - name
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             envFrom:
                               description: ConfigMaps and Secrets whose keys become
@@ -5066,6 +5335,7 @@ spec:
                                           there.
                                         type: boolean
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   prefix:
                                     description: What to put before each key.
                                     type: string
@@ -5080,7 +5350,9 @@ spec:
                                           there.
                                         type: boolean
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             image:
                               description: The image of steps that name none.
@@ -5109,6 +5381,7 @@ spec:
                                   required:
                                   - type
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 capabilities:
                                   description: Rights to give or take away, one by
                                     one.
@@ -5125,6 +5398,7 @@ spec:
                                         type: string
                                       type: array
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 privileged:
                                   description: Run with all rights on the node.
                                   type: boolean
@@ -5162,6 +5436,7 @@ spec:
                                       description: The user.
                                       type: string
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 seccompProfile:
                                   description: The seccomp profile.
                                   properties:
@@ -5175,6 +5450,7 @@ spec:
                                   required:
                                   - type
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 windowsOptions:
                                   description: What holds on Windows.
                                   properties:
@@ -5191,7 +5467,9 @@ spec:
                                       description: The user to run as.
                                       type: string
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             volumeDevices:
                               description: Block devices that each step sees.
                               items:
@@ -5206,6 +5484,7 @@ spec:
                                 - devicePath
                                 - name
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             volumeMounts:
                               description: Where each step sees volumes of the pod.
@@ -5246,12 +5525,14 @@ spec:
                                 - mountPath
                                 - name
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             workingDir:
                               description: The directory that steps start in if they
                                 name none.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         steps:
                           description: The containers to run, in this order, each
                             after the one before has ended well.
@@ -5290,6 +5571,7 @@ spec:
                                       required:
                                       - name
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   limits:
                                     additionalProperties:
@@ -5310,6 +5592,7 @@ spec:
                                     description: What it is sure to get.
                                     type: object
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               displayName:
                                 description: A name for people.
                                 type: string
@@ -5343,6 +5626,7 @@ spec:
                                           required:
                                           - key
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         fieldRef:
                                           description: A field of the pod.
                                           properties:
@@ -5356,6 +5640,7 @@ spec:
                                           required:
                                           - fieldPath
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         fileKeyRef:
                                           description: A key of a file in a volume.
                                           properties:
@@ -5377,6 +5662,7 @@ spec:
                                           - path
                                           - volumeName
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         resourceFieldRef:
                                           description: What a container requests or
                                             may use.
@@ -5398,6 +5684,7 @@ spec:
                                           required:
                                           - resource
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         secretKeyRef:
                                           description: A key of a Secret.
                                           properties:
@@ -5414,10 +5701,13 @@ spec:
                                           required:
                                           - key
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                   required:
                                   - name
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               envFrom:
                                 description: ConfigMaps and Secrets whose keys become
@@ -5435,6 +5725,7 @@ spec:
                                             there.
                                           type: boolean
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     prefix:
                                       description: What to put before each key.
                                       type: string
@@ -5449,7 +5740,9 @@ spec:
                                             there.
                                           type: boolean
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               image:
                                 description: The image to run.
@@ -5484,6 +5777,7 @@ spec:
                                   - name
                                   - value
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               ref:
                                 description: The StepAction to run instead of an image
@@ -5510,12 +5804,14 @@ spec:
                                       - name
                                       - value
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   resolver:
                                     description: 'Who fetches the definition: cluster,
                                       git, http, bundles, hub or one of your own.'
                                     type: string
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               results:
                                 description: What the step writes to $(step.results.<name>.path).
                                 items:
@@ -5541,6 +5837,7 @@ spec:
                                             - string
                                             type: string
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       description: The keys of an object result.
                                       type: object
                                     type:
@@ -5555,6 +5852,7 @@ spec:
                                   required:
                                   - name
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               script:
                                 description: A text to run instead of a command; its
@@ -5583,6 +5881,7 @@ spec:
                                     required:
                                     - type
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   capabilities:
                                     description: Rights to give or take away, one
                                       by one.
@@ -5599,6 +5898,7 @@ spec:
                                           type: string
                                         type: array
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   privileged:
                                     description: Run with all rights on the node.
                                     type: boolean
@@ -5637,6 +5937,7 @@ spec:
                                         description: The user.
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   seccompProfile:
                                     description: The seccomp profile.
                                     properties:
@@ -5651,6 +5952,7 @@ spec:
                                     required:
                                     - type
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   windowsOptions:
                                     description: What holds on Windows.
                                     properties:
@@ -5667,7 +5969,9 @@ spec:
                                         description: The user to run as.
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               stderrConfig:
                                 description: Where to copy what the step writes to
                                   standard error.
@@ -5677,6 +5981,7 @@ spec:
                                       is relative to the working directory.
                                     type: string
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               stdoutConfig:
                                 description: Where to copy what the step writes to
                                   standard output.
@@ -5686,6 +5991,7 @@ spec:
                                       is relative to the working directory.
                                     type: string
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               timeout:
                                 description: How long the step may take, such as 90s
                                   or 1h30m; no limit when left out.
@@ -5705,6 +6011,7 @@ spec:
                                   - devicePath
                                   - name
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               volumeMounts:
                                 description: Where the step sees volumes of the pod.
@@ -5746,6 +6053,7 @@ spec:
                                   - mountPath
                                   - name
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               when:
                                 description: Run the step only if all of these hold;
@@ -5777,6 +6085,7 @@ spec:
                                         type: string
                                       type: array
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               workingDir:
                                 description: The directory to start in.
@@ -5803,6 +6112,7 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                                 type: array
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           maxItems: 10000
                           type: array
                         volumes:
@@ -5830,6 +6140,7 @@ spec:
                                 required:
                                 - volumeID
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               azureDisk:
                                 description: A disk of Azure.
                                 properties:
@@ -5855,6 +6166,7 @@ spec:
                                 - diskName
                                 - diskURI
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               azureFile:
                                 description: A share of Azure.
                                 properties:
@@ -5871,6 +6183,7 @@ spec:
                                 - secretName
                                 - shareName
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               cephfs:
                                 description: A CephFS.
                                 properties:
@@ -5896,6 +6209,7 @@ spec:
                                         description: The name.
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   user:
                                     description: The user to authenticate as; admin
                                       when left out.
@@ -5903,6 +6217,7 @@ spec:
                                 required:
                                 - monitors
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               cinder:
                                 description: A volume of OpenStack.
                                 properties:
@@ -5919,12 +6234,14 @@ spec:
                                         description: The name.
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   volumeID:
                                     description: The ID of the volume.
                                     type: string
                                 required:
                                 - volumeID
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               configMap:
                                 description: The keys of a ConfigMap as files.
                                 properties:
@@ -5963,6 +6280,7 @@ spec:
                                       - key
                                       - path
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   name:
                                     description: The name.
@@ -5971,6 +6289,7 @@ spec:
                                     description: Go on without it if it is not there.
                                     type: boolean
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               csi:
                                 description: A volume that a CSI driver makes for
                                   the pod.
@@ -5989,6 +6308,7 @@ spec:
                                         description: The name.
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   readOnly:
                                     description: Mount it without the right to write.
                                     type: boolean
@@ -6001,6 +6321,7 @@ spec:
                                 required:
                                 - driver
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               downwardAPI:
                                 description: Facts about the pod as files.
                                 properties:
@@ -6031,6 +6352,7 @@ spec:
                                           required:
                                           - fieldPath
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         mode:
                                           description: The permission bits of the
                                             file; defaultMode when left out.
@@ -6060,6 +6382,7 @@ spec:
                                           required:
                                           - resource
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         user:
                                           description: The user ID that owns the file;
                                             defaultUser when left out.
@@ -6068,8 +6391,10 @@ spec:
                                       required:
                                       - path
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               emptyDir:
                                 description: A directory that lives as long as the
                                   pod.
@@ -6090,6 +6415,7 @@ spec:
                                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                     x-kubernetes-int-or-string: true
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               ephemeral:
                                 description: A claim that is made for the pod and
                                   deleted with it.
@@ -6130,6 +6456,7 @@ spec:
                                             description: The namespace.
                                             type: string
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       spec:
                                         description: What to make.
                                         properties:
@@ -6156,6 +6483,7 @@ spec:
                                             - kind
                                             - name
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           dataSourceRef:
                                             description: 'What to fill the volume
                                               from: any object that knows how.'
@@ -6176,6 +6504,7 @@ spec:
                                             - kind
                                             - name
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           resources:
                                             description: How much it needs.
                                             properties:
@@ -6199,6 +6528,7 @@ spec:
                                                   is the size.
                                                 type: object
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           selector:
                                             description: Which volumes will do, by
                                               their labels.
@@ -6224,6 +6554,7 @@ spec:
                                                   - key
                                                   - operator
                                                   type: object
+                                                  x-kubernetes-preserve-unknown-fields: true
                                                 type: array
                                               matchLabels:
                                                 additionalProperties:
@@ -6232,6 +6563,7 @@ spec:
                                                   these values.
                                                 type: object
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           storageClassName:
                                             description: The class of storage; the
                                               cluster's own when left out.
@@ -6248,10 +6580,13 @@ spec:
                                             description: The volume to bind to.
                                             type: string
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                     required:
                                     - spec
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               fc:
                                 description: A unit on Fibre Channel.
                                 properties:
@@ -6277,6 +6612,7 @@ spec:
                                       type: string
                                     type: array
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               flexVolume:
                                 description: A volume of a FlexVolume driver; deprecated.
                                 properties:
@@ -6302,9 +6638,11 @@ spec:
                                         description: The name.
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                 required:
                                 - driver
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               flocker:
                                 description: A volume of Flocker; deprecated.
                                 properties:
@@ -6315,6 +6653,7 @@ spec:
                                     description: The ID of the dataset.
                                     type: string
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               gcePersistentDisk:
                                 description: A disk of Google Cloud.
                                 properties:
@@ -6335,6 +6674,7 @@ spec:
                                 required:
                                 - pdName
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               gitRepo:
                                 description: A clone of a repository; deprecated.
                                 properties:
@@ -6350,6 +6690,7 @@ spec:
                                 required:
                                 - repository
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               glusterfs:
                                 description: A volume of Gluster; deprecated.
                                 properties:
@@ -6366,6 +6707,7 @@ spec:
                                 - endpoints
                                 - path
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               hostPath:
                                 description: A file or directory of the node.
                                 properties:
@@ -6379,6 +6721,7 @@ spec:
                                 required:
                                 - path
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               image:
                                 description: The files of an image.
                                 properties:
@@ -6389,6 +6732,7 @@ spec:
                                     description: The image.
                                     type: string
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               iscsi:
                                 description: A unit on iSCSI.
                                 properties:
@@ -6429,6 +6773,7 @@ spec:
                                         description: The name.
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   targetPortal:
                                     description: The address of the target.
                                     type: string
@@ -6437,6 +6782,7 @@ spec:
                                 - lun
                                 - targetPortal
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               name:
                                 description: What mounts call the volume.
                                 type: string
@@ -6456,6 +6802,7 @@ spec:
                                 - path
                                 - server
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               persistentVolumeClaim:
                                 description: A claim that exists in the namespace.
                                 properties:
@@ -6468,6 +6815,7 @@ spec:
                                 required:
                                 - claimName
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               photonPersistentDisk:
                                 description: A disk of Photon; deprecated.
                                 properties:
@@ -6480,6 +6828,7 @@ spec:
                                 required:
                                 - pdID
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               portworxVolume:
                                 description: A volume of Portworx.
                                 properties:
@@ -6495,6 +6844,7 @@ spec:
                                 required:
                                 - volumeID
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               projected:
                                 description: Several sources in one directory.
                                 properties:
@@ -6541,6 +6891,7 @@ spec:
                                                     - key
                                                     - operator
                                                     type: object
+                                                    x-kubernetes-preserve-unknown-fields: true
                                                   type: array
                                                 matchLabels:
                                                   additionalProperties:
@@ -6549,6 +6900,7 @@ spec:
                                                     these values.
                                                   type: object
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             name:
                                               description: One bundle, by its name.
                                               type: string
@@ -6570,6 +6922,7 @@ spec:
                                           required:
                                           - path
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         configMap:
                                           description: The keys of a ConfigMap as
                                             files.
@@ -6601,6 +6954,7 @@ spec:
                                                 - key
                                                 - path
                                                 type: object
+                                                x-kubernetes-preserve-unknown-fields: true
                                               type: array
                                             name:
                                               description: The name.
@@ -6610,6 +6964,7 @@ spec:
                                                 is not there.
                                               type: boolean
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         downwardAPI:
                                           description: Facts about the pod as files.
                                           properties:
@@ -6633,6 +6988,7 @@ spec:
                                                     required:
                                                     - fieldPath
                                                     type: object
+                                                    x-kubernetes-preserve-unknown-fields: true
                                                   mode:
                                                     description: The permission bits
                                                       of the file; defaultMode when
@@ -6665,6 +7021,7 @@ spec:
                                                     required:
                                                     - resource
                                                     type: object
+                                                    x-kubernetes-preserve-unknown-fields: true
                                                   user:
                                                     description: The user ID that
                                                       owns the file; defaultUser when
@@ -6674,8 +7031,10 @@ spec:
                                                 required:
                                                 - path
                                                 type: object
+                                                x-kubernetes-preserve-unknown-fields: true
                                               type: array
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         podCertificate:
                                           description: A key and a certificate for
                                             the pod, made and renewed.
@@ -6718,6 +7077,7 @@ spec:
                                           - keyType
                                           - signerName
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         secret:
                                           description: The keys of a Secret as files.
                                           properties:
@@ -6748,6 +7108,7 @@ spec:
                                                 - key
                                                 - path
                                                 type: object
+                                                x-kubernetes-preserve-unknown-fields: true
                                               type: array
                                             name:
                                               description: The name.
@@ -6757,6 +7118,7 @@ spec:
                                                 is not there.
                                               type: boolean
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         serviceAccountToken:
                                           description: A token of the ServiceAccount
                                             as a file.
@@ -6781,9 +7143,12 @@ spec:
                                           required:
                                           - path
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               quobyte:
                                 description: A volume of Quobyte; deprecated.
                                 properties:
@@ -6809,6 +7174,7 @@ spec:
                                 - registry
                                 - volume
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               rbd:
                                 description: An image of Ceph.
                                 properties:
@@ -6839,6 +7205,7 @@ spec:
                                         description: The name.
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   user:
                                     description: The user to authenticate as; admin
                                       when left out.
@@ -6847,6 +7214,7 @@ spec:
                                 - image
                                 - monitors
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               scaleIO:
                                 description: A volume of ScaleIO; deprecated.
                                 properties:
@@ -6869,6 +7237,7 @@ spec:
                                         description: The name.
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   sslEnabled:
                                     description: Talk TLS to the gateway.
                                     type: boolean
@@ -6889,6 +7258,7 @@ spec:
                                 - secretRef
                                 - system
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               secret:
                                 description: The keys of a Secret as files.
                                 properties:
@@ -6927,6 +7297,7 @@ spec:
                                       - key
                                       - path
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   optional:
                                     description: Go on without it if it is not there.
@@ -6935,6 +7306,7 @@ spec:
                                     description: The Secret.
                                     type: string
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               storageos:
                                 description: A volume of StorageOS; deprecated.
                                 properties:
@@ -6951,6 +7323,7 @@ spec:
                                         description: The name.
                                         type: string
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   volumeName:
                                     description: The name of the volume.
                                     type: string
@@ -6958,6 +7331,7 @@ spec:
                                     description: The namespace of the volume.
                                     type: string
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               vsphereVolume:
                                 description: A disk of vSphere.
                                 properties:
@@ -6976,9 +7350,11 @@ spec:
                                 required:
                                 - volumePath
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                             required:
                             - name
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         workspaces:
                           description: Directories that a run must or may provide.
@@ -7007,8 +7383,10 @@ spec:
                             required:
                             - name
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-validations:
                       - fieldPath: .kind
                         message: specify the kind of the custom task
@@ -7046,6 +7424,7 @@ spec:
                               type: string
                             type: array
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       type: array
                     workspaces:
                       description: Which workspaces of the pipeline the task sees,
@@ -7068,10 +7447,12 @@ spec:
                         required:
                         - name
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       type: array
                   required:
                   - name
                   type: object
+                  x-kubernetes-preserve-unknown-fields: true
                   x-kubernetes-validations:
                   - message: specify exactly one of taskRef, taskSpec, pipelineRef
                       and pipelineSpec
@@ -7104,8 +7485,10 @@ spec:
                   required:
                   - name
                   type: object
+                  x-kubernetes-preserve-unknown-fields: true
                 type: array
             type: object
+            x-kubernetes-preserve-unknown-fields: true
             x-kubernetes-validations:
             - fieldPath: .tasks
               message: a pipeline needs tasks
@@ -7242,6 +7625,7 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         spec:
+                          nullable: true
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         stepTemplate:
@@ -7414,6 +7798,7 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         spec:
+                          nullable: true
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         stepTemplate:

@@ -77,6 +77,7 @@ spec:
                           required:
                           - key
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         fieldRef:
                           description: A field of the pod.
                           properties:
@@ -90,6 +91,7 @@ spec:
                           required:
                           - fieldPath
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         fileKeyRef:
                           description: A key of a file in a volume.
                           properties:
@@ -110,6 +112,7 @@ spec:
                           - path
                           - volumeName
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         resourceFieldRef:
                           description: What a container requests or may use.
                           properties:
@@ -129,6 +132,7 @@ spec:
                           required:
                           - resource
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         secretKeyRef:
                           description: A key of a Secret.
                           properties:
@@ -144,10 +148,13 @@ spec:
                           required:
                           - key
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                   required:
                   - name
                   type: object
+                  x-kubernetes-preserve-unknown-fields: true
                 type: array
               image:
                 description: The image to run.
@@ -188,6 +195,7 @@ spec:
                             - string
                             type: string
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       description: The keys of an object parameter.
                       type: object
                     type:
@@ -202,6 +210,7 @@ spec:
                   required:
                   - name
                   type: object
+                  x-kubernetes-preserve-unknown-fields: true
                 type: array
               results:
                 description: What the action writes to $(step.results.<name>.path).
@@ -226,6 +235,7 @@ spec:
                             - string
                             type: string
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       description: The keys of an object result.
                       type: object
                     type:
@@ -239,6 +249,7 @@ spec:
                   required:
                   - name
                   type: object
+                  x-kubernetes-preserve-unknown-fields: true
                 type: array
               script:
                 description: A text to run instead of a command; its first line may
@@ -263,6 +274,7 @@ spec:
                     required:
                     - type
                     type: object
+                    x-kubernetes-preserve-unknown-fields: true
                   capabilities:
                     description: Rights to give or take away, one by one.
                     properties:
@@ -277,6 +289,7 @@ spec:
                           type: string
                         type: array
                     type: object
+                    x-kubernetes-preserve-unknown-fields: true
                   privileged:
                     description: Run with all rights on the node.
                     type: boolean
@@ -313,6 +326,7 @@ spec:
                         description: The user.
                         type: string
                     type: object
+                    x-kubernetes-preserve-unknown-fields: true
                   seccompProfile:
                     description: The seccomp profile.
                     properties:
@@ -325,6 +339,7 @@ spec:
                     required:
                     - type
                     type: object
+                    x-kubernetes-preserve-unknown-fields: true
                   windowsOptions:
                     description: What holds on Windows.
                     properties:
@@ -341,7 +356,9 @@ spec:
                         description: The user to run as.
                         type: string
                     type: object
+                    x-kubernetes-preserve-unknown-fields: true
                 type: object
+                x-kubernetes-preserve-unknown-fields: true
               volumeMounts:
                 description: Where the action sees volumes of the pod.
                 items:
@@ -379,11 +396,13 @@ spec:
                   - mountPath
                   - name
                   type: object
+                  x-kubernetes-preserve-unknown-fields: true
                 type: array
               workingDir:
                 description: The directory to start in.
                 type: string
             type: object
+            x-kubernetes-preserve-unknown-fields: true
             x-kubernetes-validations:
             - fieldPath: .image
               message: specify the image to run
@@ -459,6 +478,7 @@ spec:
                           required:
                           - key
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         fieldRef:
                           description: A field of the pod.
                           properties:
@@ -472,6 +492,7 @@ spec:
                           required:
                           - fieldPath
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         fileKeyRef:
                           description: A key of a file in a volume.
                           properties:
@@ -492,6 +513,7 @@ spec:
                           - path
                           - volumeName
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         resourceFieldRef:
                           description: What a container requests or may use.
                           properties:
@@ -511,6 +533,7 @@ spec:
                           required:
                           - resource
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         secretKeyRef:
                           description: A key of a Secret.
                           properties:
@@ -526,10 +549,13 @@ spec:
                           required:
                           - key
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                   required:
                   - name
                   type: object
+                  x-kubernetes-preserve-unknown-fields: true
                 type: array
               image:
                 description: The image to run.
@@ -570,6 +596,7 @@ spec:
                             - string
                             type: string
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       description: The keys of an object parameter.
                       type: object
                     type:
@@ -584,6 +611,7 @@ spec:
                   required:
                   - name
                   type: object
+                  x-kubernetes-preserve-unknown-fields: true
                 type: array
               results:
                 description: What the action writes to $(step.results.<name>.path).
@@ -608,6 +636,7 @@ spec:
                             - string
                             type: string
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       description: The keys of an object result.
                       type: object
                     type:
@@ -621,6 +650,7 @@ spec:
                   required:
                   - name
                   type: object
+                  x-kubernetes-preserve-unknown-fields: true
                 type: array
               script:
                 description: A text to run instead of a command; its first line may
@@ -645,6 +675,7 @@ spec:
                     required:
                     - type
                     type: object
+                    x-kubernetes-preserve-unknown-fields: true
                   capabilities:
                     description: Rights to give or take away, one by one.
                     properties:
@@ -659,6 +690,7 @@ spec:
                           type: string
                         type: array
                     type: object
+                    x-kubernetes-preserve-unknown-fields: true
                   privileged:
                     description: Run with all rights on the node.
                     type: boolean
@@ -695,6 +727,7 @@ spec:
                         description: The user.
                         type: string
                     type: object
+                    x-kubernetes-preserve-unknown-fields: true
                   seccompProfile:
                     description: The seccomp profile.
                     properties:
@@ -707,6 +740,7 @@ spec:
                     required:
                     - type
                     type: object
+                    x-kubernetes-preserve-unknown-fields: true
                   windowsOptions:
                     description: What holds on Windows.
                     properties:
@@ -723,7 +757,9 @@ spec:
                         description: The user to run as.
                         type: string
                     type: object
+                    x-kubernetes-preserve-unknown-fields: true
                 type: object
+                x-kubernetes-preserve-unknown-fields: true
               volumeMounts:
                 description: Where the action sees volumes of the pod.
                 items:
@@ -761,11 +797,13 @@ spec:
                   - mountPath
                   - name
                   type: object
+                  x-kubernetes-preserve-unknown-fields: true
                 type: array
               workingDir:
                 description: The directory to start in.
                 type: string
             type: object
+            x-kubernetes-preserve-unknown-fields: true
             x-kubernetes-validations:
             - fieldPath: .image
               message: specify the image to run

@@ -76,6 +76,7 @@ spec:
                       required:
                       - name
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     type: array
                   limits:
                     additionalProperties:
@@ -96,6 +97,7 @@ spec:
                     description: What it is sure to get.
                     type: object
                 type: object
+                x-kubernetes-preserve-unknown-fields: true
               debug:
                 description: Where to stop the run for a look inside. Needs the feature
                   flag enable-api-fields=alpha.
@@ -115,7 +117,9 @@ spec:
                         - enabled
                         type: string
                     type: object
+                    x-kubernetes-preserve-unknown-fields: true
                 type: object
+                x-kubernetes-preserve-unknown-fields: true
               managedBy:
                 description: The controller that is to execute the run; this one when
                   left out or tekton.dev/pipeline. Cannot be changed.
@@ -135,6 +139,7 @@ spec:
                   - name
                   - value
                   type: object
+                  x-kubernetes-preserve-unknown-fields: true
                 type: array
               podTemplate:
                 description: What to add to the pod, or change of it.
@@ -174,6 +179,7 @@ spec:
                                         - key
                                         - operator
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       type: array
                                     matchFields:
                                       description: Conditions on fields of the node,
@@ -196,8 +202,10 @@ spec:
                                         - key
                                         - operator
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       type: array
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 weight:
                                   description: How much it counts, from 1 to 100.
                                   format: int32
@@ -206,6 +214,7 @@ spec:
                               - preference
                               - weight
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             type: array
                           requiredDuringSchedulingIgnoredDuringExecution:
                             description: Nodes that will do; no others.
@@ -236,6 +245,7 @@ spec:
                                         - key
                                         - operator
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       type: array
                                     matchFields:
                                       description: Conditions on fields of the node,
@@ -258,13 +268,17 @@ spec:
                                         - key
                                         - operator
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       type: array
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type: array
                             required:
                             - nodeSelectorTerms
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       podAffinity:
                         description: Beside which pods.
                         properties:
@@ -299,6 +313,7 @@ spec:
                                             - key
                                             - operator
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           type: array
                                         matchLabels:
                                           additionalProperties:
@@ -307,6 +322,7 @@ spec:
                                             values.
                                           type: object
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     matchLabelKeys:
                                       description: Labels in whose values pods must
                                         be alike to count.
@@ -344,6 +360,7 @@ spec:
                                             - key
                                             - operator
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           type: array
                                         matchLabels:
                                           additionalProperties:
@@ -352,6 +369,7 @@ spec:
                                             values.
                                           type: object
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     namespaces:
                                       description: Namespaces to look in; this one
                                         when left out.
@@ -365,6 +383,7 @@ spec:
                                   required:
                                   - topologyKey
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 weight:
                                   description: How much it counts, from 1 to 100.
                                   format: int32
@@ -373,6 +392,7 @@ spec:
                               - podAffinityTerm
                               - weight
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             type: array
                           requiredDuringSchedulingIgnoredDuringExecution:
                             description: Pods that must be neighbours.
@@ -401,6 +421,7 @@ spec:
                                         - key
                                         - operator
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       type: array
                                     matchLabels:
                                       additionalProperties:
@@ -408,6 +429,7 @@ spec:
                                       description: Labels that must have these values.
                                       type: object
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 matchLabelKeys:
                                   description: Labels in whose values pods must be
                                     alike to count.
@@ -443,6 +465,7 @@ spec:
                                         - key
                                         - operator
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       type: array
                                     matchLabels:
                                       additionalProperties:
@@ -450,6 +473,7 @@ spec:
                                       description: Labels that must have these values.
                                       type: object
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 namespaces:
                                   description: Namespaces to look in; this one when
                                     left out.
@@ -463,8 +487,10 @@ spec:
                               required:
                               - topologyKey
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             type: array
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       podAntiAffinity:
                         description: Apart from which pods.
                         properties:
@@ -499,6 +525,7 @@ spec:
                                             - key
                                             - operator
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           type: array
                                         matchLabels:
                                           additionalProperties:
@@ -507,6 +534,7 @@ spec:
                                             values.
                                           type: object
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     matchLabelKeys:
                                       description: Labels in whose values pods must
                                         be alike to count.
@@ -544,6 +572,7 @@ spec:
                                             - key
                                             - operator
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           type: array
                                         matchLabels:
                                           additionalProperties:
@@ -552,6 +581,7 @@ spec:
                                             values.
                                           type: object
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     namespaces:
                                       description: Namespaces to look in; this one
                                         when left out.
@@ -565,6 +595,7 @@ spec:
                                   required:
                                   - topologyKey
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 weight:
                                   description: How much it counts, from 1 to 100.
                                   format: int32
@@ -573,6 +604,7 @@ spec:
                               - podAffinityTerm
                               - weight
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             type: array
                           requiredDuringSchedulingIgnoredDuringExecution:
                             description: Pods to keep away from.
@@ -601,6 +633,7 @@ spec:
                                         - key
                                         - operator
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       type: array
                                     matchLabels:
                                       additionalProperties:
@@ -608,6 +641,7 @@ spec:
                                       description: Labels that must have these values.
                                       type: object
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 matchLabelKeys:
                                   description: Labels in whose values pods must be
                                     alike to count.
@@ -643,6 +677,7 @@ spec:
                                         - key
                                         - operator
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       type: array
                                     matchLabels:
                                       additionalProperties:
@@ -650,6 +685,7 @@ spec:
                                       description: Labels that must have these values.
                                       type: object
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 namespaces:
                                   description: Namespaces to look in; this one when
                                     left out.
@@ -663,9 +699,12 @@ spec:
                               required:
                               - topologyKey
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             type: array
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                     type: object
+                    x-kubernetes-preserve-unknown-fields: true
                   automountServiceAccountToken:
                     description: Whether the pod gets a token for the API server.
                     type: boolean
@@ -689,6 +728,7 @@ spec:
                               description: The value.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         type: array
                       searches:
                         description: Domains to search.
@@ -696,6 +736,7 @@ spec:
                           type: string
                         type: array
                     type: object
+                    x-kubernetes-preserve-unknown-fields: true
                   dnsPolicy:
                     description: ClusterFirst, ClusterFirstWithHostNet, Default or
                       None.
@@ -734,6 +775,7 @@ spec:
                               required:
                               - key
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             fieldRef:
                               description: A field of the pod.
                               properties:
@@ -747,6 +789,7 @@ spec:
                               required:
                               - fieldPath
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             fileKeyRef:
                               description: A key of a file in a volume.
                               properties:
@@ -767,6 +810,7 @@ spec:
                               - path
                               - volumeName
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             resourceFieldRef:
                               description: What a container requests or may use.
                               properties:
@@ -786,6 +830,7 @@ spec:
                               required:
                               - resource
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             secretKeyRef:
                               description: A key of a Secret.
                               properties:
@@ -801,10 +846,13 @@ spec:
                               required:
                               - key
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                       required:
                       - name
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     type: array
                   hostAliases:
                     description: Further lines of the pod's hosts file.
@@ -821,6 +869,7 @@ spec:
                       required:
                       - ip
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     type: array
                   hostNetwork:
                     description: Use the network of the node.
@@ -836,6 +885,7 @@ spec:
                           description: The name.
                           type: string
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     type: array
                   nodeSelector:
                     additionalProperties:
@@ -867,6 +917,7 @@ spec:
                         required:
                         - type
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       fsGroup:
                         description: The group that owns volumes.
                         format: int64
@@ -905,6 +956,7 @@ spec:
                             description: The user.
                             type: string
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       seccompProfile:
                         description: The seccomp profile.
                         properties:
@@ -918,6 +970,7 @@ spec:
                         required:
                         - type
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       supplementalGroups:
                         description: Further group IDs.
                         items:
@@ -942,6 +995,7 @@ spec:
                           - name
                           - value
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         type: array
                       windowsOptions:
                         description: What holds on Windows.
@@ -959,7 +1013,9 @@ spec:
                             description: The user to run as.
                             type: string
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                     type: object
+                    x-kubernetes-preserve-unknown-fields: true
                   tolerations:
                     description: Taints of nodes that the pod may ignore.
                     items:
@@ -983,6 +1039,7 @@ spec:
                           description: The value that the taint must have.
                           type: string
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     type: array
                   topologySpreadConstraints:
                     description: How pods are to be spread over nodes and zones.
@@ -1011,6 +1068,7 @@ spec:
                                 - key
                                 - operator
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             matchLabels:
                               additionalProperties:
@@ -1018,6 +1076,7 @@ spec:
                               description: Labels that must have these values.
                               type: object
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         matchLabelKeys:
                           description: Labels in whose values pods must be alike to
                             count.
@@ -1051,6 +1110,7 @@ spec:
                       - topologyKey
                       - whenUnsatisfiable
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     type: array
                   volumes:
                     description: Further volumes of the pod.
@@ -1076,6 +1136,7 @@ spec:
                           required:
                           - volumeID
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         azureDisk:
                           description: A disk of Azure.
                           properties:
@@ -1101,6 +1162,7 @@ spec:
                           - diskName
                           - diskURI
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         azureFile:
                           description: A share of Azure.
                           properties:
@@ -1117,6 +1179,7 @@ spec:
                           - secretName
                           - shareName
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         cephfs:
                           description: A CephFS.
                           properties:
@@ -1142,6 +1205,7 @@ spec:
                                   description: The name.
                                   type: string
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             user:
                               description: The user to authenticate as; admin when
                                 left out.
@@ -1149,6 +1213,7 @@ spec:
                           required:
                           - monitors
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         cinder:
                           description: A volume of OpenStack.
                           properties:
@@ -1165,12 +1230,14 @@ spec:
                                   description: The name.
                                   type: string
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             volumeID:
                               description: The ID of the volume.
                               type: string
                           required:
                           - volumeID
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         configMap:
                           description: The keys of a ConfigMap as files.
                           properties:
@@ -1209,6 +1276,7 @@ spec:
                                 - key
                                 - path
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             name:
                               description: The name.
@@ -1217,6 +1285,7 @@ spec:
                               description: Go on without it if it is not there.
                               type: boolean
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         csi:
                           description: A volume that a CSI driver makes for the pod.
                           properties:
@@ -1234,6 +1303,7 @@ spec:
                                   description: The name.
                                   type: string
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             readOnly:
                               description: Mount it without the right to write.
                               type: boolean
@@ -1245,6 +1315,7 @@ spec:
                           required:
                           - driver
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         downwardAPI:
                           description: Facts about the pod as files.
                           properties:
@@ -1275,6 +1346,7 @@ spec:
                                     required:
                                     - fieldPath
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   mode:
                                     description: The permission bits of the file;
                                       defaultMode when left out.
@@ -1304,6 +1376,7 @@ spec:
                                     required:
                                     - resource
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   user:
                                     description: The user ID that owns the file; defaultUser
                                       when left out.
@@ -1312,8 +1385,10 @@ spec:
                                 required:
                                 - path
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         emptyDir:
                           description: A directory that lives as long as the pod.
                           properties:
@@ -1333,6 +1408,7 @@ spec:
                               pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                               x-kubernetes-int-or-string: true
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         ephemeral:
                           description: A claim that is made for the pod and deleted
                             with it.
@@ -1372,6 +1448,7 @@ spec:
                                       description: The namespace.
                                       type: string
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 spec:
                                   description: What to make.
                                   properties:
@@ -1398,6 +1475,7 @@ spec:
                                       - kind
                                       - name
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     dataSourceRef:
                                       description: 'What to fill the volume from:
                                         any object that knows how.'
@@ -1418,6 +1496,7 @@ spec:
                                       - kind
                                       - name
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     resources:
                                       description: How much it needs.
                                       properties:
@@ -1441,6 +1520,7 @@ spec:
                                             is the size.
                                           type: object
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     selector:
                                       description: Which volumes will do, by their
                                         labels.
@@ -1466,6 +1546,7 @@ spec:
                                             - key
                                             - operator
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           type: array
                                         matchLabels:
                                           additionalProperties:
@@ -1474,6 +1555,7 @@ spec:
                                             values.
                                           type: object
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     storageClassName:
                                       description: The class of storage; the cluster's
                                         own when left out.
@@ -1489,10 +1571,13 @@ spec:
                                       description: The volume to bind to.
                                       type: string
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                               required:
                               - spec
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         fc:
                           description: A unit on Fibre Channel.
                           properties:
@@ -1518,6 +1603,7 @@ spec:
                                 type: string
                               type: array
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         flexVolume:
                           description: A volume of a FlexVolume driver; deprecated.
                           properties:
@@ -1542,9 +1628,11 @@ spec:
                                   description: The name.
                                   type: string
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                           required:
                           - driver
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         flocker:
                           description: A volume of Flocker; deprecated.
                           properties:
@@ -1555,6 +1643,7 @@ spec:
                               description: The ID of the dataset.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         gcePersistentDisk:
                           description: A disk of Google Cloud.
                           properties:
@@ -1575,6 +1664,7 @@ spec:
                           required:
                           - pdName
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         gitRepo:
                           description: A clone of a repository; deprecated.
                           properties:
@@ -1590,6 +1680,7 @@ spec:
                           required:
                           - repository
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         glusterfs:
                           description: A volume of Gluster; deprecated.
                           properties:
@@ -1606,6 +1697,7 @@ spec:
                           - endpoints
                           - path
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         hostPath:
                           description: A file or directory of the node.
                           properties:
@@ -1619,6 +1711,7 @@ spec:
                           required:
                           - path
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         image:
                           description: The files of an image.
                           properties:
@@ -1629,6 +1722,7 @@ spec:
                               description: The image.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         iscsi:
                           description: A unit on iSCSI.
                           properties:
@@ -1669,6 +1763,7 @@ spec:
                                   description: The name.
                                   type: string
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             targetPortal:
                               description: The address of the target.
                               type: string
@@ -1677,6 +1772,7 @@ spec:
                           - lun
                           - targetPortal
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         name:
                           description: What mounts call the volume.
                           type: string
@@ -1696,6 +1792,7 @@ spec:
                           - path
                           - server
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         persistentVolumeClaim:
                           description: A claim that exists in the namespace.
                           properties:
@@ -1708,6 +1805,7 @@ spec:
                           required:
                           - claimName
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         photonPersistentDisk:
                           description: A disk of Photon; deprecated.
                           properties:
@@ -1720,6 +1818,7 @@ spec:
                           required:
                           - pdID
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         portworxVolume:
                           description: A volume of Portworx.
                           properties:
@@ -1735,6 +1834,7 @@ spec:
                           required:
                           - volumeID
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         projected:
                           description: Several sources in one directory.
                           properties:
@@ -1781,6 +1881,7 @@ spec:
                                               - key
                                               - operator
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             type: array
                                           matchLabels:
                                             additionalProperties:
@@ -1789,6 +1890,7 @@ spec:
                                               values.
                                             type: object
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       name:
                                         description: One bundle, by its name.
                                         type: string
@@ -1810,6 +1912,7 @@ spec:
                                     required:
                                     - path
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   configMap:
                                     description: The keys of a ConfigMap as files.
                                     properties:
@@ -1838,6 +1941,7 @@ spec:
                                           - key
                                           - path
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       name:
                                         description: The name.
@@ -1847,6 +1951,7 @@ spec:
                                           there.
                                         type: boolean
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   downwardAPI:
                                     description: Facts about the pod as files.
                                     properties:
@@ -1868,6 +1973,7 @@ spec:
                                               required:
                                               - fieldPath
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             mode:
                                               description: The permission bits of
                                                 the file; defaultMode when left out.
@@ -1898,6 +2004,7 @@ spec:
                                               required:
                                               - resource
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             user:
                                               description: The user ID that owns the
                                                 file; defaultUser when left out.
@@ -1906,8 +2013,10 @@ spec:
                                           required:
                                           - path
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   podCertificate:
                                     description: A key and a certificate for the pod,
                                       made and renewed.
@@ -1949,6 +2058,7 @@ spec:
                                     - keyType
                                     - signerName
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   secret:
                                     description: The keys of a Secret as files.
                                     properties:
@@ -1977,6 +2087,7 @@ spec:
                                           - key
                                           - path
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       name:
                                         description: The name.
@@ -1986,6 +2097,7 @@ spec:
                                           there.
                                         type: boolean
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   serviceAccountToken:
                                     description: A token of the ServiceAccount as
                                       a file.
@@ -2010,9 +2122,12 @@ spec:
                                     required:
                                     - path
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         quobyte:
                           description: A volume of Quobyte; deprecated.
                           properties:
@@ -2038,6 +2153,7 @@ spec:
                           - registry
                           - volume
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         rbd:
                           description: An image of Ceph.
                           properties:
@@ -2068,6 +2184,7 @@ spec:
                                   description: The name.
                                   type: string
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             user:
                               description: The user to authenticate as; admin when
                                 left out.
@@ -2076,6 +2193,7 @@ spec:
                           - image
                           - monitors
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         scaleIO:
                           description: A volume of ScaleIO; deprecated.
                           properties:
@@ -2098,6 +2216,7 @@ spec:
                                   description: The name.
                                   type: string
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             sslEnabled:
                               description: Talk TLS to the gateway.
                               type: boolean
@@ -2118,6 +2237,7 @@ spec:
                           - secretRef
                           - system
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         secret:
                           description: The keys of a Secret as files.
                           properties:
@@ -2156,6 +2276,7 @@ spec:
                                 - key
                                 - path
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             optional:
                               description: Go on without it if it is not there.
@@ -2164,6 +2285,7 @@ spec:
                               description: The Secret.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         storageos:
                           description: A volume of StorageOS; deprecated.
                           properties:
@@ -2180,6 +2302,7 @@ spec:
                                   description: The name.
                                   type: string
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             volumeName:
                               description: The name of the volume.
                               type: string
@@ -2187,6 +2310,7 @@ spec:
                               description: The namespace of the volume.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         vsphereVolume:
                           description: A disk of vSphere.
                           properties:
@@ -2205,11 +2329,14 @@ spec:
                           required:
                           - volumePath
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                       required:
                       - name
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     type: array
                 type: object
+                x-kubernetes-preserve-unknown-fields: true
               retries:
                 description: How often a failed run is tried again; 0 when left out.
                 minimum: 0
@@ -2241,6 +2368,7 @@ spec:
                             required:
                             - name
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         limits:
                           additionalProperties:
@@ -2261,12 +2389,14 @@ spec:
                           description: What it is sure to get.
                           type: object
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     name:
                       description: The sidecar, as the task names it.
                       type: string
                   required:
                   - name
                   type: object
+                  x-kubernetes-preserve-unknown-fields: true
                 type: array
               status:
                 description: TaskRunCancelled stops the run; TaskRunPending keeps
@@ -2302,6 +2432,7 @@ spec:
                             required:
                             - name
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         limits:
                           additionalProperties:
@@ -2322,12 +2453,14 @@ spec:
                           description: What it is sure to get.
                           type: object
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     name:
                       description: The step, as the task names it.
                       type: string
                   required:
                   - name
                   type: object
+                  x-kubernetes-preserve-unknown-fields: true
                 type: array
               taskRef:
                 description: The task to run, by name or through a resolver. Excludes
@@ -2361,12 +2494,14 @@ spec:
                       - name
                       - value
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     type: array
                   resolver:
                     description: 'Who fetches the definition: cluster, git, http,
                       bundles, hub or one of your own.'
                     type: string
                 type: object
+                x-kubernetes-preserve-unknown-fields: true
                 x-kubernetes-validations:
                 - fieldPath: .name
                   message: 'name and resolver are mutually exclusive: remove one of
@@ -2425,6 +2560,7 @@ spec:
                                 - string
                                 type: string
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           description: The keys of an object parameter.
                           type: object
                         type:
@@ -2439,6 +2575,7 @@ spec:
                       required:
                       - name
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     type: array
                   results:
                     description: What the steps write to $(results.<name>.path).
@@ -2464,6 +2601,7 @@ spec:
                                 - string
                                 type: string
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           description: The keys of an object result.
                           type: object
                         type:
@@ -2480,6 +2618,7 @@ spec:
                       required:
                       - name
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-validations:
                       - fieldPath: .properties
                         message: declare the keys of the object
@@ -2522,6 +2661,7 @@ spec:
                                 required:
                                 - name
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             limits:
                               additionalProperties:
@@ -2542,6 +2682,7 @@ spec:
                               description: What it is sure to get.
                               type: object
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         env:
                           description: Environment variables.
                           items:
@@ -2572,6 +2713,7 @@ spec:
                                     required:
                                     - key
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   fieldRef:
                                     description: A field of the pod.
                                     properties:
@@ -2585,6 +2727,7 @@ spec:
                                     required:
                                     - fieldPath
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   fileKeyRef:
                                     description: A key of a file in a volume.
                                     properties:
@@ -2606,6 +2749,7 @@ spec:
                                     - path
                                     - volumeName
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   resourceFieldRef:
                                     description: What a container requests or may
                                       use.
@@ -2627,6 +2771,7 @@ spec:
                                     required:
                                     - resource
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   secretKeyRef:
                                     description: A key of a Secret.
                                     properties:
@@ -2643,10 +2788,13 @@ spec:
                                     required:
                                     - key
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                             required:
                             - name
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         envFrom:
                           description: ConfigMaps and Secrets whose keys become environment
@@ -2663,6 +2811,7 @@ spec:
                                     description: Go on without it if it is not there.
                                     type: boolean
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               prefix:
                                 description: What to put before each key.
                                 type: string
@@ -2676,7 +2825,9 @@ spec:
                                     description: Go on without it if it is not there.
                                     type: boolean
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         image:
                           description: The image to run.
@@ -2701,6 +2852,7 @@ spec:
                                         type: string
                                       type: array
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 httpGet:
                                   description: Ask by HTTP.
                                   properties:
@@ -2722,6 +2874,7 @@ spec:
                                         - name
                                         - value
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       type: array
                                     path:
                                       description: What to ask for.
@@ -2741,6 +2894,7 @@ spec:
                                   required:
                                   - port
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 sleep:
                                   description: Wait.
                                   properties:
@@ -2751,6 +2905,7 @@ spec:
                                   required:
                                   - seconds
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 tcpSocket:
                                   description: Open a connection.
                                   properties:
@@ -2767,7 +2922,9 @@ spec:
                                   required:
                                   - port
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             preStop:
                               description: What to do before it is stopped.
                               properties:
@@ -2781,6 +2938,7 @@ spec:
                                         type: string
                                       type: array
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 httpGet:
                                   description: Ask by HTTP.
                                   properties:
@@ -2802,6 +2960,7 @@ spec:
                                         - name
                                         - value
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       type: array
                                     path:
                                       description: What to ask for.
@@ -2821,6 +2980,7 @@ spec:
                                   required:
                                   - port
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 sleep:
                                   description: Wait.
                                   properties:
@@ -2831,6 +2991,7 @@ spec:
                                   required:
                                   - seconds
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 tcpSocket:
                                   description: Open a connection.
                                   properties:
@@ -2847,11 +3008,14 @@ spec:
                                   required:
                                   - port
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             stopSignal:
                               description: The signal to stop it with.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         livenessProbe:
                           description: How to tell that the sidecar is alive; it is
                             restarted when not.
@@ -2865,6 +3029,7 @@ spec:
                                     type: string
                                   type: array
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             failureThreshold:
                               description: How many failures in a row count.
                               format: int32
@@ -2885,6 +3050,7 @@ spec:
                               required:
                               - port
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             httpGet:
                               description: Ask by HTTP.
                               properties:
@@ -2906,6 +3072,7 @@ spec:
                                     - name
                                     - value
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 path:
                                   description: What to ask for.
@@ -2925,6 +3092,7 @@ spec:
                               required:
                               - port
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             initialDelaySeconds:
                               description: How long after its start to begin.
                               format: int32
@@ -2953,6 +3121,7 @@ spec:
                               required:
                               - port
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             terminationGracePeriodSeconds:
                               description: How long it has to end when it is found
                                 dead.
@@ -2963,6 +3132,7 @@ spec:
                               format: int32
                               type: integer
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         name:
                           description: Names the container sidecar-<name>; a DNS label,
                             unique in the task.
@@ -2991,6 +3161,7 @@ spec:
                             required:
                             - containerPort
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         readinessProbe:
                           description: How to tell that the sidecar is ready; the
@@ -3005,6 +3176,7 @@ spec:
                                     type: string
                                   type: array
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             failureThreshold:
                               description: How many failures in a row count.
                               format: int32
@@ -3025,6 +3197,7 @@ spec:
                               required:
                               - port
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             httpGet:
                               description: Ask by HTTP.
                               properties:
@@ -3046,6 +3219,7 @@ spec:
                                     - name
                                     - value
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 path:
                                   description: What to ask for.
@@ -3065,6 +3239,7 @@ spec:
                               required:
                               - port
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             initialDelaySeconds:
                               description: How long after its start to begin.
                               format: int32
@@ -3093,6 +3268,7 @@ spec:
                               required:
                               - port
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             terminationGracePeriodSeconds:
                               description: How long it has to end when it is found
                                 dead.
@@ -3103,6 +3279,7 @@ spec:
                               format: int32
                               type: integer
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         restartPolicy:
                           description: 'Always, which holds for every sidecar: it
                             is started before the steps, restarted when it ends, and
@@ -3133,6 +3310,7 @@ spec:
                               required:
                               - type
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             capabilities:
                               description: Rights to give or take away, one by one.
                               properties:
@@ -3148,6 +3326,7 @@ spec:
                                     type: string
                                   type: array
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             privileged:
                               description: Run with all rights on the node.
                               type: boolean
@@ -3185,6 +3364,7 @@ spec:
                                   description: The user.
                                   type: string
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             seccompProfile:
                               description: The seccomp profile.
                               properties:
@@ -3198,6 +3378,7 @@ spec:
                               required:
                               - type
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             windowsOptions:
                               description: What holds on Windows.
                               properties:
@@ -3214,7 +3395,9 @@ spec:
                                   description: The user to run as.
                                   type: string
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         startupProbe:
                           description: How to tell that the sidecar has started; the
                             other probes wait for it.
@@ -3228,6 +3411,7 @@ spec:
                                     type: string
                                   type: array
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             failureThreshold:
                               description: How many failures in a row count.
                               format: int32
@@ -3248,6 +3432,7 @@ spec:
                               required:
                               - port
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             httpGet:
                               description: Ask by HTTP.
                               properties:
@@ -3269,6 +3454,7 @@ spec:
                                     - name
                                     - value
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 path:
                                   description: What to ask for.
@@ -3288,6 +3474,7 @@ spec:
                               required:
                               - port
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             initialDelaySeconds:
                               description: How long after its start to begin.
                               format: int32
@@ -3316,6 +3503,7 @@ spec:
                               required:
                               - port
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             terminationGracePeriodSeconds:
                               description: How long it has to end when it is found
                                 dead.
@@ -3326,6 +3514,7 @@ spec:
                               format: int32
                               type: integer
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         stdin:
                           description: Keep standard input open.
                           type: boolean
@@ -3358,6 +3547,7 @@ spec:
                             - devicePath
                             - name
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         volumeMounts:
                           description: Where the sidecar sees volumes of the pod.
@@ -3397,6 +3587,7 @@ spec:
                             - mountPath
                             - name
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         workingDir:
                           description: The directory to start in.
@@ -3423,6 +3614,7 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-validations:
                       - fieldPath: .script
                         message: 'script and command are mutually exclusive: remove
@@ -3464,6 +3656,7 @@ spec:
                               required:
                               - name
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             type: array
                           limits:
                             additionalProperties:
@@ -3484,6 +3677,7 @@ spec:
                             description: What it is sure to get.
                             type: object
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       env:
                         description: Environment variables; a step's own of the same
                           name wins.
@@ -3514,6 +3708,7 @@ spec:
                                   required:
                                   - key
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 fieldRef:
                                   description: A field of the pod.
                                   properties:
@@ -3527,6 +3722,7 @@ spec:
                                   required:
                                   - fieldPath
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 fileKeyRef:
                                   description: A key of a file in a volume.
                                   properties:
@@ -3547,6 +3743,7 @@ spec:
                                   - path
                                   - volumeName
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 resourceFieldRef:
                                   description: What a container requests or may use.
                                   properties:
@@ -3567,6 +3764,7 @@ spec:
                                   required:
                                   - resource
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 secretKeyRef:
                                   description: A key of a Secret.
                                   properties:
@@ -3582,10 +3780,13 @@ spec:
                                   required:
                                   - key
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                           required:
                           - name
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         type: array
                       envFrom:
                         description: ConfigMaps and Secrets whose keys become environment
@@ -3602,6 +3803,7 @@ spec:
                                   description: Go on without it if it is not there.
                                   type: boolean
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             prefix:
                               description: What to put before each key.
                               type: string
@@ -3615,7 +3817,9 @@ spec:
                                   description: Go on without it if it is not there.
                                   type: boolean
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         type: array
                       image:
                         description: The image of steps that name none.
@@ -3644,6 +3848,7 @@ spec:
                             required:
                             - type
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           capabilities:
                             description: Rights to give or take away, one by one.
                             properties:
@@ -3659,6 +3864,7 @@ spec:
                                   type: string
                                 type: array
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           privileged:
                             description: Run with all rights on the node.
                             type: boolean
@@ -3696,6 +3902,7 @@ spec:
                                 description: The user.
                                 type: string
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           seccompProfile:
                             description: The seccomp profile.
                             properties:
@@ -3709,6 +3916,7 @@ spec:
                             required:
                             - type
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           windowsOptions:
                             description: What holds on Windows.
                             properties:
@@ -3725,7 +3933,9 @@ spec:
                                 description: The user to run as.
                                 type: string
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       volumeDevices:
                         description: Block devices that each step sees.
                         items:
@@ -3740,6 +3950,7 @@ spec:
                           - devicePath
                           - name
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         type: array
                       volumeMounts:
                         description: Where each step sees volumes of the pod.
@@ -3779,12 +3990,14 @@ spec:
                           - mountPath
                           - name
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         type: array
                       workingDir:
                         description: The directory that steps start in if they name
                           none.
                         type: string
                     type: object
+                    x-kubernetes-preserve-unknown-fields: true
                   steps:
                     description: The containers to run, in this order, each after
                       the one before has ended well.
@@ -3823,6 +4036,7 @@ spec:
                                 required:
                                 - name
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             limits:
                               additionalProperties:
@@ -3843,6 +4057,7 @@ spec:
                               description: What it is sure to get.
                               type: object
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         displayName:
                           description: A name for people.
                           type: string
@@ -3876,6 +4091,7 @@ spec:
                                     required:
                                     - key
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   fieldRef:
                                     description: A field of the pod.
                                     properties:
@@ -3889,6 +4105,7 @@ spec:
                                     required:
                                     - fieldPath
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   fileKeyRef:
                                     description: A key of a file in a volume.
                                     properties:
@@ -3910,6 +4127,7 @@ spec:
                                     - path
                                     - volumeName
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   resourceFieldRef:
                                     description: What a container requests or may
                                       use.
@@ -3931,6 +4149,7 @@ spec:
                                     required:
                                     - resource
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   secretKeyRef:
                                     description: A key of a Secret.
                                     properties:
@@ -3947,10 +4166,13 @@ spec:
                                     required:
                                     - key
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                             required:
                             - name
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         envFrom:
                           description: ConfigMaps and Secrets whose keys become environment
@@ -3967,6 +4189,7 @@ spec:
                                     description: Go on without it if it is not there.
                                     type: boolean
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               prefix:
                                 description: What to put before each key.
                                 type: string
@@ -3980,7 +4203,9 @@ spec:
                                     description: Go on without it if it is not there.
                                     type: boolean
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         image:
                           description: The image to run.
@@ -4015,6 +4240,7 @@ spec:
                             - name
                             - value
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         ref:
                           description: The StepAction to run instead of an image given
@@ -4041,12 +4267,14 @@ spec:
                                 - name
                                 - value
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             resolver:
                               description: 'Who fetches the definition: cluster, git,
                                 http, bundles, hub or one of your own.'
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         results:
                           description: What the step writes to $(step.results.<name>.path).
                           items:
@@ -4071,6 +4299,7 @@ spec:
                                       - string
                                       type: string
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 description: The keys of an object result.
                                 type: object
                               type:
@@ -4085,6 +4314,7 @@ spec:
                             required:
                             - name
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         script:
                           description: A text to run instead of a command; its first
@@ -4111,6 +4341,7 @@ spec:
                               required:
                               - type
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             capabilities:
                               description: Rights to give or take away, one by one.
                               properties:
@@ -4126,6 +4357,7 @@ spec:
                                     type: string
                                   type: array
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             privileged:
                               description: Run with all rights on the node.
                               type: boolean
@@ -4163,6 +4395,7 @@ spec:
                                   description: The user.
                                   type: string
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             seccompProfile:
                               description: The seccomp profile.
                               properties:
@@ -4176,6 +4409,7 @@ spec:
                               required:
                               - type
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             windowsOptions:
                               description: What holds on Windows.
                               properties:
@@ -4192,7 +4426,9 @@ spec:
                                   description: The user to run as.
                                   type: string
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         stderrConfig:
                           description: Where to copy what the step writes to standard
                             error.
@@ -4202,6 +4438,7 @@ spec:
                                 to the working directory.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         stdoutConfig:
                           description: Where to copy what the step writes to standard
                             output.
@@ -4211,6 +4448,7 @@ spec:
                                 to the working directory.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         timeout:
                           description: How long the step may take, such as 90s or
                             1h30m; no limit when left out.
@@ -4230,6 +4468,7 @@ spec:
                             - devicePath
                             - name
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         volumeMounts:
                           description: Where the step sees volumes of the pod.
@@ -4269,6 +4508,7 @@ spec:
                             - mountPath
                             - name
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         when:
                           description: Run the step only if all of these hold; else
@@ -4299,6 +4539,7 @@ spec:
                                   type: string
                                 type: array
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         workingDir:
                           description: The directory to start in.
@@ -4325,6 +4566,7 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-validations:
                       - fieldPath: .script
                         message: 'script and command are mutually exclusive: remove
@@ -4365,6 +4607,7 @@ spec:
                           required:
                           - volumeID
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         azureDisk:
                           description: A disk of Azure.
                           properties:
@@ -4390,6 +4633,7 @@ spec:
                           - diskName
                           - diskURI
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         azureFile:
                           description: A share of Azure.
                           properties:
@@ -4406,6 +4650,7 @@ spec:
                           - secretName
                           - shareName
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         cephfs:
                           description: A CephFS.
                           properties:
@@ -4431,6 +4676,7 @@ spec:
                                   description: The name.
                                   type: string
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             user:
                               description: The user to authenticate as; admin when
                                 left out.
@@ -4438,6 +4684,7 @@ spec:
                           required:
                           - monitors
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         cinder:
                           description: A volume of OpenStack.
                           properties:
@@ -4454,12 +4701,14 @@ spec:
                                   description: The name.
                                   type: string
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             volumeID:
                               description: The ID of the volume.
                               type: string
                           required:
                           - volumeID
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         configMap:
                           description: The keys of a ConfigMap as files.
                           properties:
@@ -4498,6 +4747,7 @@ spec:
                                 - key
                                 - path
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             name:
                               description: The name.
@@ -4506,6 +4756,7 @@ spec:
                               description: Go on without it if it is not there.
                               type: boolean
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         csi:
                           description: A volume that a CSI driver makes for the pod.
                           properties:
@@ -4523,6 +4774,7 @@ spec:
                                   description: The name.
                                   type: string
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             readOnly:
                               description: Mount it without the right to write.
                               type: boolean
@@ -4534,6 +4786,7 @@ spec:
                           required:
                           - driver
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         downwardAPI:
                           description: Facts about the pod as files.
                           properties:
@@ -4564,6 +4817,7 @@ spec:
                                     required:
                                     - fieldPath
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   mode:
                                     description: The permission bits of the file;
                                       defaultMode when left out.
@@ -4593,6 +4847,7 @@ spec:
                                     required:
                                     - resource
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   user:
                                     description: The user ID that owns the file; defaultUser
                                       when left out.
@@ -4601,8 +4856,10 @@ spec:
                                 required:
                                 - path
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         emptyDir:
                           description: A directory that lives as long as the pod.
                           properties:
@@ -4622,6 +4879,7 @@ spec:
                               pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                               x-kubernetes-int-or-string: true
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         ephemeral:
                           description: A claim that is made for the pod and deleted
                             with it.
@@ -4661,6 +4919,7 @@ spec:
                                       description: The namespace.
                                       type: string
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 spec:
                                   description: What to make.
                                   properties:
@@ -4687,6 +4946,7 @@ spec:
                                       - kind
                                       - name
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     dataSourceRef:
                                       description: 'What to fill the volume from:
                                         any object that knows how.'
@@ -4707,6 +4967,7 @@ spec:
                                       - kind
                                       - name
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     resources:
                                       description: How much it needs.
                                       properties:
@@ -4730,6 +4991,7 @@ spec:
                                             is the size.
                                           type: object
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     selector:
                                       description: Which volumes will do, by their
                                         labels.
@@ -4755,6 +5017,7 @@ spec:
                                             - key
                                             - operator
                                             type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           type: array
                                         matchLabels:
                                           additionalProperties:
@@ -4763,6 +5026,7 @@ spec:
                                             values.
                                           type: object
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     storageClassName:
                                       description: The class of storage; the cluster's
                                         own when left out.
@@ -4778,10 +5042,13 @@ spec:
                                       description: The volume to bind to.
                                       type: string
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                               required:
                               - spec
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         fc:
                           description: A unit on Fibre Channel.
                           properties:
@@ -4807,6 +5074,7 @@ spec:
                                 type: string
                               type: array
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         flexVolume:
                           description: A volume of a FlexVolume driver; deprecated.
                           properties:
@@ -4831,9 +5099,11 @@ spec:
                                   description: The name.
                                   type: string
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                           required:
                           - driver
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         flocker:
                           description: A volume of Flocker; deprecated.
                           properties:
@@ -4844,6 +5114,7 @@ spec:
                               description: The ID of the dataset.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         gcePersistentDisk:
                           description: A disk of Google Cloud.
                           properties:
@@ -4864,6 +5135,7 @@ spec:
                           required:
                           - pdName
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         gitRepo:
                           description: A clone of a repository; deprecated.
                           properties:
@@ -4879,6 +5151,7 @@ spec:
                           required:
                           - repository
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         glusterfs:
                           description: A volume of Gluster; deprecated.
                           properties:
@@ -4895,6 +5168,7 @@ spec:
                           - endpoints
                           - path
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         hostPath:
                           description: A file or directory of the node.
                           properties:
@@ -4908,6 +5182,7 @@ spec:
                           required:
                           - path
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         image:
                           description: The files of an image.
                           properties:
@@ -4918,6 +5193,7 @@ spec:
                               description: The image.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         iscsi:
                           description: A unit on iSCSI.
                           properties:
@@ -4958,6 +5234,7 @@ spec:
                                   description: The name.
                                   type: string
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             targetPortal:
                               description: The address of the target.
                               type: string
@@ -4966,6 +5243,7 @@ spec:
                           - lun
                           - targetPortal
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         name:
                           description: What mounts call the volume.
                           type: string
@@ -4985,6 +5263,7 @@ spec:
                           - path
                           - server
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         persistentVolumeClaim:
                           description: A claim that exists in the namespace.
                           properties:
@@ -4997,6 +5276,7 @@ spec:
                           required:
                           - claimName
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         photonPersistentDisk:
                           description: A disk of Photon; deprecated.
                           properties:
@@ -5009,6 +5289,7 @@ spec:
                           required:
                           - pdID
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         portworxVolume:
                           description: A volume of Portworx.
                           properties:
@@ -5024,6 +5305,7 @@ spec:
                           required:
                           - volumeID
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         projected:
                           description: Several sources in one directory.
                           properties:
@@ -5070,6 +5352,7 @@ spec:
                                               - key
                                               - operator
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             type: array
                                           matchLabels:
                                             additionalProperties:
@@ -5078,6 +5361,7 @@ spec:
                                               values.
                                             type: object
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       name:
                                         description: One bundle, by its name.
                                         type: string
@@ -5099,6 +5383,7 @@ spec:
                                     required:
                                     - path
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   configMap:
                                     description: The keys of a ConfigMap as files.
                                     properties:
@@ -5127,6 +5412,7 @@ spec:
                                           - key
                                           - path
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       name:
                                         description: The name.
@@ -5136,6 +5422,7 @@ spec:
                                           there.
                                         type: boolean
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   downwardAPI:
                                     description: Facts about the pod as files.
                                     properties:
@@ -5157,6 +5444,7 @@ spec:
                                               required:
                                               - fieldPath
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             mode:
                                               description: The permission bits of
                                                 the file; defaultMode when left out.
@@ -5187,6 +5475,7 @@ spec:
                                               required:
                                               - resource
                                               type: object
+                                              x-kubernetes-preserve-unknown-fields: true
                                             user:
                                               description: The user ID that owns the
                                                 file; defaultUser when left out.
@@ -5195,8 +5484,10 @@ spec:
                                           required:
                                           - path
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   podCertificate:
                                     description: A key and a certificate for the pod,
                                       made and renewed.
@@ -5238,6 +5529,7 @@ spec:
                                     - keyType
                                     - signerName
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   secret:
                                     description: The keys of a Secret as files.
                                     properties:
@@ -5266,6 +5558,7 @@ spec:
                                           - key
                                           - path
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       name:
                                         description: The name.
@@ -5275,6 +5568,7 @@ spec:
                                           there.
                                         type: boolean
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   serviceAccountToken:
                                     description: A token of the ServiceAccount as
                                       a file.
@@ -5299,9 +5593,12 @@ spec:
                                     required:
                                     - path
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         quobyte:
                           description: A volume of Quobyte; deprecated.
                           properties:
@@ -5327,6 +5624,7 @@ spec:
                           - registry
                           - volume
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         rbd:
                           description: An image of Ceph.
                           properties:
@@ -5357,6 +5655,7 @@ spec:
                                   description: The name.
                                   type: string
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             user:
                               description: The user to authenticate as; admin when
                                 left out.
@@ -5365,6 +5664,7 @@ spec:
                           - image
                           - monitors
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         scaleIO:
                           description: A volume of ScaleIO; deprecated.
                           properties:
@@ -5387,6 +5687,7 @@ spec:
                                   description: The name.
                                   type: string
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             sslEnabled:
                               description: Talk TLS to the gateway.
                               type: boolean
@@ -5407,6 +5708,7 @@ spec:
                           - secretRef
                           - system
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         secret:
                           description: The keys of a Secret as files.
                           properties:
@@ -5445,6 +5747,7 @@ spec:
                                 - key
                                 - path
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             optional:
                               description: Go on without it if it is not there.
@@ -5453,6 +5756,7 @@ spec:
                               description: The Secret.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         storageos:
                           description: A volume of StorageOS; deprecated.
                           properties:
@@ -5469,6 +5773,7 @@ spec:
                                   description: The name.
                                   type: string
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             volumeName:
                               description: The name of the volume.
                               type: string
@@ -5476,6 +5781,7 @@ spec:
                               description: The namespace of the volume.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         vsphereVolume:
                           description: A disk of vSphere.
                           properties:
@@ -5494,9 +5800,11 @@ spec:
                           required:
                           - volumePath
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                       required:
                       - name
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     type: array
                   workspaces:
                     description: Directories that a run must or may provide.
@@ -5525,8 +5833,10 @@ spec:
                       required:
                       - name
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     type: array
                 type: object
+                x-kubernetes-preserve-unknown-fields: true
                 x-kubernetes-validations:
                 - fieldPath: .steps
                   message: a task needs at least one step
@@ -5581,6 +5891,7 @@ spec:
                             - key
                             - path
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         name:
                           description: The name.
@@ -5589,6 +5900,7 @@ spec:
                           description: Go on without it if it is not there.
                           type: boolean
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     csi:
                       description: A volume that a CSI driver makes for the pod.
                       properties:
@@ -5606,6 +5918,7 @@ spec:
                               description: The name.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         readOnly:
                           description: Mount it without the right to write.
                           type: boolean
@@ -5617,6 +5930,7 @@ spec:
                       required:
                       - driver
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     emptyDir:
                       description: A directory that lives as long as the pod.
                       properties:
@@ -5636,6 +5950,7 @@ spec:
                           pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                           x-kubernetes-int-or-string: true
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     name:
                       description: The declared name.
                       type: string
@@ -5651,6 +5966,7 @@ spec:
                       required:
                       - claimName
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     projected:
                       description: Several sources in one directory.
                       properties:
@@ -5695,6 +6011,7 @@ spec:
                                           - key
                                           - operator
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       matchLabels:
                                         additionalProperties:
@@ -5702,6 +6019,7 @@ spec:
                                         description: Labels that must have these values.
                                         type: object
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   name:
                                     description: One bundle, by its name.
                                     type: string
@@ -5722,6 +6040,7 @@ spec:
                                 required:
                                 - path
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               configMap:
                                 description: The keys of a ConfigMap as files.
                                 properties:
@@ -5750,6 +6069,7 @@ spec:
                                       - key
                                       - path
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   name:
                                     description: The name.
@@ -5758,6 +6078,7 @@ spec:
                                     description: Go on without it if it is not there.
                                     type: boolean
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               downwardAPI:
                                 description: Facts about the pod as files.
                                 properties:
@@ -5778,6 +6099,7 @@ spec:
                                           required:
                                           - fieldPath
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         mode:
                                           description: The permission bits of the
                                             file; defaultMode when left out.
@@ -5807,6 +6129,7 @@ spec:
                                           required:
                                           - resource
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         user:
                                           description: The user ID that owns the file;
                                             defaultUser when left out.
@@ -5815,8 +6138,10 @@ spec:
                                       required:
                                       - path
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               podCertificate:
                                 description: A key and a certificate for the pod,
                                   made and renewed.
@@ -5856,6 +6181,7 @@ spec:
                                 - keyType
                                 - signerName
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               secret:
                                 description: The keys of a Secret as files.
                                 properties:
@@ -5884,6 +6210,7 @@ spec:
                                       - key
                                       - path
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   name:
                                     description: The name.
@@ -5892,6 +6219,7 @@ spec:
                                     description: Go on without it if it is not there.
                                     type: boolean
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               serviceAccountToken:
                                 description: A token of the ServiceAccount as a file.
                                 properties:
@@ -5915,9 +6243,12 @@ spec:
                                 required:
                                 - path
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     secret:
                       description: The keys of a Secret as files.
                       properties:
@@ -5955,6 +6286,7 @@ spec:
                             - key
                             - path
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         optional:
                           description: Go on without it if it is not there.
@@ -5963,6 +6295,7 @@ spec:
                           description: The Secret.
                           type: string
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     subPath:
                       description: A directory of the volume to mount instead of its
                         root.
@@ -6007,6 +6340,7 @@ spec:
                               description: The namespace.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         spec:
                           description: What to make.
                           properties:
@@ -6033,6 +6367,7 @@ spec:
                               - kind
                               - name
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             dataSourceRef:
                               description: 'What to fill the volume from: any object
                                 that knows how.'
@@ -6053,6 +6388,7 @@ spec:
                               - kind
                               - name
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             resources:
                               description: How much it needs.
                               properties:
@@ -6075,6 +6411,7 @@ spec:
                                   description: How much it needs; storage is the size.
                                   type: object
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             selector:
                               description: Which volumes will do, by their labels.
                               properties:
@@ -6098,6 +6435,7 @@ spec:
                                     - key
                                     - operator
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 matchLabels:
                                   additionalProperties:
@@ -6105,6 +6443,7 @@ spec:
                                   description: Labels that must have these values.
                                   type: object
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             storageClassName:
                               description: The class of storage; the cluster's own
                                 when left out.
@@ -6119,6 +6458,7 @@ spec:
                               description: The volume to bind to.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         status:
                           description: Where it stands; for who fills it in.
                           properties:
@@ -6178,6 +6518,7 @@ spec:
                                 - status
                                 - type
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             currentVolumeAttributesClassName:
                               description: The class that the volume has.
@@ -6208,6 +6549,7 @@ spec:
                                     - reason
                                     - status
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   maxItems: 16
                                   type: array
                                 lastTransitionTime:
@@ -6215,6 +6557,7 @@ spec:
                                   format: date-time
                                   type: string
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             modifyVolumeStatus:
                               description: How a change of class fares.
                               properties:
@@ -6227,14 +6570,18 @@ spec:
                               required:
                               - status
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             phase:
                               description: Pending, Bound or Lost.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                   required:
                   - name
                   type: object
+                  x-kubernetes-preserve-unknown-fields: true
                   x-kubernetes-validations:
                   - message: specify exactly one of volumeClaimTemplate, persistentVolumeClaim,
                       emptyDir, configMap, secret, projected and csi
@@ -6254,6 +6601,7 @@ spec:
                       != ""'
                 type: array
             type: object
+            x-kubernetes-preserve-unknown-fields: true
             x-kubernetes-validations:
             - fieldPath: .taskRef
               message: specify exactly one of taskRef and taskSpec

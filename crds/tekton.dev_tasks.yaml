@@ -85,6 +85,7 @@ spec:
                             - string
                             type: string
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       description: The keys of an object parameter.
                       type: object
                     type:
@@ -99,6 +100,7 @@ spec:
                   required:
                   - name
                   type: object
+                  x-kubernetes-preserve-unknown-fields: true
                 type: array
               results:
                 description: What the steps write to $(results.<name>.path).
@@ -124,6 +126,7 @@ spec:
                             - string
                             type: string
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       description: The keys of an object result.
                       type: object
                     type:
@@ -140,6 +143,7 @@ spec:
                   required:
                   - name
                   type: object
+                  x-kubernetes-preserve-unknown-fields: true
                   x-kubernetes-validations:
                   - fieldPath: .properties
                     message: declare the keys of the object
@@ -182,6 +186,7 @@ spec:
                             required:
                             - name
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         limits:
                           additionalProperties:
@@ -202,6 +207,7 @@ spec:
                           description: What it is sure to get.
                           type: object
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     env:
                       description: Environment variables.
                       items:
@@ -231,6 +237,7 @@ spec:
                                 required:
                                 - key
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               fieldRef:
                                 description: A field of the pod.
                                 properties:
@@ -244,6 +251,7 @@ spec:
                                 required:
                                 - fieldPath
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               fileKeyRef:
                                 description: A key of a file in a volume.
                                 properties:
@@ -264,6 +272,7 @@ spec:
                                 - path
                                 - volumeName
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               resourceFieldRef:
                                 description: What a container requests or may use.
                                 properties:
@@ -284,6 +293,7 @@ spec:
                                 required:
                                 - resource
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               secretKeyRef:
                                 description: A key of a Secret.
                                 properties:
@@ -299,10 +309,13 @@ spec:
                                 required:
                                 - key
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                         required:
                         - name
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       type: array
                     envFrom:
                       description: ConfigMaps and Secrets whose keys become environment
@@ -319,6 +332,7 @@ spec:
                                 description: Go on without it if it is not there.
                                 type: boolean
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           prefix:
                             description: What to put before each key.
                             type: string
@@ -332,7 +346,9 @@ spec:
                                 description: Go on without it if it is not there.
                                 type: boolean
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       type: array
                     image:
                       description: The image to run.
@@ -356,6 +372,7 @@ spec:
                                     type: string
                                   type: array
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             httpGet:
                               description: Ask by HTTP.
                               properties:
@@ -377,6 +394,7 @@ spec:
                                     - name
                                     - value
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 path:
                                   description: What to ask for.
@@ -396,6 +414,7 @@ spec:
                               required:
                               - port
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             sleep:
                               description: Wait.
                               properties:
@@ -406,6 +425,7 @@ spec:
                               required:
                               - seconds
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             tcpSocket:
                               description: Open a connection.
                               properties:
@@ -422,7 +442,9 @@ spec:
                               required:
                               - port
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         preStop:
                           description: What to do before it is stopped.
                           properties:
@@ -435,6 +457,7 @@ spec:
                                     type: string
                                   type: array
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             httpGet:
                               description: Ask by HTTP.
                               properties:
@@ -456,6 +479,7 @@ spec:
                                     - name
                                     - value
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 path:
                                   description: What to ask for.
@@ -475,6 +499,7 @@ spec:
                               required:
                               - port
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             sleep:
                               description: Wait.
                               properties:
@@ -485,6 +510,7 @@ spec:
                               required:
                               - seconds
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             tcpSocket:
                               description: Open a connection.
                               properties:
@@ -501,11 +527,14 @@ spec:
                               required:
                               - port
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         stopSignal:
                           description: The signal to stop it with.
                           type: string
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     livenessProbe:
                       description: How to tell that the sidecar is alive; it is restarted
                         when not.
@@ -519,6 +548,7 @@ spec:
                                 type: string
                               type: array
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         failureThreshold:
                           description: How many failures in a row count.
                           format: int32
@@ -539,6 +569,7 @@ spec:
                           required:
                           - port
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         httpGet:
                           description: Ask by HTTP.
                           properties:
@@ -559,6 +590,7 @@ spec:
                                 - name
                                 - value
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             path:
                               description: What to ask for.
@@ -578,6 +610,7 @@ spec:
                           required:
                           - port
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         initialDelaySeconds:
                           description: How long after its start to begin.
                           format: int32
@@ -606,6 +639,7 @@ spec:
                           required:
                           - port
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         terminationGracePeriodSeconds:
                           description: How long it has to end when it is found dead.
                           format: int64
@@ -615,6 +649,7 @@ spec:
                           format: int32
                           type: integer
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     name:
                       description: Names the container sidecar-<name>; a DNS label,
                         unique in the task.
@@ -643,6 +678,7 @@ spec:
                         required:
                         - containerPort
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       type: array
                     readinessProbe:
                       description: How to tell that the sidecar is ready; the first
@@ -657,6 +693,7 @@ spec:
                                 type: string
                               type: array
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         failureThreshold:
                           description: How many failures in a row count.
                           format: int32
@@ -677,6 +714,7 @@ spec:
                           required:
                           - port
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         httpGet:
                           description: Ask by HTTP.
                           properties:
@@ -697,6 +735,7 @@ spec:
                                 - name
                                 - value
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             path:
                               description: What to ask for.
@@ -716,6 +755,7 @@ spec:
                           required:
                           - port
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         initialDelaySeconds:
                           description: How long after its start to begin.
                           format: int32
@@ -744,6 +784,7 @@ spec:
                           required:
                           - port
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         terminationGracePeriodSeconds:
                           description: How long it has to end when it is found dead.
                           format: int64
@@ -753,6 +794,7 @@ spec:
                           format: int32
                           type: integer
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     restartPolicy:
                       description: 'Always, which holds for every sidecar: it is started
                         before the steps, restarted when it ends, and stopped by the
@@ -783,6 +825,7 @@ spec:
                           required:
                           - type
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         capabilities:
                           description: Rights to give or take away, one by one.
                           properties:
@@ -798,6 +841,7 @@ spec:
                                 type: string
                               type: array
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         privileged:
                           description: Run with all rights on the node.
                           type: boolean
@@ -835,6 +879,7 @@ spec:
                               description: The user.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         seccompProfile:
                           description: The seccomp profile.
                           properties:
@@ -848,6 +893,7 @@ spec:
                           required:
                           - type
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         windowsOptions:
                           description: What holds on Windows.
                           properties:
@@ -864,7 +910,9 @@ spec:
                               description: The user to run as.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     startupProbe:
                       description: How to tell that the sidecar has started; the other
                         probes wait for it.
@@ -878,6 +926,7 @@ spec:
                                 type: string
                               type: array
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         failureThreshold:
                           description: How many failures in a row count.
                           format: int32
@@ -898,6 +947,7 @@ spec:
                           required:
                           - port
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         httpGet:
                           description: Ask by HTTP.
                           properties:
@@ -918,6 +968,7 @@ spec:
                                 - name
                                 - value
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type: array
                             path:
                               description: What to ask for.
@@ -937,6 +988,7 @@ spec:
                           required:
                           - port
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         initialDelaySeconds:
                           description: How long after its start to begin.
                           format: int32
@@ -965,6 +1017,7 @@ spec:
                           required:
                           - port
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         terminationGracePeriodSeconds:
                           description: How long it has to end when it is found dead.
                           format: int64
@@ -974,6 +1027,7 @@ spec:
                           format: int32
                           type: integer
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     stdin:
                       description: Keep standard input open.
                       type: boolean
@@ -1006,6 +1060,7 @@ spec:
                         - devicePath
                         - name
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       type: array
                     volumeMounts:
                       description: Where the sidecar sees volumes of the pod.
@@ -1045,6 +1100,7 @@ spec:
                         - mountPath
                         - name
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       type: array
                     workingDir:
                       description: The directory to start in.
@@ -1071,6 +1127,7 @@ spec:
                         x-kubernetes-preserve-unknown-fields: true
                       type: array
                   type: object
+                  x-kubernetes-preserve-unknown-fields: true
                   x-kubernetes-validations:
                   - fieldPath: .script
                     message: 'script and command are mutually exclusive: remove one
@@ -1112,6 +1169,7 @@ spec:
                           required:
                           - name
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         type: array
                       limits:
                         additionalProperties:
@@ -1132,6 +1190,7 @@ spec:
                         description: What it is sure to get.
                         type: object
                     type: object
+                    x-kubernetes-preserve-unknown-fields: true
                   env:
                     description: Environment variables; a step's own of the same name
                       wins.
@@ -1162,6 +1221,7 @@ spec:
                               required:
                               - key
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             fieldRef:
                               description: A field of the pod.
                               properties:
@@ -1175,6 +1235,7 @@ spec:
                               required:
                               - fieldPath
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             fileKeyRef:
                               description: A key of a file in a volume.
                               properties:
@@ -1195,6 +1256,7 @@ spec:
                               - path
                               - volumeName
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             resourceFieldRef:
                               description: What a container requests or may use.
                               properties:
@@ -1214,6 +1276,7 @@ spec:
                               required:
                               - resource
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             secretKeyRef:
                               description: A key of a Secret.
                               properties:
@@ -1229,10 +1292,13 @@ spec:
                               required:
                               - key
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                       required:
                       - name
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     type: array
                   envFrom:
                     description: ConfigMaps and Secrets whose keys become environment
@@ -1249,6 +1315,7 @@ spec:
                               description: Go on without it if it is not there.
                               type: boolean
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         prefix:
                           description: What to put before each key.
                           type: string
@@ -1262,7 +1329,9 @@ spec:
                               description: Go on without it if it is not there.
                               type: boolean
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     type: array
                   image:
                     description: The image of steps that name none.
@@ -1291,6 +1360,7 @@ spec:
                         required:
                         - type
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       capabilities:
                         description: Rights to give or take away, one by one.
                         properties:
@@ -1306,6 +1376,7 @@ spec:
                               type: string
                             type: array
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       privileged:
                         description: Run with all rights on the node.
                         type: boolean
@@ -1343,6 +1414,7 @@ spec:
                             description: The user.
                             type: string
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       seccompProfile:
                         description: The seccomp profile.
                         properties:
@@ -1356,6 +1428,7 @@ spec:
                         required:
                         - type
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       windowsOptions:
                         description: What holds on Windows.
                         properties:
@@ -1372,7 +1445,9 @@ spec:
                             description: The user to run as.
                             type: string
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                     type: object
+                    x-kubernetes-preserve-unknown-fields: true
                   volumeDevices:
                     description: Block devices that each step sees.
                     items:
@@ -1387,6 +1462,7 @@ spec:
                       - devicePath
                       - name
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     type: array
                   volumeMounts:
                     description: Where each step sees volumes of the pod.
@@ -1426,11 +1502,13 @@ spec:
                       - mountPath
                       - name
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     type: array
                   workingDir:
                     description: The directory that steps start in if they name none.
                     type: string
                 type: object
+                x-kubernetes-preserve-unknown-fields: true
               steps:
                 description: The containers to run, in this order, each after the
                   one before has ended well.
@@ -1469,6 +1547,7 @@ spec:
                             required:
                             - name
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         limits:
                           additionalProperties:
@@ -1489,6 +1568,7 @@ spec:
                           description: What it is sure to get.
                           type: object
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     displayName:
                       description: A name for people.
                       type: string
@@ -1521,6 +1601,7 @@ spec:
                                 required:
                                 - key
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               fieldRef:
                                 description: A field of the pod.
                                 properties:
@@ -1534,6 +1615,7 @@ spec:
                                 required:
                                 - fieldPath
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               fileKeyRef:
                                 description: A key of a file in a volume.
                                 properties:
@@ -1554,6 +1636,7 @@ spec:
                                 - path
                                 - volumeName
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               resourceFieldRef:
                                 description: What a container requests or may use.
                                 properties:
@@ -1574,6 +1657,7 @@ spec:
                                 required:
                                 - resource
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               secretKeyRef:
                                 description: A key of a Secret.
                                 properties:
@@ -1589,10 +1673,13 @@ spec:
                                 required:
                                 - key
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                         required:
                         - name
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       type: array
                     envFrom:
                       description: ConfigMaps and Secrets whose keys become environment
@@ -1609,6 +1696,7 @@ spec:
                                 description: Go on without it if it is not there.
                                 type: boolean
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           prefix:
                             description: What to put before each key.
                             type: string
@@ -1622,7 +1710,9 @@ spec:
                                 description: Go on without it if it is not there.
                                 type: boolean
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       type: array
                     image:
                       description: The image to run.
@@ -1657,6 +1747,7 @@ spec:
                         - name
                         - value
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       type: array
                     ref:
                       description: The StepAction to run instead of an image given
@@ -1683,12 +1774,14 @@ spec:
                             - name
                             - value
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         resolver:
                           description: 'Who fetches the definition: cluster, git,
                             http, bundles, hub or one of your own.'
                           type: string
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     results:
                       description: What the step writes to $(step.results.<name>.path).
                       items:
@@ -1712,6 +1805,7 @@ spec:
                                   - string
                                   type: string
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             description: The keys of an object result.
                             type: object
                           type:
@@ -1726,6 +1820,7 @@ spec:
                         required:
                         - name
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       type: array
                     script:
                       description: A text to run instead of a command; its first line
@@ -1752,6 +1847,7 @@ spec:
                           required:
                           - type
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         capabilities:
                           description: Rights to give or take away, one by one.
                           properties:
@@ -1767,6 +1863,7 @@ spec:
                                 type: string
                               type: array
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         privileged:
                           description: Run with all rights on the node.
                           type: boolean
@@ -1804,6 +1901,7 @@ spec:
                               description: The user.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         seccompProfile:
                           description: The seccomp profile.
                           properties:
@@ -1817,6 +1915,7 @@ spec:
                           required:
                           - type
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         windowsOptions:
                           description: What holds on Windows.
                           properties:
@@ -1833,7 +1932,9 @@ spec:
                               description: The user to run as.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     stderrConfig:
                       description: Where to copy what the step writes to standard
                         error.
@@ -1843,6 +1944,7 @@ spec:
                             to the working directory.
                           type: string
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     stdoutConfig:
                       description: Where to copy what the step writes to standard
                         output.
@@ -1852,6 +1954,7 @@ spec:
                             to the working directory.
                           type: string
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     timeout:
                       description: How long the step may take, such as 90s or 1h30m;
                         no limit when left out.
@@ -1871,6 +1974,7 @@ spec:
                         - devicePath
                         - name
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       type: array
                     volumeMounts:
                       description: Where the step sees volumes of the pod.
@@ -1910,6 +2014,7 @@ spec:
                         - mountPath
                         - name
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       type: array
                     when:
                       description: Run the step only if all of these hold; else it
@@ -1939,6 +2044,7 @@ spec:
                               type: string
                             type: array
                         type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       type: array
                     workingDir:
                       description: The directory to start in.
@@ -1965,6 +2071,7 @@ spec:
                         x-kubernetes-preserve-unknown-fields: true
                       type: array
                   type: object
+                  x-kubernetes-preserve-unknown-fields: true
                   x-kubernetes-validations:
                   - fieldPath: .script
                     message: 'script and command are mutually exclusive: remove one
@@ -2004,6 +2111,7 @@ spec:
                       required:
                       - volumeID
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     azureDisk:
                       description: A disk of Azure.
                       properties:
@@ -2029,6 +2137,7 @@ spec:
                       - diskName
                       - diskURI
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     azureFile:
                       description: A share of Azure.
                       properties:
@@ -2045,6 +2154,7 @@ spec:
                       - secretName
                       - shareName
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     cephfs:
                       description: A CephFS.
                       properties:
@@ -2070,6 +2180,7 @@ spec:
                               description: The name.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         user:
                           description: The user to authenticate as; admin when left
                             out.
@@ -2077,6 +2188,7 @@ spec:
                       required:
                       - monitors
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     cinder:
                       description: A volume of OpenStack.
                       properties:
@@ -2093,12 +2205,14 @@ spec:
                               description: The name.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         volumeID:
                           description: The ID of the volume.
                           type: string
                       required:
                       - volumeID
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     configMap:
                       description: The keys of a ConfigMap as files.
                       properties:
@@ -2136,6 +2250,7 @@ spec:
                             - key
                             - path
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         name:
                           description: The name.
@@ -2144,6 +2259,7 @@ spec:
                           description: Go on without it if it is not there.
                           type: boolean
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     csi:
                       description: A volume that a CSI driver makes for the pod.
                       properties:
@@ -2161,6 +2277,7 @@ spec:
                               description: The name.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         readOnly:
                           description: Mount it without the right to write.
                           type: boolean
@@ -2172,6 +2289,7 @@ spec:
                       required:
                       - driver
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     downwardAPI:
                       description: Facts about the pod as files.
                       properties:
@@ -2201,6 +2319,7 @@ spec:
                                 required:
                                 - fieldPath
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               mode:
                                 description: The permission bits of the file; defaultMode
                                   when left out.
@@ -2229,6 +2348,7 @@ spec:
                                 required:
                                 - resource
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               user:
                                 description: The user ID that owns the file; defaultUser
                                   when left out.
@@ -2237,8 +2357,10 @@ spec:
                             required:
                             - path
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     emptyDir:
                       description: A directory that lives as long as the pod.
                       properties:
@@ -2258,6 +2380,7 @@ spec:
                           pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                           x-kubernetes-int-or-string: true
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     ephemeral:
                       description: A claim that is made for the pod and deleted with
                         it.
@@ -2296,6 +2419,7 @@ spec:
                                   description: The namespace.
                                   type: string
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             spec:
                               description: What to make.
                               properties:
@@ -2322,6 +2446,7 @@ spec:
                                   - kind
                                   - name
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 dataSourceRef:
                                   description: 'What to fill the volume from: any
                                     object that knows how.'
@@ -2342,6 +2467,7 @@ spec:
                                   - kind
                                   - name
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 resources:
                                   description: How much it needs.
                                   properties:
@@ -2365,6 +2491,7 @@ spec:
                                         size.
                                       type: object
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 selector:
                                   description: Which volumes will do, by their labels.
                                   properties:
@@ -2388,6 +2515,7 @@ spec:
                                         - key
                                         - operator
                                         type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       type: array
                                     matchLabels:
                                       additionalProperties:
@@ -2395,6 +2523,7 @@ spec:
                                       description: Labels that must have these values.
                                       type: object
                                   type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 storageClassName:
                                   description: The class of storage; the cluster's
                                     own when left out.
@@ -2409,10 +2538,13 @@ spec:
                                   description: The volume to bind to.
                                   type: string
                               type: object
+                              x-kubernetes-preserve-unknown-fields: true
                           required:
                           - spec
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     fc:
                       description: A unit on Fibre Channel.
                       properties:
@@ -2438,6 +2570,7 @@ spec:
                             type: string
                           type: array
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     flexVolume:
                       description: A volume of a FlexVolume driver; deprecated.
                       properties:
@@ -2462,9 +2595,11 @@ spec:
                               description: The name.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                       required:
                       - driver
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     flocker:
                       description: A volume of Flocker; deprecated.
                       properties:
@@ -2475,6 +2610,7 @@ spec:
                           description: The ID of the dataset.
                           type: string
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     gcePersistentDisk:
                       description: A disk of Google Cloud.
                       properties:
@@ -2494,6 +2630,7 @@ spec:
                       required:
                       - pdName
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     gitRepo:
                       description: A clone of a repository; deprecated.
                       properties:
@@ -2509,6 +2646,7 @@ spec:
                       required:
                       - repository
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     glusterfs:
                       description: A volume of Gluster; deprecated.
                       properties:
@@ -2525,6 +2663,7 @@ spec:
                       - endpoints
                       - path
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     hostPath:
                       description: A file or directory of the node.
                       properties:
@@ -2538,6 +2677,7 @@ spec:
                       required:
                       - path
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     image:
                       description: The files of an image.
                       properties:
@@ -2548,6 +2688,7 @@ spec:
                           description: The image.
                           type: string
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     iscsi:
                       description: A unit on iSCSI.
                       properties:
@@ -2588,6 +2729,7 @@ spec:
                               description: The name.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         targetPortal:
                           description: The address of the target.
                           type: string
@@ -2596,6 +2738,7 @@ spec:
                       - lun
                       - targetPortal
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     name:
                       description: What mounts call the volume.
                       type: string
@@ -2615,6 +2758,7 @@ spec:
                       - path
                       - server
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     persistentVolumeClaim:
                       description: A claim that exists in the namespace.
                       properties:
@@ -2627,6 +2771,7 @@ spec:
                       required:
                       - claimName
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     photonPersistentDisk:
                       description: A disk of Photon; deprecated.
                       properties:
@@ -2639,6 +2784,7 @@ spec:
                       required:
                       - pdID
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     portworxVolume:
                       description: A volume of Portworx.
                       properties:
@@ -2654,6 +2800,7 @@ spec:
                       required:
                       - volumeID
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     projected:
                       description: Several sources in one directory.
                       properties:
@@ -2698,6 +2845,7 @@ spec:
                                           - key
                                           - operator
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       matchLabels:
                                         additionalProperties:
@@ -2705,6 +2853,7 @@ spec:
                                         description: Labels that must have these values.
                                         type: object
                                     type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   name:
                                     description: One bundle, by its name.
                                     type: string
@@ -2725,6 +2874,7 @@ spec:
                                 required:
                                 - path
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               configMap:
                                 description: The keys of a ConfigMap as files.
                                 properties:
@@ -2753,6 +2903,7 @@ spec:
                                       - key
                                       - path
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   name:
                                     description: The name.
@@ -2761,6 +2912,7 @@ spec:
                                     description: Go on without it if it is not there.
                                     type: boolean
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               downwardAPI:
                                 description: Facts about the pod as files.
                                 properties:
@@ -2781,6 +2933,7 @@ spec:
                                           required:
                                           - fieldPath
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         mode:
                                           description: The permission bits of the
                                             file; defaultMode when left out.
@@ -2810,6 +2963,7 @@ spec:
                                           required:
                                           - resource
                                           type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         user:
                                           description: The user ID that owns the file;
                                             defaultUser when left out.
@@ -2818,8 +2972,10 @@ spec:
                                       required:
                                       - path
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               podCertificate:
                                 description: A key and a certificate for the pod,
                                   made and renewed.
@@ -2859,6 +3015,7 @@ spec:
                                 - keyType
                                 - signerName
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               secret:
                                 description: The keys of a Secret as files.
                                 properties:
@@ -2887,6 +3044,7 @@ spec:
                                       - key
                                       - path
                                       type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   name:
                                     description: The name.
@@ -2895,6 +3053,7 @@ spec:
                                     description: Go on without it if it is not there.
                                     type: boolean
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               serviceAccountToken:
                                 description: A token of the ServiceAccount as a file.
                                 properties:
@@ -2918,9 +3077,12 @@ spec:
                                 required:
                                 - path
                                 type: object
+                                x-kubernetes-preserve-unknown-fields: true
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     quobyte:
                       description: A volume of Quobyte; deprecated.
                       properties:
@@ -2946,6 +3108,7 @@ spec:
                       - registry
                       - volume
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     rbd:
                       description: An image of Ceph.
                       properties:
@@ -2976,6 +3139,7 @@ spec:
                               description: The name.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         user:
                           description: The user to authenticate as; admin when left
                             out.
@@ -2984,6 +3148,7 @@ spec:
                       - image
                       - monitors
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     scaleIO:
                       description: A volume of ScaleIO; deprecated.
                       properties:
@@ -3006,6 +3171,7 @@ spec:
                               description: The name.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         sslEnabled:
                           description: Talk TLS to the gateway.
                           type: boolean
@@ -3026,6 +3192,7 @@ spec:
                       - secretRef
                       - system
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     secret:
                       description: The keys of a Secret as files.
                       properties:
@@ -3063,6 +3230,7 @@ spec:
                             - key
                             - path
                             type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type: array
                         optional:
                           description: Go on without it if it is not there.
@@ -3071,6 +3239,7 @@ spec:
                           description: The Secret.
                           type: string
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     storageos:
                       description: A volume of StorageOS; deprecated.
                       properties:
@@ -3087,6 +3256,7 @@ spec:
                               description: The name.
                               type: string
                           type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         volumeName:
                           description: The name of the volume.
                           type: string
@@ -3094,6 +3264,7 @@ spec:
                           description: The namespace of the volume.
                           type: string
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     vsphereVolume:
                       description: A disk of vSphere.
                       properties:
@@ -3112,9 +3283,11 @@ spec:
                       required:
                       - volumePath
                       type: object
+                      x-kubernetes-preserve-unknown-fields: true
                   required:
                   - name
                   type: object
+                  x-kubernetes-preserve-unknown-fields: true
                 type: array
               workspaces:
                 description: Directories that a run must or may provide.
@@ -3143,8 +3316,10 @@ spec:
                   required:
                   - name
                   type: object
+                  x-kubernetes-preserve-unknown-fields: true
                 type: array
             type: object
+            x-kubernetes-preserve-unknown-fields: true
             x-kubernetes-validations:
             - fieldPath: .steps
               message: a task needs at least one step

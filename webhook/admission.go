@@ -10,6 +10,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"millrace/crds"
 )
 
 // asked is what an AdmissionReview asks, as far as it matters here.
@@ -19,6 +21,8 @@ type asked struct {
 	update bool
 	object []byte
 	old    []byte // of an update
+	beta   bool   // the client sent v1beta1, which the API server converted to v1
+	strict bool   // the client asked for strict field validation
 }
 
 // A decision is the answer. Nothing in it is to allow.
@@ -52,7 +56,10 @@ func question(r *admissionv1.AdmissionRequest) (a asked, matters bool) {
 	a = asked{
 		kind: schema.GroupVersionKind(r.Kind), name: r.Name, update: r.Operation == admissionv1.Update,
 		object: r.Object.Raw, old: r.OldObject.Raw,
+		beta: r.Kind.Version == crds.Version && r.RequestKind != nil && r.RequestKind.Version == "v1beta1",
 	}
+	var options metav1.CreateOptions // UpdateOptions has the same fields
+	a.strict = json.Unmarshal(r.Options.Raw, &options) == nil && options.FieldValidation == metav1.FieldValidationStrict
 	return a, r.SubResource == "" && (a.update || r.Operation == admissionv1.Create)
 }
 

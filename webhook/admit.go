@@ -23,6 +23,7 @@ func Admit(kind schema.GroupVersionKind, object []byte, o validation.Options) (e
 	if len(d.errs) > 0 {
 		return d.errs, nil
 	}
+	warnings = d.warnings
 	if len(d.patch) > 0 {
 		defaults, err := jsonpatch.DecodePatch(encode(d.patch))
 		if err == nil {
@@ -33,5 +34,5 @@ func Admit(kind schema.GroupVersionKind, object []byte, o validation.Options) (e
 		}
 	}
 	d = k.validate(asked{kind: kind, object: object}, o)
-	return d.errs, d.warnings
+	return d.errs, append(warnings, d.warnings...)
 }

@@ -19,8 +19,8 @@
 //     (TestAPanicIsTheAnswerToOneRequest)
 //  3. What is refused for its contents has reason Invalid, code 422, and in
 //     details.causes each field with what is wrong. (TestARefusalNamesItsFields)
-//  4. A patch has only what the defaulting changes: fields that the types do not know
-//     are left alone, and without a change there is no patch.
+//  4. A patch has only what crds/fields and the defaulting change, and without a change
+//     there is no patch.
 //     (TestAPatchChangesWhatDefaultsChangeAndNothingElse)
 //  5. What is being deleted, and every subresource, passes. So does an update that
 //     leaves the spec as it is: labels and finalizers can be changed whatever the rules

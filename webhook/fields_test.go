@@ -2,6 +2,7 @@ package webhook
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"strings"
 	"testing"
@@ -10,36 +11,112 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
+	"millrace/crds/conversion"
 	"millrace/crds/defaulting"
 	"millrace/crds/validation"
 )
 
 // admitYAML converts, defaults and validates an object as the API server would. It
-// returns "rejected: ", "warned: " or "stored: ", followed by the message or the object.
+// returns "rejected: ", "warned: " or "stored: ", followed by the messages and the object.
 func admitYAML(t *testing.T, document string) string {
 	t.Helper()
+	return admitReview(t, document, review{})
+}
+
+// admitReview is admitYAML with the operation, options and old object of r.
+func admitReview(t *testing.T, document string, r review) string {
+	t.Helper()
 	raw, err := yaml.YAMLToJSON([]byte(document))
-	if err == nil {
-		raw, err = convertOne(raw, crds.APIVersion)
-	}
 	if err != nil {
 		t.Fatal(err)
 	}
 	var meta metav1.TypeMeta
 	decode(t, string(raw), &meta)
+	if raw, err = convertOne(raw, crds.APIVersion); err != nil {
+		t.Fatal(err)
+	}
+	r.kind, r.requestVersion, r.object = meta.Kind, meta.GroupVersionKind().Version, string(raw)
 	h := NewHandler(Config{Options: func() validation.Options { return validation.Options{Resolver: func(string) bool { return false }} }})
-	object := string(raw)
+	var warnings []string
 	for _, path := range []string{PathDefault, PathValidate} {
-		switch r := ask(t, h, path, review{kind: meta.Kind, object: object}); {
-		case !r.Allowed:
-			return "rejected: " + r.Result.Message
-		case len(r.Warnings) > 0:
-			return "warned: " + strings.Join(r.Warnings, "\n")
-		case len(r.Patch) > 0:
-			object = apply(t, object, r.Patch)
+		answer := ask(t, h, path, r)
+		if !answer.Allowed {
+			return "rejected: " + answer.Result.Message
+		}
+		if warnings = append(warnings, answer.Warnings...); len(answer.Patch) > 0 {
+			r.object = apply(t, r.object, answer.Patch)
 		}
 	}
-	return "stored: " + object
+	var object any
+	decode(t, r.object, &object) // to sort the keys
+	if len(warnings) > 0 {
+		return "warned: " + strings.Join(warnings, "\n") + "\n" + string(encode(object))
+	}
+	return "stored: " + string(encode(object))
+}
+
+func TestUnknownAndMiscasedFields(t *testing.T) {
+	raw, err := os.ReadFile("testdata/fields.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var cases []struct {
+		Kind, Verdicts, Tekton, Want, Gone string
+		Beta                               bool
+		Spec                               json.RawMessage
+	}
+	if err := yaml.UnmarshalStrict(raw, &cases); err != nil || len(cases) == 0 {
+		t.Fatalf("%d cases: %v", len(cases), err)
+	}
+	for _, c := range cases {
+		version := crds.APIVersion
+		if c.Beta {
+			version = conversion.V1Beta1
+		}
+		document := fmt.Sprintf(`{"apiVersion": %q, "kind": %q, "metadata": {"name": "x"}, "spec": %s}`, version, c.Kind, c.Spec)
+		lax := admitYAML(t, document)
+		strict := admitReview(t, document, review{fieldValidation: metav1.FieldValidationStrict})
+		wantLax, wantStrict, _ := strings.Cut(c.Verdicts, " ")
+		if !strings.HasPrefix(lax, wantLax) || !strings.HasPrefix(strict, wantStrict) || !strings.Contains(lax, c.Want) {
+			t.Errorf("%s\nlax: %s\nstrict: %s\nwant %s with %s", document, lax, strict, c.Verdicts, c.Want)
+		}
+		if stored := lax[strings.LastIndex(lax, "\n")+1:]; c.Gone != "" && strings.Contains(stored, c.Gone) {
+			t.Errorf("%s is still in %s", c.Gone, stored)
+		}
+	}
+}
+
+// completedRun returns a completed PipelineRun with the given version, metadata and taskSpec.
+func completedRun(version, metadata, taskSpec string) string {
+	return fmt.Sprintf(`{"apiVersion":"tekton.dev/%s","kind":"PipelineRun","metadata":{"name":"r"%s},"spec":{"pipelineSpec":{"tasks":[{"name":"a","taskSpec":%s}]},"timeouts":{"pipeline":"1h0m0s"}},`+
+		`"status":{"conditions":[{"type":"Succeeded","status":"True"}]}}`, version, metadata, taskSpec)
+}
+
+func TestGoClientCanLabelACompletedRun(t *testing.T) {
+	const stored = `{"steps":[{"image":"i"}]}`
+	for version, resources := range map[string]string{"v1": "computeResources", "v1beta1": "resources"} {
+		sent := completedRun(version, `,"labels":{"a":"b"}`, `{"metadata":{},"spec":null,"steps":[{"image":"i","name":"","`+resources+`":{}}]}`)
+		update := review{operation: "UPDATE", old: strings.TrimPrefix(admitYAML(t, completedRun("v1", "", stored)), "stored: ")}
+		sent = strings.Replace(sent, `"timeouts"`, map[string]string{"v1": `"taskRunTemplate":{"serviceAccountName":"default"}`, "v1beta1": `"serviceAccountName":"default"`}[version]+`,"timeouts"`, 1)
+		if got := admitReview(t, sent, update); !strings.HasPrefix(got, "stored") || !strings.Contains(got, `"taskSpec":`+stored) || !strings.Contains(got, `"a":"b"`) {
+			t.Errorf("%s: got %s, want the label and an unchanged spec", version, got)
+		}
+		if got := admitReview(t, strings.Replace(sent, `"i"`, `"other"`, 1), update); !strings.Contains(got, "the run has completed") {
+			t.Errorf("%s with another image: got %s", version, got)
+		}
+	}
+}
+
+func TestUpdateKeepsUnknownFieldsThatPredateIt(t *testing.T) {
+	const run = `{"apiVersion":"tekton.dev/v1","kind":"TaskRun","metadata":{"name":"r"},"spec":{%s"taskSpec":{"steps":[{"image":"i","hue":1,"workingdir":"/w"}]}},"status":{"startTime":"2026-01-01T00:00:00Z"}}`
+	update := review{operation: "UPDATE", old: fmt.Sprintf(run, ""), fieldValidation: metav1.FieldValidationStrict}
+	got := admitReview(t, fmt.Sprintf(run, `"status":"TaskRunCancelled",`), update)
+	if !strings.HasPrefix(got, "warned: spec.taskSpec.steps[0].hue: already present") || !strings.Contains(got, `{"hue":1,"image":"i","workingDir":"/w"}`) {
+		t.Errorf("cancel: got %s", got)
+	}
+	if got := admitReview(t, fmt.Sprintf(run, `"Status":"TaskRunCancelled",`), update); !strings.Contains(got, `spec.Status: Forbidden: unknown field "Status": did you mean "status"?`) {
+		t.Errorf("a new typo: got %s", got)
+	}
 }
 
 func TestScenarios(t *testing.T) {
@@ -72,7 +149,7 @@ func TestInputAsTyped(t *testing.T) {
 		{"", "resources: {limits: {memory: 1GB}}", "rejected", `limits.memory: Invalid value: "1GB": not a quantity: use a number with an optional suffix, for example "1Gi"`},
 		{"", "env: [{name: PORT, value: 80}]", "rejected", "env[0].value: Invalid value: 80: must be a string: put the value in quotes"},
 		{"runafter: []", "", "rejected", `unknown field "runafter"`},
-		{"", "securityContext: {runAsNonroot: true}", "rejected", `unknown field "runAsNonroot"`},
+		{"", "securityContext: {runAsNonroot: true}", "stored", `"runAsNonRoot":true`},
 		{"conditions: [{conditionRef: on-main}]", "", "rejected", `unknown field "conditions"`},
 		{"", "tty: true", "warned", "has no effect"},
 		{"when: null", "args: [a, null]", "stored", `"args":["a",""]`},

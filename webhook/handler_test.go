@@ -26,6 +26,8 @@ type review struct {
 	operation            admissionv1.Operation
 	subresource          string
 	object, old          string
+	requestVersion       string // the version that the client sent
+	fieldValidation      string
 }
 
 func (r review) body() string {
@@ -38,8 +40,9 @@ func (r review) body() string {
 	raw := func(s string) string { return or(s, "null") }
 	return fmt.Sprintf(`{"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview","request":{"uid":"u-1","name":"build","namespace":"ci",
 		"kind":{"group":%q,"version":%q,"kind":%q},"resource":{"group":"g","version":"v","resource":"r"},"subResource":%q,
-		"operation":%q,"userInfo":{},"dryRun":true,"object":%s,"oldObject":%s}}`,
-		or(r.group, "tekton.dev"), or(r.version, "v1"), or(r.kind, "TaskRun"), r.subresource, or(string(r.operation), "CREATE"), raw(r.object), raw(r.old))
+		"operation":%q,"userInfo":{},"dryRun":true,"object":%s,"oldObject":%s,"requestKind":{"version":%q},"options":{"fieldValidation":%q}}}`,
+		or(r.group, "tekton.dev"), or(r.version, "v1"), or(r.kind, "TaskRun"), r.subresource, or(string(r.operation), "CREATE"), raw(r.object), raw(r.old),
+		r.requestVersion, r.fieldValidation)
 }
 
 // post sends a body as an API server does.
@@ -257,17 +260,17 @@ func TestTheSpecOfAStartedRunStays(t *testing.T) {
 }
 
 func TestAPatchChangesWhatDefaultsChangeAndNothingElse(t *testing.T) {
-	// A field that no type knows, an empty list, a number in another spelling, and a name
+	// A field outside spec that no type knows, an empty list, a number in another spelling, and a name
 	// that a JSON pointer has to escape: they stay as they are.
-	const odd = `{"kind":"TaskRun","metadata":{"name":"build","labels":{"a/b~c":"1"},"annotations":{}},"spec":{"inTheFuture":{"n":12345678901234567890},
-		"params":[],"timeout":"3600s","taskSpec":{"params":[{"name":"p","soon":true},{"name":"q","default":["a"]}],"steps":[{"image":"x"}]}},"status":null}`
+	const odd = `{"kind":"TaskRun","metadata":{"name":"build","labels":{"a/b~c":"1"},"annotations":{}},"inTheFuture":{"n":12345678901234567890},"spec":{
+		"params":[],"timeout":"3600s","taskSpec":{"params":[{"name":"p"},{"name":"q","default":["a"]}],"steps":[{"image":"x"}]}},"status":null}`
 	h := NewHandler(Config{})
 	r := ask(t, h, PathDefault, review{object: odd})
 	if !r.Allowed || r.PatchType == nil || *r.PatchType != admissionv1.PatchTypeJSONPatch {
 		t.Fatalf("got %+v", r)
 	}
 	patched := apply(t, odd, r.Patch)
-	for _, kept := range []string{`"inTheFuture":{"n":12345678901234567890}`, `"params":[]`, `"timeout":"3600s"`, `"soon":true`, `"a/b~c":"1"`, `"status":null`} {
+	for _, kept := range []string{`"inTheFuture":{"n":12345678901234567890}`, `"params":[]`, `"timeout":"3600s"`, `"a/b~c":"1"`, `"status":null`} {
 		if !strings.Contains(patched, kept) {
 			t.Errorf("%s is gone: %s", kept, patched)
 		}

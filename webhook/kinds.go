@@ -1,6 +1,7 @@
 package webhook
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/validate/content"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	kjson "k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
@@ -113,46 +115,58 @@ func kindOf[T any](
 			return nil, fmt.Errorf("the object has %d values and the limit is %d: split it into smaller objects", n, mostValues)
 		}
 		object := new(T)
-		return object, json.Unmarshal(raw, object)
+		return object, kjson.Unmarshal(raw, object)
 	}
 	return kind{
 		versions: versions,
 		byDefault: func(a asked, o validation.Options) decision {
-			fields := checkFields[T](a.object)
-			object, err := decode(a.object)
-			if err != nil {
-				return decision{errs: fields.malformed}
+			now, before := normalizeRequest[T](a)
+			object, err := decode(now.raw)
+			if err != nil || len(now.Rejected) > 0 {
+				return decision{errs: slices.Concat(now.Rejected, now.Malformed)}
 			}
-			before := encode(object)
+			typed := encode(object)
 			fill(a, o.Defaults, object)
-			defaults, err := patch(a.object, before, encode(object))
+			defaulted := encode(object)
+			rewrites, err := patch(a.object, a.object, now.raw)
 			if err != nil {
 				return decision{}
 			}
-			return decision{patch: append(fields.rewrites.operations, defaults...)}
+			defaults, err := patch(now.raw, typed, defaulted)
+			if err != nil {
+				return decision{}
+			}
+			d := decision{patch: append(rewrites, defaults...), warnings: now.Warnings}
+			// A Go client adds empty fields to the spec of a run that it only labels.
+			if a.update && judgeUpdate != nil && len(before.Unknown) == 0 {
+				if old, err := decode(before.raw); err == nil && bytes.Equal(specOf(encode(old)), specOf(defaulted)) {
+					d.patch = append(d.patch, operation{"add", "/spec", specOf(before.raw)})
+				}
+			}
+			return d
 		},
 		validate: func(a asked, o validation.Options) (d decision) {
-			fields := checkFields[T](a.object)
-			if len(fields.malformed) > 0 {
-				return decision{errs: fields.malformed}
+			now, before := normalizeRequest[T](a)
+			if len(now.Malformed) > 0 {
+				return decision{errs: slices.Concat(now.Rejected, now.Malformed)}
 			}
-			object, err := decode(a.object)
+			object, err := decode(now.raw)
 			if err != nil {
-				return decision{errs: field.ErrorList{misfit(err)}}
+				return decision{errs: append(now.Rejected, misfit(err))}
 			}
 			d.errs, d.warnings = judge(object, o)
-			d.errs = slices.Concat(fields.unknown, d.errs)
-			d.warnings = append(d.warnings, conversion.WithoutEffect(a.object)...)
+			d.errs = slices.Concat(now.Rejected, conversion.Removed(now.raw), d.errs)
+			d.warnings = slices.Concat(now.Warnings, d.warnings, conversion.WithoutEffect(now.raw))
 			if !a.update {
 				return d
 			}
-			old, err := decode(a.old)
+			old, err := decode(before.raw)
 			if err != nil { // what is stored is no object of this kind: any that is one may take its place
 				return d
 			}
 			if len(d.errs) > 0 {
-				before, _ := judge(old, o)
-				d.forgive(append(before, checkFields[T](a.old).unknown...))
+				errs, _ := judge(old, o)
+				d.forgive(append(errs, conversion.Removed(a.old)...))
 			}
 			if judgeUpdate != nil {
 				d.errs = append(d.errs, judgeUpdate(object, old, o)...)
@@ -207,8 +221,8 @@ func (t kindTable) find(gvk schema.GroupVersionKind) (kind, error) {
 	return k, nil
 }
 
-// byDefault answers with the patch that fills in defaults. It rejects malformed
-// durations, quantities and strings; other type errors are left to schema validation.
+// byDefault answers with the patch that fills in defaults. It rejects unknown fields and
+// malformed durations, quantities and strings; other type errors are left to schema validation.
 func (t kindTable) byDefault(a asked, o validation.Options) decision {
 	k, err := t.find(a.kind)
 	if err != nil {

@@ -30,6 +30,9 @@ func (e *DecodeError) Unwrap() error { return e.Err }
 // caller's alone: it may be changed at will, and nothing of it is shared with
 // the object. An error is a *DecodeError, and the result is then the zero T.
 //
+// If *T has the method DecodeJSON([]byte) error, that method decodes a JSON
+// object instead. It must not keep its argument.
+//
 // An object in protobuf needs a T, or *T, with the method Unmarshal([]byte)
 // error of generated types, such as corev1.Pod; there are none for custom
 // resources, nor for unstructured ones.
@@ -38,6 +41,8 @@ func Decode[T any](o *Object) (T, error) {
 	var err error
 	if o.format == Protobuf {
 		err = o.unmarshal(&into, reflect.ValueOf(&into).Elem())
+	} else if custom, ok := any(&into).(interface{ DecodeJSON(raw []byte) error }); ok {
+		err = custom.DecodeJSON(o.Bytes())
 	} else {
 		err = json.Unmarshal(o.Bytes(), &into)
 	}

@@ -25,8 +25,11 @@ func WithoutEffect(raw []byte) (sentences []string) {
 		}
 	}
 	for _, c := range takeKept(object, AnnotationKept) {
+		if c.Is["name"] == "" { // Go clients write an empty name in each stepTemplate
+			delete(c.Is, "name")
+		}
 		// What was something else in v1 has its effect as that.
-		if len(c.Was) == 0 && len(c.At) > 0 && c.At[0] == "spec" {
+		if len(c.Was) == 0 && len(c.Is) > 0 && len(c.At) > 0 && c.At[0] == "spec" {
 			sentences = append(sentences, sentence(spell(c.At), slices.Sorted(maps.Keys(c.Is))...))
 		}
 	}

@@ -35,10 +35,19 @@ func decode[T any](raw []byte, kind string) (*T, error) {
 		return nil, fmt.Errorf("decode the answer: its kind is %q, and not %s", is.Kind, kind)
 	}
 	object := new(T)
-	if err := json.Unmarshal(raw, object); err != nil {
+	if err := unmarshal(raw, object); err != nil {
 		return nil, &UnreadableError{err}
 	}
 	return object, nil
+}
+
+// unmarshal prefers a type's DecodeJSON method, as wire.Decode does, so that an object has
+// the same value from the API server as from the cache.
+func unmarshal(raw []byte, into any) error {
+	if custom, ok := into.(interface{ DecodeJSON(raw []byte) error }); ok {
+		return custom.DecodeJSON(raw)
+	}
+	return json.Unmarshal(raw, into)
 }
 
 // List reads objects of a kind, all of them in one answer. If some are no T, the error is

@@ -181,7 +181,7 @@ func (d *decision) claims() []Action {
 			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PersistentVolumeClaim"},
 			ObjectMeta: metav1.ObjectMeta{
 				Namespace: d.Run.Namespace, Name: claimName(d.Run, b),
-				Labels: template.Labels, Annotations: template.Annotations,
+				Labels: template.Labels, Annotations: template.Annotations, Finalizers: template.Finalizers,
 				OwnerReferences: []metav1.OwnerReference{owner(d.Run)},
 			},
 			Spec: template.Spec,

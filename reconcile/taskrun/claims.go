@@ -52,7 +52,7 @@ func (w workspaces) claims(run *crds.TaskRun) []*corev1.PersistentVolumeClaim {
 				TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PersistentVolumeClaim"},
 				ObjectMeta: metav1.ObjectMeta{
 					Namespace: run.Namespace, Name: b.PersistentVolumeClaim.ClaimName,
-					Labels: template.Labels, Annotations: maps.Clone(template.Annotations),
+					Labels: template.Labels, Annotations: maps.Clone(template.Annotations), Finalizers: template.Finalizers,
 					OwnerReferences: []metav1.OwnerReference{owner(run)},
 				},
 				Spec: template.Spec,

@@ -25,7 +25,8 @@ var table = map[string][]string{
 	"internal/yamlread":       {},
 	"wire":                    {},
 	"workqueue":               {"internal/hook"},
-	"crds":                    {},
+	"crds/fields":             {},
+	"crds":                    {"crds/fields"},
 	"entrypoint":              {},
 	// 1
 	"crds/expression": {"internal/testing/intime"},
@@ -66,7 +67,7 @@ var table = map[string][]string{
 	"reconcile/taskrun":     {"internal/runs/concurrency", "internal/runs/coschedule", "internal/resolver/egress", "internal/resolver/registry", "reconcile/internal/shell", "internal/testing/intime", "internal/testing/verdicts", "reconcile", "crds/conversion", "reconcile/call", "reconcile/frozen", "reconcile/resolution", "reconcile/variables", "crds/expression", "workqueue", "indexer", "fifo", "wire", "crds/validation", "crds/defaulting", "crds/graph", "crds/reference", "crds"},
 	"reconcile/pipelinerun": {"internal/runs/runcopy", "internal/runs/concurrency", "internal/runs/coschedule", "reconcile/internal/shell", "internal/testing/verdicts", "reconcile", "crds/conversion", "reconcile/call", "reconcile/frozen", "reconcile/resolution", "reconcile/variables", "crds/expression", "workqueue", "indexer", "fifo", "wire", "crds/validation", "crds/defaulting", "crds/graph", "crds/reference", "crds"},
 	// The webhook's rules are pure, and so is the plan for its certificate.
-	"webhook":             {"webhook/certificate", "reconcile/variables", "crds/conversion", "crds/defaulting", "crds/validation", "crds"}, // certificate, in a test
+	"webhook":             {"webhook/certificate", "reconcile/variables", "crds/conversion", "crds/defaulting", "crds/fields", "crds/validation", "crds"}, // certificate, in a test
 	"webhook/certificate": {},
 	// A program of somebody else's, on the same stages.
 	"examples/foo":  {"reconcile", "reconcile/call", "handler", "predicate", "indexer", "reflector", "fifo", "transform", "workqueue", "wire", "internal/testing/simulation/apiserver"},
@@ -116,7 +117,7 @@ var table = map[string][]string{
 	// Features outside the reconcile path.
 	"internal/runs/cloudevents": {"crds", "crds/conversion", "indexer", "reconcile/call", "wire"},
 	"internal/runs/prune":       {"internal/yamlread", "crds", "fifo", "indexer", "reconcile", "reconcile/call", "wire", "internal/testing/simulation/apiserver"},
-	"internal/cli/lint":         {"internal/yamlread", "crds", "crds/conversion", "crds/graph", "crds/reference", "crds/validation", "reconcile/variables", "webhook"},
+	"internal/cli/lint":         {"crds/fields", "internal/yamlread", "crds", "crds/conversion", "crds/graph", "crds/reference", "crds/validation", "reconcile/variables", "webhook"},
 	"internal/cli/preflight":    {"crds", "crds/validation", "internal/cli/terminal", "internal/config", "internal/manager", "internal/settings", "reconcile/resolution"},
 	// 6: the process around the stages. Package main may import everything.
 	"internal/testing/race": {},

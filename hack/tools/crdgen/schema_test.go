@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	schemavalidation "k8s.io/apiextensions-apiserver/pkg/apiserver/validation"
 	"k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"sigs.k8s.io/yaml"
@@ -145,12 +146,53 @@ func TestPipelineRunsAreHeldToTheirTypes(t *testing.T) {
 	}
 }
 
-// A mistyped field is unknown by its whole path, which is what kubectl prints.
-func TestUnknownFieldsAreNamed(t *testing.T) {
-	taskRuns := newServer(t, filepath.Join(folder, "tekton.dev_taskruns.yaml"))
-	_, unknown := taskRuns.create(taskRun(t, `taskSpec: {steps: [{iamge: busybox}]}`))
-	if want := []string{"spec.taskSpec.steps[0].iamge"}; !slices.Equal(unknown, want) {
-		t.Errorf("unknown: %v, want %v", unknown, want)
+// The API server prunes nothing under spec, so admission and the controller see every field.
+func TestUnknownFieldsOfASpecArePreserved(t *testing.T) {
+	for kind, spec := range map[string]string{
+		"Task":        `hue: 1, steps: [{image: i, hue: 1, env: [{name: A, valueFrom: {secretKeyRef: {key: k, hue: 1}}}]}], params: [{name: p, properties: {k: {hue: 1}}}]`,
+		"TaskRun":     `taskSpec: {steps: [{iamge: busybox}]}, podTemplate: {hue: 1, securityContext: {runasuser: 1}}`,
+		"Pipeline":    `tasks: [{name: a, runafter: [b], taskRef: {name: t, when: []}}]`,
+		"PipelineRun": `pipelineSpec: {finally: [{name: a, conditions: [], taskSpec: {sidecars: [{hue: 1}]}}]}`,
+		"StepAction":  `image: i, workingdir: /tmp`,
+		"CustomRun":   `customRef: {apiVersion: a/v1, kind: B}, workspaces: [{name: w, volumeClaimTemplate: {metadata: {generateName: x-}}}]`,
+	} {
+		object := objectOf(t, kind, spec)
+		object["hue"] = "outside spec"
+		wrong, unknown := newServer(t, filepath.Join(folder, "tekton.dev_"+strings.ToLower(kind)+"s.yaml")).create(object)
+		if len(wrong) > 0 || !slices.Equal(unknown, []string{"hue"}) {
+			t.Errorf("%s: wrong: %v, pruned: %v", kind, wrong.ToAggregate(), unknown)
+		}
+	}
+}
+
+// The inputs of the end-to-end tests pass the schemas whole, as they must during a webhook outage.
+func TestFieldInputsPassTheSchemas(t *testing.T) {
+	files, err := filepath.Glob(filepath.Join(folder, "..", "test", "e2e", "fields", "*.yaml"))
+	if err != nil || len(files) == 0 {
+		t.Fatalf("no inputs: %v", err)
+	}
+	servers := map[string]server{}
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for document := range strings.SplitSeq(string(text), "\n---\n") {
+			object := decode(t, document)
+			if object["apiVersion"] != "tekton.dev/v1" {
+				continue
+			}
+			kind, _ := object["kind"].(string)
+			if _, ok := servers[kind]; !ok {
+				servers[kind] = newServer(t, filepath.Join(folder, "tekton.dev_"+strings.ToLower(kind)+"s.yaml"))
+			}
+			// Server-side apply validates an object with its nulls.
+			wrong := schemavalidation.ValidateCustomResource(nil, object, servers[kind].validator)
+			broken, unknown := servers[kind].create(object)
+			if wrong = append(wrong, broken...); len(wrong) > 0 || len(unknown) > 0 {
+				t.Errorf("%s: wrong: %v, pruned: %v", file, wrong.ToAggregate(), unknown)
+			}
+		}
 	}
 }
 

@@ -85,10 +85,27 @@ func finish(definition *apiextensionsv1.CustomResourceDefinition) error {
 		crd.EditSchema(root, visitor(allowEmptyProperty))
 		crd.EditSchema(root, visitor(reflow))
 		boundRules(root, 0)
+		preserveUnknownFields(definition.Spec.Names.Kind, root)
 	}
 	serveBeta(definition)
 	listAlpha(definition)
 	return fitWords(definition)
+}
+
+// preserveUnknownFields keeps the API server from pruning a spec, so that package
+// crds/fields sees its unknown fields. The setting is not inherited by objects that have
+// their own properties, so each of them needs it.
+func preserveUnknownFields(kind string, root *apiextensionsv1.JSONSchemaProps) {
+	if kind == "ResolutionRequest" || kind == "VerificationPolicy" {
+		return
+	}
+	spec := root.Properties["spec"]
+	crd.EditSchema(&spec, visitor(func(props *apiextensionsv1.JSONSchemaProps) {
+		if props.Type == "object" && props.AdditionalProperties == nil {
+			props.XPreserveUnknownFields = new(true)
+		}
+	}))
+	root.Properties["spec"] = spec
 }
 
 // reversion gives kinds that have not reached the version of the package their

@@ -64,9 +64,9 @@ func (w words) describe(typeName string, props *apiextensionsv1.JSONSchemaProps,
 }
 
 // sizeForWords is how large a definition may grow by the words for foreign fields. It
-// must stay below 200,000 bytes (package crds, claim 5), and the next field of ours
+// must stay below 240,000 bytes (package crds, claim 5), and the next field of ours
 // wants a few.
-const sizeForWords = 197_000
+const sizeForWords = 237_000
 
 // fitWords keeps the words of as many foreign fields as fit: those nearest to the root
 // first. In a PipelineRun, whose tasks are there twice (tasks and finally) and whose pod

@@ -15,6 +15,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/conversion"
+	crdfields "millrace/crds/fields"
 	"millrace/webhook"
 )
 
@@ -50,7 +51,7 @@ func newValue(kind string) metav1.Object {
 	}
 }
 
-// admit does what the API server does with a new object: conversion, schema, admission.
+// admit does what the API server does with a new object: schema, conversion, admission.
 func (o *object) admit(apiVersion string, fields map[string]any, cfg Config) {
 	value := newValue(o.kind)
 	if !strings.Contains(apiVersion, "/") {
@@ -64,23 +65,23 @@ func (o *object) admit(apiVersion string, fields map[string]any, cfg Config) {
 	metadata, _ := fields["metadata"].(map[string]any)
 	o.namespace, _ = metadata["namespace"].(string)
 	o.name, _ = metadata["name"].(string)
-	shape := schemaCheck{strict: cfg.Strict}
-	if apiVersion == conversion.V1Beta1 && slices.Contains([]string{crds.KindTask, crds.KindTaskRun, crds.KindPipeline, crds.KindPipelineRun}, o.kind) {
+	beta := apiVersion == conversion.V1Beta1 && slices.Contains([]string{crds.KindTask, crds.KindTaskRun, crds.KindPipeline, crds.KindPipelineRun}, o.kind)
+	shape := crdfields.Check(fields, reflect.TypeOf(value).Elem(), crdfields.Options{V1Beta1: beta, Strict: cfg.Strict})
+	for _, warning := range shape.Warnings {
+		o.reportText(Warning, warning)
+	}
+	o.reject(shape.Rejected...)
+	if len(shape.Mistyped) > 0 {
+		o.reject(slices.Concat(shape.Mistyped, shape.Missing)...)
+		return
+	}
+	if beta {
 		converted, err := conversion.Convert(fields, conversion.V1)
 		if err != nil {
 			o.reportText(Error, err.Error())
 			return
 		}
 		apiVersion, fields = conversion.V1, converted
-		shape.converted = true
-	}
-	shape.value(fields, reflect.TypeOf(value), nil)
-	for _, path := range shape.pruned {
-		o.report(Warning, path, "unknown field, which the API server drops and kubectl rejects: check its spelling and indentation")
-	}
-	if len(shape.mistyped) > 0 {
-		o.reject(slices.Concat(shape.mistyped, shape.errs)...)
-		return
 	}
 	raw, err := json.Marshal(fields)
 	if err != nil {
@@ -89,7 +90,7 @@ func (o *object) admit(apiVersion string, fields map[string]any, cfg Config) {
 	}
 	errs, warnings := webhook.Admit(schema.FromAPIVersionAndKind(apiVersion, o.kind), raw, cfg.Admission)
 	o.reject(errs...)
-	o.reject(slices.DeleteFunc(shape.errs, func(e *field.Error) bool { // admission has the more specific message
+	o.reject(slices.DeleteFunc(shape.Missing, func(e *field.Error) bool { // admission has the more specific message
 		return slices.ContainsFunc(errs, func(other *field.Error) bool { return other.Field == e.Field })
 	})...)
 	for _, warning := range warnings {

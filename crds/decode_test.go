@@ -1,0 +1,83 @@
+package crds
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+
+	kjson "k8s.io/apimachinery/pkg/util/json"
+	"sigs.k8s.io/yaml"
+)
+
+func TestDecodeJSONOfObjectsThatBypassedAdmission(t *testing.T) {
+	for _, c := range []struct {
+		into interface{ DecodeJSON(raw []byte) error }
+		// want is part of the error, or of the decoded object encoded again.
+		object, want string
+	}{
+		{new(PipelineRun), `spec: {pipelineSpec: {tasks: [{name: b, runafter: [a]}]}}`, `{"name":"b","runAfter":["a"]}`},
+		{new(TaskRun), `spec: {podTemplate: {securityContext: {runasuser: 9007199254740993}}}`, `"runAsUser":9007199254740993`},
+		{new(Pipeline), `spec: {tasks: [{taskSpec: {steps: [{workingdir: /tmp}]}}]}`, `"workingDir":"/tmp"`},
+		{new(Task), `spec: {steps: [{image: i, description: d}, {image: j, resources: {}}]}`, `"steps":[{"image":"i"},{"image":"j"}]`},
+
+		{new(PipelineRun), `spec: {pipelineSpec: {tasks: [{conditions: [{}]}]}}`, `spec.pipelineSpec.tasks[0].conditions: Forbidden`},
+		{new(TaskRun), `spec: {taskSpec: {steps: [{hue: 1}]}}`, `spec.taskSpec.steps[0].hue: Forbidden`},
+		{new(TaskRun), `spec: {taskSpec: {steps: [{script: a, Script: b}]}}`, `steps[0].script: Forbidden: "script" overrides "Script"`},
+		{new(Pipeline), `spec: {tasks: [{runafter: [a]}]}`, `spec.tasks[0].runafter: Forbidden: unknown field "runafter": did you mean "runAfter"?`},
+		{new(Task), `spec: {steps: [{When: []}]}`, `spec.steps[0].When: Forbidden`},
+		{new(StepAction), `spec: {securitycontext: {}}`, `spec.securitycontext: Forbidden`},
+		// The run has failed for this field, and must not be rerun without it.
+		{new(PipelineRun), `{spec: {pipelineSpec: {hue: 1}}, status: {startTime: "2026-01-01T00:00:00Z"}}`, `spec.pipelineSpec.hue: Forbidden`},
+
+		// Runs in flight, and what earlier releases admitted.
+		{new(PipelineRun), `{spec: {pipelineSpec: {hue: 1}}, status: {pipelineSpec: {description: d, hue: 1}}}`, `"pipelineSpec":{"description":"d"}`},
+		{new(TaskRun), `{spec: {taskSpec: {hue: 1}}, status: {taskSpec: {description: d}}}`, `"taskSpec":{"description":"d"}`},
+		{new(TaskRun), `spec: {hue: 1, taskSpec: {steps: [{workspaces: [{name: w, mountpath: /w, readOnly: true}]}]}}`, `[{"name":"w","mountPath":"/w"}]`},
+	} {
+		raw, err := yaml.YAMLToJSON([]byte(c.object))
+		if err != nil {
+			t.Fatal(err)
+		}
+		var got string
+		if err := c.into.DecodeJSON(raw); err != nil {
+			got = err.Error()
+		} else if raw, err = json.Marshal(c.into); err == nil {
+			got = string(raw)
+		}
+		if !strings.Contains(got, c.want) {
+			t.Errorf("%s\ngot  %s\nwant %s", c.object, got, c.want)
+		}
+	}
+}
+
+func TestDecodeJSONFindsATypoAfterManyUnknownFields(t *testing.T) {
+	var object strings.Builder
+	for i := range 150 {
+		fmt.Fprintf(&object, `"a%d": 1, `, i)
+	}
+	err := new(Pipeline).DecodeJSON([]byte(`{` + object.String() + `"spec": {"Finally": []}}`))
+	if err == nil || !strings.Contains(err.Error(), "spec.Finally") {
+		t.Errorf("got %v", err)
+	}
+}
+
+// BenchmarkDecodeJSON compares DecodeJSON with plain decoding, for a run of 20 tasks.
+func BenchmarkDecodeJSON(b *testing.B) {
+	task := `{"name":"a","runAfter":["b"],"params":[{"name":"p","value":"v"}],"taskSpec":{"steps":[{"name":"s","image":"i","script":"true","env":[{"name":"A","value":"b"}]}]}}`
+	run := `{"metadata":{"name":"r"},"spec":{"pipelineSpec":{"tasks":[` + strings.Repeat(task+",", 19) + task + `]}}}`
+	measure := func(name, object string, decode func([]byte) error) {
+		b.Run(name, func(b *testing.B) {
+			b.ReportAllocs()
+			for raw := []byte(object); b.Loop(); {
+				if err := decode(raw); err != nil {
+					b.Fatal(err)
+				}
+			}
+		})
+	}
+	checked := func(raw []byte) error { return new(PipelineRun).DecodeJSON(raw) }
+	measure("plain", run, func(raw []byte) error { return kjson.Unmarshal(raw, new(PipelineRun)) })
+	measure("checked", run, checked)
+	measure("miscased", strings.ReplaceAll(run, "runAfter", "runafter"), checked)
+}

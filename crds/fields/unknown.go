@@ -1,0 +1,120 @@
+package fields
+
+import (
+	"fmt"
+	"reflect"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/validation/field"
+)
+
+// maxUnknown limits Report.Unknown, and with it the work spent on suggestions.
+const maxUnknown = 1000
+
+// unknown drops, rejects or keeps a field that the struct type t does not have.
+func (c *checker) unknown(members map[string]any, name string, t reflect.Type, at *field.Path, z zone) {
+	if signedByTkn(t, name, members[name]) {
+		return // kept, because the signature covers it
+	}
+	if len(c.Unknown) == maxUnknown {
+		add(&c.Rejected, field.Forbidden(at, fmt.Sprintf("more than %d unknown fields: remove them", maxUnknown)))
+		return
+	}
+	if c.Unknown == nil {
+		c.Unknown = map[string]bool{}
+	}
+	path := at.String()
+	c.Unknown[path] = true
+	advice, harmful := c.advise(name, members[name], t)
+	detail := fmt.Sprintf("unknown field %.100q: %s", name, advice)
+	switch {
+	case c.Existing[path]:
+		c.warn(at, "already present before this update: "+detail)
+		return
+	case c.Strict, z == embedded, z == lenient && harmful:
+		add(&c.Rejected, field.Forbidden(at, detail))
+	default:
+		c.warn(at, fmt.Sprintf("unknown field %.100q is dropped, and kubectl rejects it: %s", name, advice))
+	}
+	delete(members, name)
+	c.Changed = true
+}
+
+// signedByTkn reports whether a field is one of the empty v1beta1 fields that "tkn task sign"
+// and "tkn pipeline sign" write into a v1 file.
+func signedByTkn(t reflect.Type, name string, value any) bool {
+	switch t.Name() + "." + name {
+	case "Step.resources", "StepTemplate.resources", "Sidecar.resources":
+		resources, ok := value.(map[string]any)
+		return ok && len(resources) == 0
+	case "StepTemplate.name":
+		return value == ""
+	default:
+		return false
+	}
+}
+
+// advise returns the fix for an unknown field, and whether dropping the field could change
+// what the user meant: it is a typo, a removed guard, or a guard in the wrong place.
+func (c *checker) advise(name string, value any, t reflect.Type) (advice string, harmful bool) {
+	if strings.EqualFold(name, "serviceAccountNames") && t.Name() == "PipelineRunSpec" {
+		return "it was removed from v1beta1; use taskRunSpecs instead", true
+	}
+	if known := nearest(name, shapeOf(t, c.V1Beta1).names); known != "" {
+		return fmt.Sprintf("did you mean %q?", known), true
+	}
+	if list, isList := value.([]any); value != nil && (!isList || len(list) > 0) {
+		switch guard := nearest(name, []string{"conditions", "when", "runAfter"}); {
+		case guard == "conditions":
+			return "it was removed from v1beta1; use when instead", true
+		case guard != "":
+			return fmt.Sprintf("%s has no effect here; check its indentation", guard), true
+		}
+	}
+	if _, ok := shapeOf(t, !c.V1Beta1).members[name]; ok {
+		return "it belongs to another API version; rename or remove it", false
+	}
+	return "check its spelling and indentation, or remove it", false
+}
+
+// nearest returns the known name that name resembles most, or "". Apart from case, "-" and
+// "_", the two may differ by one edit, or by two if the known name has eight letters or more.
+func nearest(name string, known []string) (best string) {
+	name = strings.ToLower(strings.ReplaceAll(strings.ReplaceAll(name, "-", ""), "_", ""))
+	least := 3
+	for _, candidate := range known {
+		limit := 1
+		if len(candidate) >= 8 {
+			limit = 2
+		}
+		if max(len(name)-len(candidate), len(candidate)-len(name)) > limit {
+			continue
+		}
+		if d := distance(name, strings.ToLower(candidate)); d <= limit && d < least {
+			best, least = candidate, d
+		}
+	}
+	return best
+}
+
+// distance counts the insertions, deletions, substitutions and swaps of adjacent bytes that
+// turn a into b (the optimal string alignment distance).
+func distance(a, b string) int {
+	d := make([][]int, len(a)+1)
+	for i := range d {
+		d[i] = make([]int, len(b)+1)
+		for j := range d[i] {
+			switch {
+			case i == 0 || j == 0:
+				d[i][j] = i + j
+			case a[i-1] == b[j-1]:
+				d[i][j] = d[i-1][j-1]
+			case i > 1 && j > 1 && a[i-1] == b[j-2] && a[i-2] == b[j-1]:
+				d[i][j] = 1 + min(d[i-1][j], d[i][j-1], d[i-2][j-2])
+			default:
+				d[i][j] = 1 + min(d[i-1][j], d[i][j-1], d[i-1][j-1])
+			}
+		}
+	}
+	return d[len(a)][len(b)]
+}

@@ -1,0 +1,60 @@
+# Each case gives the verdict for a client without and with strict field validation, and text
+# that the first verdict's message or stored object contains. "tekton" gives Tekton's two
+# verdicts where they differ.
+
+# Embedded specs ignore case.
+- {kind: PipelineRun, verdicts: stored stored, want: '"runAfter":["a"]', spec: {pipelineSpec: {tasks: [{name: a, taskRef: {name: t}}, {name: b, runafter: [a], taskRef: {name: t}}]}}}
+- {kind: PipelineRun, verdicts: stored stored, want: '"workingDir":"/tmp"', spec: {pipelineSpec: {Tasks: [{Name: a, taskspec: {Steps: [{IMAGE: i, workingdir: /tmp}]}}]}}}
+- {kind: TaskRun, verdicts: stored stored, want: '"default":["a"],"name":"p","type":"array"', spec: {taskSpec: {Params: [{name: p, Default: [a]}], steps: [{image: i}]}}}
+- {kind: Pipeline, verdicts: stored stored, want: '"onError":"continue"', spec: {tasks: [{name: a, taskSpec: {steps: [{image: i, onerror: continue}]}}]}}
+- {kind: Task, verdicts: stored stored, want: '"emptyDir":{}', spec: {steps: [{image: i}], volumes: [{name: v, emptydir: {}}]}}
+- {kind: TaskRun, verdicts: stored stored, want: '"runAsNonRoot":true', spec: {taskRef: {name: t}, podTemplate: {securityContext: {runasnonroot: true}}}}
+- {kind: PipelineRun, verdicts: stored stored, want: '"nodeAffinity":{}', spec: {pipelineRef: {name: p}, taskRunSpecs: [{pipelineTaskName: a, podTemplate: {affinity: {nodeaffinity: {}}}}]}}
+- {kind: TaskRun, verdicts: stored stored, want: '"storageClassName":"s"', spec: {taskRef: {name: t}, workspaces: [{name: w, volumeClaimTemplate: {spec: {storageclassname: s}}}]}}
+- {kind: TaskRun, beta: true, verdicts: stored stored, want: '"computeResources":{"limits":{"cpu":"500m"}}', spec: {taskSpec: {Steps: [{image: i, Resources: {limits: {cpu: 0.5}}}]}}}
+- {kind: PipelineRun, beta: true, verdicts: stored stored, want: '"runAsUser":7', spec: {pipelineRef: {name: p}, podTemplate: {securityContext: {runasuser: 7}}}}
+
+# Two spellings of one field.
+- {kind: TaskRun, verdicts: stored stored, want: '"workingDir":"/a"', spec: {taskSpec: {steps: [{image: i, workingDir: /a, workingdir: /a}]}}}
+- {kind: TaskRun, verdicts: warned warned, tekton: stored stored, want: '"workingDir":"/b"', spec: {taskSpec: {steps: [{image: i, workingDir: /a, workingdir: /b}]}}}
+- {kind: TaskRun, verdicts: warned warned, tekton: stored stored, want: '"workingDir":"/a"', spec: {taskSpec: {steps: [{image: i, workingDir: /a, WorkingDir: /b}]}}}
+- {kind: TaskRun, verdicts: warned warned, tekton: stored stored, want: '"securityContext":{"runAsGroup":2,"runAsUser":1}', spec: {taskSpec: {steps: [{image: i, securityContext: {runAsUser: 1}, securitycontext: {runAsGroup: 2}}]}}}
+- {kind: TaskRun, verdicts: warned warned, tekton: stored stored, want: '"env":[{"name":"B","value":"a"}]', spec: {taskSpec: {steps: [{image: i, Env: [{name: A, value: a}, {name: C}], env: [{name: B}]}]}}}
+
+# Embedded specs have no unknown fields.
+- {kind: PipelineRun, verdicts: rejected rejected, want: 'use when instead', spec: {pipelineSpec: {tasks: [{name: a, taskRef: {name: t}, conditions: [{conditionRef: c}]}]}}}
+- {kind: TaskRun, verdicts: rejected rejected, want: 'spec.taskSpec.steps[0].description: Forbidden', spec: {taskSpec: {steps: [{image: i, description: d}]}}}
+- {kind: TaskRun, verdicts: rejected rejected, want: 'workspaces[0].readOnly: Forbidden', spec: {taskSpec: {workspaces: [{name: w}], steps: [{image: i, workspaces: [{name: w, readOnly: true}]}]}}}
+- {kind: Task, verdicts: rejected rejected, want: 'spec.volumes[0].size: Forbidden', spec: {steps: [{image: i}], volumes: [{name: v, size: 1}]}}
+- {kind: TaskRun, verdicts: rejected rejected, want: 'securityContext.privileged: Forbidden', spec: {taskRef: {name: t}, podTemplate: {securityContext: {privileged: false}}}}
+- {kind: TaskRun, verdicts: rejected rejected, want: 'another API version', spec: {taskSpec: {steps: [{image: i, resources: {limits: {cpu: 1}}}]}}}
+- {kind: TaskRun, beta: true, verdicts: rejected rejected, want: 'another API version', spec: {taskSpec: {steps: [{image: i, computeResources: {limits: {cpu: 1}}}]}}}
+
+# Elsewhere, a stray field is dropped.
+- {kind: Task, verdicts: warned rejected, want: '"steps":[{', gone: description, spec: {steps: [{image: i, description: d}]}}
+- {kind: Task, beta: true, verdicts: warned rejected, want: 'spec.params[0].required', gone: required, spec: {params: [{name: p, required: false}], steps: [{image: i}]}}
+- {kind: Task, verdicts: warned rejected, want: 'spec.steps[0].resources', gone: limits, spec: {steps: [{image: i, resources: {limits: {cpu: 1}}}]}}
+- {kind: Pipeline, beta: true, verdicts: warned rejected, want: 'spec.tasks[0].serviceAccountName', gone: robot, spec: {tasks: [{name: a, taskRef: {name: t}, serviceAccountName: robot}]}}
+- {kind: PipelineRun, beta: true, verdicts: warned rejected, want: 'spec.taskRunTemplate', gone: robot, spec: {pipelineRef: {name: p}, taskRunTemplate: {serviceAccountName: robot}}}
+- {kind: PipelineRun, verdicts: warned rejected, want: 'spec.serviceAccountName', gone: robot, spec: {pipelineRef: {name: p}, serviceAccountName: robot}}
+- {kind: PipelineRun, beta: true, verdicts: warned rejected, want: 'spec.podTemplate.labels', gone: robot, spec: {pipelineRef: {name: p}, podTemplate: {labels: {a: robot}}}}
+- {kind: Pipeline, verdicts: warned rejected, want: 'spec.tasks[0].conditions', gone: conditions, spec: {tasks: [{name: a, taskRef: {name: t}, conditions: []}]}}
+
+# A typo or a guard is not dropped.
+- {kind: Pipeline, verdicts: rejected rejected, tekton: warned rejected, want: 'did you mean "runAfter"?', spec: {tasks: [{name: a, taskRef: {name: t}}, {name: b, taskRef: {name: t}, runafter: [a]}]}}
+- {kind: Pipeline, beta: true, verdicts: rejected rejected, tekton: warned rejected, want: 'did you mean "runAfter"?', spec: {tasks: [{name: a, taskRef: {name: t}}, {name: b, taskRef: {name: t}, run_after: [a]}]}}
+- {kind: Pipeline, verdicts: rejected rejected, tekton: warned rejected, want: 'did you mean "when"?', spec: {tasks: [{name: a, taskRef: {name: t}, whne: [{input: a, operator: in, values: [b]}]}]}}
+- {kind: Pipeline, verdicts: rejected rejected, tekton: warned rejected, want: 'when has no effect here', spec: {tasks: [{name: a, taskRef: {name: t, when: [{input: a, operator: in, values: [b]}]}}]}}
+- {kind: Pipeline, verdicts: rejected rejected, tekton: warned rejected, want: 'use when instead', spec: {tasks: [{name: a, taskRef: {name: t}, conditions: [{conditionRef: c}]}]}}
+- {kind: Pipeline, beta: true, verdicts: rejected rejected, tekton: warned rejected, want: 'use when instead', spec: {tasks: [{name: a, taskRef: {name: t}, conditions: [{conditionRef: c}]}]}}
+- {kind: PipelineRun, beta: true, verdicts: rejected rejected, tekton: warned rejected, want: 'use taskRunSpecs instead', spec: {pipelineRef: {name: p}, serviceAccountNames: [{taskName: a, serviceAccountName: s}]}}
+- {kind: PipelineRun, verdicts: rejected rejected, tekton: warned rejected, want: 'did you mean "timeouts"?', spec: {pipelineRef: {name: p}, timeout: 1m}}
+- {kind: TaskRun, verdicts: rejected rejected, tekton: warned rejected, want: 'did you mean "nodeSelector"?', spec: {taskRef: {name: t}, podTemplate: {nodeselector: {a: b}}}}
+- {kind: Task, verdicts: stored stored, tekton: warned rejected, want: '"mountPath":"/w"', spec: {workspaces: [{name: w}], steps: [{image: i, workspaces: [{name: w, mountpath: /w}]}]}}
+
+# What Go clients and tkn write.
+- {kind: Pipeline, verdicts: stored stored, want: '"steps":[{', spec: {tasks: [{name: a, taskSpec: {spec: null, metadata: {}, steps: [{name: "", image: i, computeResources: {}}]}}]}}
+- {kind: Pipeline, beta: true, verdicts: stored stored, want: '"steps":[{', spec: {tasks: [{name: a, taskSpec: {spec: null, metadata: {}, stepTemplate: {name: "", resources: {}}, steps: [{name: "", image: i, resources: {}}]}}]}}
+- {kind: TaskRun, verdicts: stored stored, want: '"generateName":"x-"', spec: {taskRef: {name: t}, workspaces: [{name: w, volumeClaimTemplate: {metadata: {generateName: x-, creationTimestamp: null, ownerReferences: [{apiVersion: v1, kind: Pod, name: p, uid: u}]}, status: {}}}]}}
+- {kind: Task, verdicts: stored stored, tekton: warned rejected, want: '"resources":{}', spec: {stepTemplate: {name: "", resources: {}}, steps: [{name: "", image: i, resources: {}}], sidecars: [{name: s, image: i, resources: {}}]}}
+- {kind: Pipeline, verdicts: stored stored, tekton: rejected rejected, want: '"resources":{}', spec: {tasks: [{name: a, taskSpec: {spec: null, metadata: {}, steps: [{name: "", image: i, resources: {}}]}}]}}
