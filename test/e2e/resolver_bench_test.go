@@ -3,10 +3,18 @@
 package e2e
 
 import (
+	"bufio"
+	"context"
 	"crypto/rand"
+	"encoding/base64"
+	"errors"
 	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -39,6 +47,78 @@ func BenchmarkLargeRepository(b *testing.B) {
 	b.ReportMetric(controllerMiB(b, "VmHWM")-idle, "added-MiB")
 }
 
+// BenchmarkTwentyTasks alternates git clone --depth=1 of a 200 MB repository with a
+// PipelineRun of 20 Tasks from it. The Tasks are the last objects of the pack.
+func BenchmarkTwentyTasks(b *testing.B) {
+	const tasks, rounds = 20, 5
+	host, files, blob := remotes.New(b), map[string]string{}, make([]byte, 100_000)
+	for i := range 2000 {
+		_, _ = rand.Read(blob)
+		files[fmt.Sprint("data/", i)] = base64.StdEncoding.EncodeToString(blob) // compressible, so clients must inflate it
+	}
+	var packs atomic.Int32
+	server := serveOnNode(b, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodPost {
+			packs.Add(1)
+		}
+		host.ServeHTTP(w, r)
+	}))
+	var pipelineTasks []string
+	for i := range tasks {
+		path := fmt.Sprint("tekton/t", i)
+		files[path] = strings.Replace(remoteTask, "name: remote", fmt.Sprint("name: t", i), 1)
+		pipelineTasks = append(pipelineTasks, fmt.Sprintf("{name: t%d, taskRef: %s}", i, resolverRef("git", "url=http://"+server+"/repo", "pathInRepo="+path)))
+	}
+	host.Git("config", "pack.window", "0") // a search for deltas would dominate the time
+	host.Commit(files)
+	host.Git("repack", "-ad")
+	loopback := httptest.NewServer(host)
+	defer loopback.Close()
+	run := runYAML("PipelineRun", "run", "taskRunTemplate: {podTemplate: {schedulerName: none}}, pipelineSpec: {tasks: ["+strings.Join(pipelineTasks, ", ")+"]}")
+	idle, clone := controllerMiB(b, "VmRSS"), filepath.Join(b.TempDir(), "clone")
+	var ratios []float64
+	for b.Loop() {
+		for range rounds {
+			start := time.Now()
+			host.Git("clone", "--quiet", "--depth=1", loopback.URL+"/repo", clone)
+			cloned := time.Since(start)
+			if err := os.RemoveAll(clone); err != nil {
+				b.Fatal(err)
+			}
+			started := timeUntilPods(b, run, tasks)
+			b.Logf("git clone: %.2f s, PipelineRun: %.2f s", cloned.Seconds(), started.Seconds())
+			ratios = append(ratios, started.Seconds()/cloned.Seconds())
+		}
+	}
+	slices.Sort(ratios)
+	b.ReportMetric(ratios[len(ratios)/2], "median-start/clone")
+	b.ReportMetric(float64(packs.Load())/float64(len(ratios)), "packs/run")
+	b.ReportMetric(idle, "idle-MiB")
+	b.ReportMetric(controllerMiB(b, "VmHWM"), "peak-MiB")
+}
+
+// timeUntilPods creates a run and returns the time until it has n pods. It uses a new
+// namespace, so that no earlier download is reused.
+func timeUntilPods(b *testing.B, run string, n int) time.Duration {
+	b.Helper()
+	namespace, kube := benchNamespace(b)
+	ctx, cancel := context.WithTimeout(b.Context(), patience)
+	watch := exec.CommandContext(ctx, "kubectl", "-n", namespace, "get", "pods", "--watch", "-o", "name")
+	names, err := watch.StdoutPipe()
+	if err = errors.Join(err, watch.Start()); err != nil {
+		b.Fatal(err)
+	}
+	defer func() { cancel(); _ = watch.Wait() }()
+	start, pods := time.Now(), map[string]bool{}
+	kube(run, "create", "--validate=false", "-f", "-")
+	for lines := bufio.NewScanner(names); len(pods) < n; pods[lines.Text()] = true {
+		if !lines.Scan() {
+			b.Fatal(kube("", "get", "pipelineruns", "-o", "jsonpath={.items[*].status.conditions}"))
+		}
+	}
+	return time.Since(start)
+}
+
 // BenchmarkPinnedReference compares 200 runs of one commit with 200 runs of a local Task.
 func BenchmarkPinnedReference(b *testing.B) {
 	host := remotes.New(b)
@@ -57,12 +137,11 @@ func BenchmarkPinnedReference(b *testing.B) {
 	b.ReportMetric(float64(fetches.Load())/float64(b.N), "fetches/op")
 }
 
-// startRuns returns the controller's API calls until n TaskRuns report their pods,
-// which are never scheduled.
-func startRuns(b *testing.B, n int, ref string) map[string]int {
+// benchNamespace creates a namespace and returns a function that runs kubectl in it.
+func benchNamespace(b *testing.B) (namespace string, run func(stdin string, args ...string) string) {
 	b.Helper()
-	namespace := "bench-" + strings.ToLower(rand.Text())
-	run := func(stdin string, args ...string) string {
+	namespace = "bench-" + strings.ToLower(rand.Text())
+	run = func(stdin string, args ...string) string {
 		out, err := kubectl(stdin, append(args, "-n", namespace)...)
 		if err != nil {
 			b.Fatal(err)
@@ -72,6 +151,14 @@ func startRuns(b *testing.B, n int, ref string) map[string]int {
 	run("", "create", "namespace", namespace)
 	b.Cleanup(func() { run("", "delete", "namespace", namespace, "--wait=false") })
 	run("", "wait", "--for=create", "serviceaccount/default")
+	return namespace, run
+}
+
+// startRuns returns the controller's API calls until n TaskRuns report their pods,
+// which are never scheduled.
+func startRuns(b *testing.B, n int, ref string) map[string]int {
+	b.Helper()
+	namespace, run := benchNamespace(b)
 	objects := []string{"---\n" + remoteTask + "\n"}
 	for i := range n {
 		objects = append(objects, runYAML("TaskRun", fmt.Sprint("run-", i), "podTemplate: {schedulerName: none}, taskRef: "+ref))
