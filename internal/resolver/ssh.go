@@ -64,7 +64,7 @@ func (r *request) sshRemote(ctx context.Context, address git.SSHAddress) (git.SS
 func readFiles(paths []string) ([]string, error) {
 	var contents []string
 	for _, path := range paths {
-		switch content, err := os.ReadFile(path); { //nolint:gosec // the paths are the operator's
+		switch content, err := os.ReadFile(path); {
 		case err == nil:
 			contents = append(contents, string(content))
 		case !errors.Is(err, fs.ErrNotExist):

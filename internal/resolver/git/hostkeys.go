@@ -53,8 +53,7 @@ func hostKeyCheck(knownHosts, host string) (ssh.HostKeyCallback, []string, error
 func parseKnownHosts(knownHosts string) (ssh.HostKeyCallback, error) {
 	file, err := os.CreateTemp("", "millrace-known-hosts-")
 	if err == nil {
-		defer os.Remove(file.Name())
-		defer file.Close()
+		defer func() { _, _ = file.Close(), os.Remove(file.Name()) }()
 		_, err = file.WriteString(knownHosts)
 	}
 	if err != nil {

@@ -7,7 +7,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"io"
-	"math"
 
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/format/packfile"
@@ -43,7 +42,7 @@ type Pack struct {
 
 // An index is the progress of one pass over a Pack.
 type index struct {
-	stream, spool *packfile.Scanner // for sequential and for random access
+	stream, spool *scanner // for sequential and for random access
 	unread        uint32
 	scanned       int
 	inflated      int64
@@ -85,9 +84,8 @@ func (p *Pack) get(ctx context.Context, hash plumbing.Hash) (object, error) {
 		case found:
 			return p.readAt(ctx, offset, 0)
 		case p.stream == nil:
-			scanner := func() *packfile.Scanner { return packfile.NewScanner(io.NewSectionReader(p.data, 0, math.MaxInt64)) }
-			p.index = index{stream: scanner(), spool: scanner(), offsets: map[plumbing.Hash]int64{}, deferred: map[plumbing.Hash][]int64{}}
-			_, p.unread, err = p.stream.Header()
+			p.index = index{stream: newScanner(p.data), spool: newScanner(p.data), offsets: map[plumbing.Hash]int64{}, deferred: map[plumbing.Hash][]int64{}}
+			p.unread, err = p.stream.count()
 		case p.unread == 0:
 			return object{}, egress.Errorf("git object %s is missing or exceeds the limit of %d MiB", hash, maxObjectBytes>>20)
 		default:
@@ -103,7 +101,7 @@ func (p *Pack) get(ctx context.Context, hash plumbing.Hash) (object, error) {
 func (p *Pack) indexNext(ctx context.Context) error {
 	p.unread--
 	p.scanned++
-	header, err := p.stream.NextObjectHeader()
+	header, err := p.stream.nextHeader()
 	switch {
 	case err != nil:
 		return err
@@ -111,21 +109,21 @@ func (p *Pack) indexNext(ctx context.Context) error {
 		return ctx.Err()
 	case p.scanned > maxObjects:
 		return egress.Errorf("the commit has more than %d objects: use the repo and org params", maxObjects)
-	case header.Length < 0 || header.Length > maxInflatedBytes-p.inflated:
+	case header.length > maxInflatedBytes-p.inflated:
 		return egress.TooLarge("decompressed repository", maxInflatedBytes)
 	}
-	p.inflated += header.Length
-	if header.Type.IsDelta() {
-		return p.indexDeltas(ctx, []int64{header.Offset})
+	p.inflated += header.length
+	if header.kind.IsDelta() || header.length > maxObjectBytes {
+		if err := p.stream.content(io.Discard, header); err != nil || !header.kind.IsDelta() {
+			return err
+		}
+		return p.indexDeltas(ctx, []int64{header.offset})
 	}
-	if header.Length > maxObjectBytes {
-		return nil
-	}
-	hasher := plumbing.NewHasher(header.Type, header.Length)
-	if _, _, err := p.stream.NextObject(hasher); err != nil {
+	hasher := plumbing.NewHasher(header.kind, header.length)
+	if err := p.stream.content(hasher, header); err != nil {
 		return err
 	}
-	return p.indexDeltas(ctx, p.add(hasher.Sum(), header.Offset))
+	return p.indexDeltas(ctx, p.add(hasher.Sum(), header.offset))
 }
 
 // add records an object and returns the deltas that waited for it.
@@ -158,27 +156,27 @@ func (p *Pack) indexDeltas(ctx context.Context, offsets []int64) error {
 // readAt resolves a delta's base before it inflates the delta, so a chain of any length
 // holds at most three objects in memory.
 func (p *Pack) readAt(ctx context.Context, offset int64, depth int) (object, error) {
-	header, err := p.spool.SeekObjectHeader(offset)
+	header, err := p.spool.headerAt(offset)
 	if err != nil {
 		return object{}, err
 	}
-	if !header.Type.IsDelta() {
+	if !header.kind.IsDelta() {
 		return inflate(p.spool, header)
 	}
-	baseOffset := header.OffsetReference
-	if header.Type == plumbing.REFDeltaObject {
-		if baseOffset = p.offsets[header.Reference]; baseOffset == 0 {
-			return object{}, missingBaseError{header.Reference}
+	baseOffset := header.baseOffset
+	if header.kind == plumbing.REFDeltaObject {
+		if baseOffset = p.offsets[header.baseHash]; baseOffset == 0 {
+			return object{}, missingBaseError{header.baseHash}
 		}
 	}
-	if baseOffset == 0 || depth > maxDeltaDepth {
+	if depth > maxDeltaDepth {
 		return object{}, errSkipped
 	}
 	base, err := p.readAt(ctx, baseOffset, depth+1)
 	if err = cmp.Or(ctx.Err(), err); err != nil {
 		return object{}, err
 	}
-	if _, err := p.spool.SeekObjectHeader(offset); err != nil {
+	if _, err := p.spool.headerAt(offset); err != nil {
 		return object{}, err
 	}
 	delta, err := inflate(p.spool, header)
@@ -189,13 +187,13 @@ func (p *Pack) readAt(ctx context.Context, offset int64, depth int) (object, err
 	return base, err
 }
 
-func inflate(scanner *packfile.Scanner, header *packfile.ObjectHeader) (object, error) {
-	if header.Length < 0 || header.Length > maxObjectBytes {
+func inflate(s *scanner, h header) (object, error) {
+	if h.length > maxObjectBytes {
 		return object{}, errSkipped
 	}
-	data := bytes.NewBuffer(make([]byte, 0, header.Length))
-	_, _, err := scanner.NextObject(data) // fails if the object exceeds its declared length
-	return object{header.Type, data.Bytes()}, err
+	data := bytes.NewBuffer(make([]byte, 0, h.length+bytes.MinRead)) // ReadFrom grows a buffer with less free space
+	err := s.content(data, h)
+	return object{h.kind, data.Bytes()}, err
 }
 
 // patch applies a delta, which starts with the sizes of its base and its result.
