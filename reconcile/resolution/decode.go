@@ -2,7 +2,6 @@ package resolution
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 
@@ -54,59 +53,4 @@ func checkKind(raw []byte, kind string) (version string, err error) {
 	default:
 		return meta.GroupVersionKind().Version, nil
 	}
-}
-
-func toCurrentVersion(raw []byte, kind, version string) ([]byte, error) {
-	if kind == crds.KindStepAction && (version == "v1alpha1" || version == crds.VersionStepActions) {
-		return raw, nil
-	}
-	var tree map[string]any
-	if err := kjson.Unmarshal(raw, &tree); err != nil {
-		return nil, err
-	}
-	if version == crds.Version {
-		dropSigningLeftovers(tree["spec"])
-		return json.Marshal(tree)
-	}
-	if tree["metadata"] == nil {
-		tree["metadata"] = map[string]any{}
-	}
-	converted, err := conversion.Convert(tree, conversion.V1)
-	if err != nil {
-		return nil, err
-	}
-	return json.Marshal(converted)
-}
-
-// dropSigningLeftovers removes the empty v1beta1 fields that tkn adds to the spec of a v1
-// Task or Pipeline when it signs it.
-func dropSigningLeftovers(value any) {
-	spec, _ := value.(map[string]any)
-	containers := append(objects(spec["steps"]), objects(spec["sidecars"])...)
-	if template, ok := spec["stepTemplate"].(map[string]any); ok {
-		containers = append(containers, template)
-		if template["name"] == "" {
-			delete(template, "name")
-		}
-	}
-	for _, container := range containers {
-		if resources, ok := container["resources"].(map[string]any); ok && len(resources) == 0 {
-			delete(container, "resources")
-		}
-	}
-	for _, task := range append(objects(spec["tasks"]), objects(spec["finally"])...) {
-		dropSigningLeftovers(task["taskSpec"])
-		dropSigningLeftovers(task["pipelineSpec"])
-	}
-}
-
-func objects(list any) []map[string]any {
-	items, _ := list.([]any)
-	var all []map[string]any
-	for _, item := range items {
-		if object, ok := item.(map[string]any); ok {
-			all = append(all, object)
-		}
-	}
-	return all
 }

@@ -33,6 +33,8 @@ func TestRemoteDocumentsAreDecodedStrictly(t *testing.T) {
 		{"v1", "{name: a, name: b, " + task + "}", "appears twice"},
 		{"v1", "{name: a, " + task + "}]}}\n---\n{spec: {tasks: [", "document"},
 		{"v1", "{name: a, taskSpec: {steps: [{name: s}]}}", "validation failed for referenced object p: spec.tasks[0].taskSpec.steps[0].image"},
+		{"v1beta1", "{name: a, resources: {inputs: [{name: a, resource: b}]}, " + task + "}", "validation failed for referenced object: spec.tasks[0].resources"},
+		{"v1beta1", "{name: a, taskSpec: {steps: [{image: x, resources: {}, computeResources: {}}]}}", "spec.tasks[0].taskSpec.steps[0].computeResources"},
 		// What Go clients and tkn's sign commands write.
 		{"v1", `{name: a, taskSpec: {spec: null, metadata: {}, stepTemplate: {name: "", resources: {}}, sidecars: [{name: s, image: x, resources: {}}], steps: [{name: "", image: x, resources: {}}]}}`, "<nil>"},
 		{"v1beta1", "{name: a, taskSpec: {steps: [{image: x, tty: true, resources: {limits: {cpu: 0.5}}}]}}", "<nil>"},

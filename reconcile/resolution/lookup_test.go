@@ -95,7 +95,7 @@ func TestBadDocumentsAreRejectedWithoutQuotes(t *testing.T) {
 		"a: *canary":                     "invalid YAML",
 		"a: b\nc: canary: d":             "line 2",
 		"{apiVersion: v1, kind: canary}": "outside the group",
-		"a: &a [*a]":                     "inside its own anchor",
+		"a: &a [*a]":                     "remove the alias",
 		"a: &a " + strings.Repeat("x", 10_000) + "\nb: [" + strings.Repeat("*a,", 500) + "]": "use fewer aliases",
 	} {
 		if _, out := lookup(t, scopeWith(document), "http"); !strings.Contains(fmt.Sprint(out.Err), want) || strings.Contains(fmt.Sprint(out.Err), "canary") {
