@@ -230,3 +230,13 @@ spec: {policyName: %[1]s, validationActions: [Deny]}`, s.ns)
 	s.completes("taskrun/good", "", "Succeeded")
 	s.wantField("tasks,pipelines,stepactions,pods", ".items[*].metadata.name", "good-pod")
 }
+
+func TestAliasExpansionFailsOnlyItsRun(t *testing.T) {
+	t.Parallel()
+	s, files := newSpace(t), serveFiles(t)
+	step := "image: &a " + strings.Repeat("x", 200_000) + ", args: [" + strings.Repeat("*a, ", 1000) + "]"
+	s.create(runYAML("TaskRun", "aliases", "taskRef: "+files.serve("aliases", taskYAML(step))))
+	s.completes("taskrun/aliases", "", "TaskRunResolutionFailed", "expands to more than 4 MiB")
+	s.create(runYAML("TaskRun", "next", "taskRef: "+files.serve("task", remoteTask)))
+	s.completes("taskrun/next", "", "Succeeded")
+}
