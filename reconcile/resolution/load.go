@@ -50,7 +50,7 @@ func Load[T any](ctx context.Context, s *Scope, kind string, ref Reference[T], f
 		return definition, out, nil
 	}
 	if out.Err = s.validate(definition); out.Err != nil {
-		return nil, out, nil
+		return nil, out, nil //nolint:nilerr // it fails the run, not the reconcile
 	}
 	if out.Verdict, err = s.verify(ctx, *out.Document); err != nil || out.Rejected != nil {
 		return nil, out, err
