@@ -135,11 +135,15 @@ func storedFirst(versions []any) bool {
 	return first["name"] == "v1"
 }
 
-// withoutRules takes the rules out of a schema, wherever they stand.
+// withoutRules takes the rules out of a schema, wherever they stand. It also turns pruning
+// back on, because the model has no webhook to handle the unknown fields of a spec.
 func withoutRules(node any) {
 	switch node := node.(type) {
 	case map[string]any:
 		delete(node, "x-kubernetes-validations")
+		if node["type"] == "object" && node["properties"] != nil {
+			delete(node, "x-kubernetes-preserve-unknown-fields")
+		}
 		for _, below := range node {
 			withoutRules(below)
 		}
