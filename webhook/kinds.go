@@ -110,18 +110,11 @@ func kindOf[T any](
 	judgeUpdate func(now, old *T, o validation.Options) field.ErrorList,
 	versions []string,
 ) kind {
-	decode := func(raw []byte) (*T, error) {
-		if n := values(raw); n > mostValues {
-			return nil, fmt.Errorf("the object has %d values and the limit is %d: split it into smaller objects", n, mostValues)
-		}
-		object := new(T)
-		return object, kjson.Unmarshal(raw, object)
-	}
 	return kind{
 		versions: versions,
 		byDefault: func(a asked, o validation.Options) decision {
 			now, before := normalizeRequest[T](a)
-			object, err := decode(now.raw)
+			object, err := decodeObject[T](now.raw)
 			if err != nil || len(now.Rejected) > 0 {
 				return decision{errs: slices.Concat(now.Rejected, now.Malformed)}
 			}
@@ -137,11 +130,8 @@ func kindOf[T any](
 				return decision{}
 			}
 			d := decision{patch: append(rewrites, defaults...), warnings: now.Warnings}
-			// A Go client adds empty fields to the spec of a run that it only labels.
-			if a.update && judgeUpdate != nil && len(before.Unknown) == 0 {
-				if old, err := decode(before.raw); err == nil && bytes.Equal(specOf(encode(old)), specOf(defaulted)) {
-					d.patch = append(d.patch, operation{"add", "/spec", specOf(before.raw)})
-				}
+			if a.update && judgeUpdate != nil { // only runs have rules for updates
+				d.patch = append(d.patch, keepSpec[T](defaulted, before)...)
 			}
 			return d
 		},
@@ -150,7 +140,7 @@ func kindOf[T any](
 			if len(now.Malformed) > 0 {
 				return decision{errs: slices.Concat(now.Rejected, now.Malformed)}
 			}
-			object, err := decode(now.raw)
+			object, err := decodeObject[T](now.raw)
 			if err != nil {
 				return decision{errs: append(now.Rejected, misfit(err))}
 			}
@@ -160,7 +150,7 @@ func kindOf[T any](
 			if !a.update {
 				return d
 			}
-			old, err := decode(before.raw)
+			old, err := decodeObject[T](before.raw)
 			if err != nil { // what is stored is no object of this kind: any that is one may take its place
 				return d
 			}
@@ -174,6 +164,24 @@ func kindOf[T any](
 			return d
 		},
 	}
+}
+
+func decodeObject[T any](raw []byte) (*T, error) {
+	if n := values(raw); n > mostValues {
+		return nil, fmt.Errorf("the object has %d values and the limit is %d: split it into smaller objects", n, mostValues)
+	}
+	object := new(T)
+	return object, kjson.Unmarshal(raw, object)
+}
+
+// keepSpec returns a patch that restores the old spec if the new one, as its type encodes it,
+// is the same. A Go client adds empty fields to the spec of a run that it only labels.
+func keepSpec[T any](encoded []byte, old normalized) []operation {
+	object, err := decodeObject[T](old.raw)
+	if err != nil || len(old.Unknown) > 0 || !bytes.Equal(specOf(encode(object)), specOf(encoded)) {
+		return nil
+	}
+	return []operation{{"add", "/spec", specOf(old.raw)}}
 }
 
 // mostValues is how many an object may have to be looked at: of the largest that a store
