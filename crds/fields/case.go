@@ -33,7 +33,7 @@ func (c *checker) correctCase(members map[string]any, s shape, at *field.Path) {
 		if earlier, twice := corrected[canonical]; twice && !reflect.DeepEqual(earlier, members[name]) {
 			text := fmt.Sprintf("%q overrides %q, because both set this field: keep only %q", name, spelling[canonical], canonical)
 			if c.warn(at.Child(canonical), text); c.stored {
-				add(&c.Rejected, field.Forbidden(at.Child(canonical), text))
+				c.add(&c.Rejected, field.Forbidden(at.Child(canonical), text))
 			}
 		}
 		corrected[canonical], spelling[canonical] = overlay(corrected[canonical], members[name]), name

@@ -1,6 +1,7 @@
 package fields
 
 import (
+	"cmp"
 	"encoding/json"
 	"maps"
 	"reflect"
@@ -12,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// maxFindings limits each list of errors or warnings in a Report.
+// maxFindings is the default of Options.Limit.
 const maxFindings = 50
 
 // Options describe the request that contains an object.
@@ -24,6 +25,8 @@ type Options struct {
 	// Existing is Report.Unknown of the object before an update. These fields stay in the
 	// object and cause only a warning.
 	Existing map[string]bool
+	// Limit is the maximum length of each list in the Report; 0 means 50.
+	Limit int
 }
 
 // A Report lists what Check found.
@@ -121,7 +124,7 @@ func (c *checker) object(members map[string]any, t reflect.Type, at *field.Path,
 	}
 	for _, name := range s.names {
 		if s.members[name].required && members[name] == nil {
-			add(&c.Missing, field.Required(at.Child(name), "add this field"))
+			c.add(&c.Missing, field.Required(at.Child(name), "add this field"))
 		}
 	}
 }
@@ -188,7 +191,7 @@ func decodes(value any, into json.Unmarshaler) bool {
 
 func (c *checker) expect(ok bool, at *field.Path, want string) bool {
 	if !ok {
-		add(&c.Mistyped, field.TypeInvalid(at, field.OmitValueType{}, "must be "+want))
+		c.add(&c.Mistyped, field.TypeInvalid(at, field.OmitValueType{}, "must be "+want))
 	}
 	return ok
 }
@@ -197,17 +200,17 @@ func (c *checker) malformed(at *field.Path, value any, detail string) {
 	if raw, err := json.Marshal(value); err != nil || len(raw) > 80 {
 		value = field.OmitValueType{}
 	}
-	add(&c.Malformed, field.Invalid(at, value, detail))
+	c.add(&c.Malformed, field.Invalid(at, value, detail))
 }
 
 func (c *checker) warn(at *field.Path, text string) {
-	if len(c.Warnings) < maxFindings {
+	if len(c.Warnings) < cmp.Or(c.Limit, maxFindings) {
 		c.Warnings = append(c.Warnings, at.String()+": "+text)
 	}
 }
 
-func add(list *field.ErrorList, err *field.Error) {
-	if len(*list) < maxFindings {
+func (c *checker) add(list *field.ErrorList, err *field.Error) {
+	if len(*list) < cmp.Or(c.Limit, maxFindings) {
 		*list = append(*list, err)
 	}
 }

@@ -17,7 +17,7 @@ func (c *checker) unknown(members map[string]any, name string, t reflect.Type, a
 		return // kept, because the signature covers it
 	}
 	if len(c.Unknown) == maxUnknown {
-		add(&c.Rejected, field.Forbidden(at, fmt.Sprintf("more than %d unknown fields: remove them", maxUnknown)))
+		c.add(&c.Rejected, field.Forbidden(at, fmt.Sprintf("more than %d unknown fields: remove them", maxUnknown)))
 		return
 	}
 	if c.Unknown == nil {
@@ -32,7 +32,7 @@ func (c *checker) unknown(members map[string]any, name string, t reflect.Type, a
 		c.warn(at, "already present before this update: "+detail)
 		return
 	case c.Strict, z == embedded, z == lenient && harmful:
-		add(&c.Rejected, field.Forbidden(at, detail))
+		c.add(&c.Rejected, field.Forbidden(at, detail))
 	default:
 		c.warn(at, fmt.Sprintf("unknown field %.100q is dropped, and kubectl rejects it: %s", name, advice))
 	}

@@ -66,7 +66,7 @@ func (o *object) admit(apiVersion string, fields map[string]any, cfg Config) {
 	o.namespace, _ = metadata["namespace"].(string)
 	o.name, _ = metadata["name"].(string)
 	beta := apiVersion == conversion.V1Beta1 && slices.Contains([]string{crds.KindTask, crds.KindTaskRun, crds.KindPipeline, crds.KindPipelineRun}, o.kind)
-	shape := crdfields.Check(fields, reflect.TypeOf(value).Elem(), crdfields.Options{V1Beta1: beta, Strict: cfg.Strict})
+	shape := crdfields.Check(fields, reflect.TypeOf(value).Elem(), crdfields.Options{V1Beta1: beta, Strict: cfg.Strict, Limit: maxFindings + 1})
 	for _, warning := range shape.Warnings {
 		o.reportText(Warning, warning)
 	}
