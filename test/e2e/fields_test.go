@@ -5,6 +5,7 @@ package e2e
 import (
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -39,7 +40,7 @@ func (s space) expectField(object, path, want string) {
 func (s space) expectFailure(run, field string) {
 	s.t.Helper()
 	condition := func(name string) string { return s.must("get", run, "-o", "jsonpath={.status.conditions[0]."+name+"}") }
-	eventually(s.t, run+" to complete", func() bool { return strings.Contains(" True False ", " "+condition("status")+" ") })
+	eventually(s.t, run+" to complete", func() bool { return slices.Contains([]string{"True", "False"}, condition("status")) })
 	if status, message := condition("status"), condition("message"); status != "False" || !strings.Contains(message, field) {
 		s.t.Errorf("%s: Succeeded=%s %q, want a failure that names %s", run, status, message, field)
 	}
