@@ -98,23 +98,36 @@ func withFlags(args []string, flags ...string) []string { return slices.Concat(f
 // resultArgs name the results that the step may leave: the task's, but for those
 // that have a value, and its own.
 func resultArgs(spec *crds.TaskSpec, step crds.Step) []string {
-	var args, ofTask []string
-	own := make([]string, 0, len(step.Results))
-	for _, result := range spec.Results {
-		if result.Value == nil {
-			ofTask = append(ofTask, result.Name)
-		}
+	var args []string
+	if names := taskResultNames(spec); len(names) > 0 {
+		args = append(args, "-results", strings.Join(names, ","))
 	}
-	for _, result := range step.Results {
-		own = append(own, result.Name)
-	}
-	if len(ofTask) > 0 {
-		args = append(args, "-results", strings.Join(ofTask, ","))
-	}
-	if len(own) > 0 {
-		args = append(args, "-step_results", strings.Join(own, ","))
+	if names := stepResultNames(step); len(names) > 0 {
+		args = append(args, "-step_results", strings.Join(names, ","))
 	}
 	return args
+}
+
+// taskResultNames lists the task results that steps write directly, each once.
+func taskResultNames(spec *crds.TaskSpec) []string {
+	var names []string
+	for _, result := range spec.Results {
+		if result.Value == nil {
+			names = append(names, result.Name)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// stepResultNames lists the results of a step, each once.
+func stepResultNames(step crds.Step) []string {
+	names := make([]string, 0, len(step.Results))
+	for _, result := range step.Results {
+		names = append(names, result.Name)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 // scriptArgs passes a script in pieces, split at the given forms of reference.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -51,21 +52,15 @@ func hasResults(spec *crds.TaskSpec) bool {
 }
 
 func (b blueprint) collector(template crds.PodTemplate) corev1.Container {
-	var results []string
 	wait := make([]string, 0, len(b.spec.Steps))
 	args := []string{"results", "-steps", b.stepList()}
 	for i, step := range b.spec.Steps {
 		wait = append(wait, runDirOf(i)+"/out")
-		for _, result := range step.Results {
-			args = append(args, "-step_result", containerName(step, i)+"/"+result.Name)
+		for _, name := range stepResultNames(step) {
+			args = append(args, "-step_result", containerName(step, i)+"/"+name)
 		}
 	}
-	for _, result := range b.spec.Results {
-		if result.Value == nil {
-			results = append(results, result.Name)
-		}
-	}
-	args = append(args, "-wait_file", strings.Join(wait, ","), "-results", strings.Join(results, ","), maxSizeFlag, strconv.Itoa(b.config.maxResultSize()))
+	args = append(args, "-wait_file", strings.Join(wait, ","), "-results", strings.Join(taskResultNames(b.spec), ","), maxSizeFlag, strconv.Itoa(b.config.maxResultSize()))
 	return corev1.Container{
 		Name:            collectorName,
 		Image:           b.config.EntrypointImage,
@@ -144,6 +139,9 @@ type findings struct {
 	steps map[string]map[string]string // by container
 	large []string                     // those that were too large to be told, in words
 
+	containers []string       // of the steps, in order
+	firstStep  map[string]int // by task result: index of the first step whose message has it
+
 	unreadable []string // results that the collector could not read, and why
 
 	artifacts     *crds.Artifacts           // of the run; nil if there are none
@@ -153,15 +151,19 @@ type findings struct {
 // find reads the messages of the steps, and the log of the collector if the pod
 // has one. A line of the log that cannot be read is nobody's result.
 func findResults(pod *corev1.Pod, log []byte) findings {
-	f := findings{task: map[string]string{}, steps: map[string]map[string]string{}}
+	f := findings{task: map[string]string{}, steps: map[string]map[string]string{}, firstStep: map[string]int{}}
 	reports := map[string]report{}
-	for _, status := range stepStatuses(pod) {
+	for i, status := range stepStatuses(pod) {
+		f.containers = append(f.containers, status.Name)
 		if status.State.Terminated == nil {
 			continue
 		}
 		told := readReport(status.State.Terminated.Message)
 		reports[status.Name] = told
 		for _, result := range told.results {
+			if _, seen := f.task[result.Key]; !seen {
+				f.firstStep[result.Key] = i
+			}
 			f.task[result.Key] = result.Value
 		}
 		for _, result := range told.stepResults {
@@ -211,13 +213,17 @@ func (f findings) ofSteps(spec *crds.TaskSpec, states []crds.StepState) []crds.S
 			continue
 		}
 		states[i].Results = nil
+		types := map[string]crds.ParamType{}
 		for _, declared := range stepOf(spec, states[i].Container).Results {
-			text, ok := found[declared.Name]
+			types[declared.Name] = declared.Type
+		}
+		for _, name := range slices.Sorted(maps.Keys(types)) {
+			text, ok := found[name]
 			if !ok {
 				continue
 			}
-			value := readValue(declared.Type, text)
-			states[i].Results = append(states[i].Results, crds.TaskRunResult{Name: declared.Name, Type: value.Type, Value: value})
+			value := readValue(types[name], text)
+			states[i].Results = append(states[i].Results, crds.TaskRunResult{Name: name, Type: value.Type, Value: value})
 		}
 	}
 	return states

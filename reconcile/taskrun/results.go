@@ -1,6 +1,7 @@
 package taskrun
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -18,22 +19,42 @@ type harvest struct {
 	large   []string // results that were too large to be told
 }
 
-// gather takes the declared results of a task from what its steps have left, in
-// the order of the declarations; of two steps that leave the same one, the later
-// counts. A name that the task does not declare is nobody's result.
+// gather takes the declared results of a task from what its steps have left. If two
+// steps write the same result, the later value counts; if a name is declared twice, the
+// later declaration does. Undeclared names are ignored.
 func gather(spec *crds.TaskSpec, found findings) harvest {
-	h := harvest{missing: map[string][]string{}, large: found.large, faults: slices.Clone(found.unreadable)}
+	written := map[string]writtenResult{}
 	for _, declared := range spec.Results {
 		value, ok := found.task[declared.Name]
+		result := writtenResult{declared: declared, value: value, step: found.firstStep[declared.Name]}
 		if from, is := valueOf(spec, declared); is {
 			value, ok = found.steps[from.container][from.name]
-			value = unquoteUntyped(spec, from, value)
+			result.value = unquoteUntyped(spec, from, value)
+			result.step, result.stepResult = slices.Index(found.containers, from.container), from.name
 		}
 		if ok {
-			h.take(declared, value)
+			written[declared.Name] = result
 		}
 	}
+	h := harvest{missing: map[string][]string{}, large: found.large, faults: slices.Clone(found.unreadable)}
+	for _, result := range slices.SortedFunc(maps.Values(written), compareResults) {
+		h.take(result.declared, result.value)
+	}
 	return h
+}
+
+// A writtenResult is a task result that has a value.
+type writtenResult struct {
+	declared   crds.TaskResult
+	value      string
+	step       int    // index of the first step that reported it
+	stepResult string // name of the step result that supplies the value, if any
+}
+
+// compareResults is Tekton's order of status.results: by step, and within a step first
+// the results that it wrote directly and then those taken from its step results, by name.
+func compareResults(a, b writtenResult) int {
+	return cmp.Or(cmp.Compare(a.step, b.step), cmp.Compare(a.stepResult, b.stepResult), cmp.Compare(a.declared.Name, b.declared.Name))
 }
 
 // unquoteUntyped decodes a JSON string in a step result that declares no type.
