@@ -518,7 +518,7 @@ func TestStartupCreatesMissingSettingsAndPublishesTheVersion(t *testing.T) {
 	installAmid(t, apiserver.Config{}, existing, func(i *installed) {
 		time.Sleep(time.Minute)
 		for name, want := range map[string]string{
-			"feature-flags": `{"enable-api-fields":"stable"}`, "config-defaults": "", "pipelines-info": `{"version":"v1.2.3"}`,
+			"feature-flags": `{"enable-api-fields":"stable"}`, "config-defaults": "", "pipelines-info": `{"version":"v1.15.0-millrace.v1.2.3"}`,
 		} {
 			var got struct{ Data json.RawMessage }
 			o, found := i.server.Object("configmaps", types.NamespacedName{Namespace: "tekton-pipelines", Name: name})

@@ -16,6 +16,13 @@ import (
 // infoConfigMap is where tkn and the Dashboard read the version.
 const infoConfigMap = "pipelines-info"
 
+// tektonVersion is the release of Tekton Pipelines that Millrace is compared with.
+const tektonVersion = "v1.15.0"
+
+// infoVersion starts with Tekton's version, because `tkn hub install` compares the string
+// with a Task's tekton.dev/pipelines.minVersion.
+func infoVersion(version string) string { return tektonVersion + "-millrace." + version }
+
 // publishConfigMaps creates the settings ConfigMaps that are missing, so that users can
 // patch them, and records the version. Runs need neither, so errors are only logged.
 //
@@ -36,7 +43,7 @@ func (p *program) publishConfigMaps(ctx context.Context) {
 			log.Error(err, "Cannot create the ConfigMap; create it yourself to change a setting", "configMap", name)
 		}
 	}
-	patch, err := json.Marshal(map[string]any{"data": map[string]string{"version": p.cfg.Version}})
+	patch, err := json.Marshal(map[string]any{"data": map[string]string{"version": infoVersion(p.cfg.Version)}})
 	if err == nil {
 		_, err = client.Patch(ctx, infoConfigMap, types.MergePatchType, patch, metav1.PatchOptions{})
 	}
