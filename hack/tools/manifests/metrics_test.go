@@ -120,7 +120,7 @@ func complaints(t *testing.T, query string, metrics map[string]set) (all []strin
 
 func TestRulesAskForWhatIsExposed(t *testing.T) {
 	metrics := exposed(t)
-	for name, rule := range rules(t) {
+	for name, rule := range allRules(t) {
 		for _, each := range complaints(t, rule.Expr, metrics) {
 			t.Errorf("%s: %s", name, each)
 		}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"log/slog"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -26,6 +27,7 @@ type (
 		Interval      string
 		InputSeries   []inputSeries   `json:"input_series"`
 		AlertRuleTest []alertRuleTest `json:"alert_rule_test"`
+		PromQLTest    []any           `json:"promql_expr_test"`
 	}
 	inputSeries   struct{ Series, Values string }
 	alertRuleTest struct {
@@ -38,8 +40,16 @@ type (
 	}
 )
 
-// rules are those that are installed, by the name of the alert.
+// rules are the installed alerts, by name.
 func rules(t *testing.T) map[string]rulefmt.Rule {
+	t.Helper()
+	alerts := allRules(t)
+	maps.DeleteFunc(alerts, func(_ string, rule rulefmt.Rule) bool { return rule.Alert == "" })
+	return alerts
+}
+
+// allRules are the installed alerts and recording rules, by name.
+func allRules(t *testing.T) map[string]rulefmt.Rule {
 	t.Helper()
 	roots, err := Overlays(tree)
 	if err != nil {
@@ -60,10 +70,11 @@ func rules(t *testing.T) map[string]rulefmt.Rule {
 	found := map[string]rulefmt.Rule{}
 	for _, group := range groups.Groups {
 		for _, rule := range group.Rules {
-			if _, twice := found[rule.Alert]; twice || rule.Alert == "" {
-				t.Errorf("%q is there twice, or is no alert", rule.Alert)
+			name := rule.Alert + rule.Record
+			if _, twice := found[name]; twice {
+				t.Errorf("%q is there twice", name)
 			}
-			found[rule.Alert] = rule
+			found[name] = rule
 		}
 	}
 	return found

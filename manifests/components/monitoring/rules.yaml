@@ -269,3 +269,17 @@ spec:
         summary: '{{ $value | humanizePercentage }} of PipelineRuns failed in the last hour.'
         description: Check the reasons with kubectl get pipelineruns -A, then inspect the failed TaskRuns.
         runbook_url: docs/operating.md#millracepipelinerunsfail
+  # Tekton's names for the work queue metrics; see docs/migration.md.
+  - name: millrace-tekton-names
+    rules:
+    - {record: kn_workqueue_depth, expr: 'workqueue_depth{job="millrace"}'}
+    - {record: kn_workqueue_adds_total, expr: 'workqueue_adds_total{job="millrace"}'}
+    - {record: kn_workqueue_retries_total, expr: 'workqueue_retries_total{job="millrace"}'}
+    - {record: kn_workqueue_unfinished_work_seconds, expr: 'workqueue_unfinished_work_seconds{job="millrace"}'}
+    - {record: kn_workqueue_longest_running_processor_seconds, expr: 'workqueue_longest_running_processor_seconds{job="millrace"}'}
+    - {record: kn_workqueue_queue_duration_seconds_bucket, expr: 'workqueue_queue_duration_seconds_bucket{job="millrace"}'}
+    - {record: kn_workqueue_queue_duration_seconds_sum, expr: 'workqueue_queue_duration_seconds_sum{job="millrace"}'}
+    - {record: kn_workqueue_queue_duration_seconds_count, expr: 'workqueue_queue_duration_seconds_count{job="millrace"}'}
+    - {record: kn_workqueue_process_duration_seconds_bucket, expr: 'workqueue_work_duration_seconds_bucket{job="millrace"}'}
+    - {record: kn_workqueue_process_duration_seconds_sum, expr: 'workqueue_work_duration_seconds_sum{job="millrace"}'}
+    - {record: kn_workqueue_process_duration_seconds_count, expr: 'workqueue_work_duration_seconds_count{job="millrace"}'}

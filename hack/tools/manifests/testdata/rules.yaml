@@ -568,3 +568,15 @@ tests:
   - {series: 'tekton_pipelines_controller_pipelinerun_total{job="millrace",namespace="tekton-pipelines",pod="a",status="cancelled"}', values: '0x120'}
   alert_rule_test:
   - {eval_time: 60m, alertname: MillracePipelineRunsFail, exp_alerts: []}
+- name: Tekton's names have the values and labels of ours
+  interval: 1m
+  input_series:
+  - {series: 'workqueue_depth{job="millrace",name="taskrun"}', values: '7x5'}
+  - {series: 'workqueue_depth{job="other",name="taskrun"}', values: '9x5'}
+  - {series: 'workqueue_work_duration_seconds_bucket{job="millrace",name="pipelinerun",le="+Inf"}', values: '3x5'}
+  promql_expr_test:
+  - expr: '{__name__=~"kn_workqueue_.+"}'
+    eval_time: 3m
+    exp_samples:
+    - {labels: 'kn_workqueue_depth{job="millrace",name="taskrun"}', value: 7}
+    - {labels: 'kn_workqueue_process_duration_seconds_bucket{job="millrace",name="pipelinerun",le="+Inf"}', value: 3}
