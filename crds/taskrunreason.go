@@ -89,6 +89,8 @@ const (
 	TaskRunReasonResourceVerificationFailed TaskRunReason = "ResourceVerificationFailed"
 	// TaskRunReasonFailureIgnored: the run failed, and its Pipeline goes on regardless.
 	TaskRunReasonFailureIgnored TaskRunReason = "FailureIgnored"
+	// TaskRunReasonCouldntCreateWorkspacePVC: the API server rejected the PVC of a volumeClaimTemplate.
+	TaskRunReasonCouldntCreateWorkspacePVC TaskRunReason = "CouldntCreateWorkspacePVC"
 )
 
 // String returns the word itself.

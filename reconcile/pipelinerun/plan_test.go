@@ -63,7 +63,7 @@ func TestUnreadableRunEnds(t *testing.T) {
 	want := `the run fails: PipelineValidationFailed
   cancel TaskRun run-a, uid uid-1: TaskRun cancelled as the PipelineRun it belongs to has been cancelled.
   cancel TaskRun run-b, uid uid-2: TaskRun cancelled as the PipelineRun it belongs to has been cancelled.
-  patch status: Succeeded False PipelineValidationFailed: the PipelineRun cannot be decoded: spec.params: cannot unmarshal; correct and recreate it`
+  patch status: Succeeded False PipelineValidationFailed: [User error] the PipelineRun cannot be decoded: spec.params: cannot unmarshal; correct and recreate it`
 	if p.String() != want {
 		t.Errorf("got\n%s\nwant\n%s", p, want)
 	}

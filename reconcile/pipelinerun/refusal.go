@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"millrace/crds"
+	"millrace/reconcile/internal/shell"
 )
 
 // A refusal is why a run cannot go on, final unless a person changes something and
@@ -21,4 +22,19 @@ func refused(reason crds.PipelineRunReason, format string, args ...any) *refusal
 
 func invalid(format string, args ...any) *refusal {
 	return refused(crds.PipelineRunReasonFailedValidation, format, args...)
+}
+
+// condition returns the failure, with Tekton's prefix for the reasons that have it there.
+func (r *refusal) condition() crds.Condition {
+	switch r.reason {
+	case crds.PipelineRunReasonFailedValidation, crds.PipelineRunReasonInvalidGraph,
+		crds.PipelineRunReasonParameterMissing, crds.PipelineRunReasonParameterTypeMismatch,
+		crds.PipelineRunReasonInvalidParamValue, crds.PipelineRunReasonObjectParameterMissKeys,
+		crds.PipelineRunReasonParamArrayIndexingInvalid, crds.PipelineRunReasonInvalidMatrixParameterTypes,
+		crds.PipelineRunReasonInvalidWorkspaceBinding, crds.PipelineRunReasonRequiredWorkspaceMarkedOptional,
+		crds.PipelineRunReasonInvalidTaskRunSpec, crds.PipelineRunReasonCELEvaluationFailed:
+		return failure(r.reason, shell.UserError(r.message))
+	default:
+		return failure(r.reason, r.message)
+	}
 }

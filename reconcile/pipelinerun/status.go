@@ -118,7 +118,7 @@ func (d *decision) told(status crds.PipelineRunStatus) crds.PipelineRunStatus {
 		status.Results = results
 	}
 	if r != nil {
-		return d.ended(status, failure(r.reason, r.message))
+		return d.ended(status, r.condition())
 	}
 	return d.ended(status, d.withReuse(d.outcome(n)))
 }

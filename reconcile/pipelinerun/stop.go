@@ -174,7 +174,7 @@ func (d *decision) fail(r *refusal) Plan {
 		t.recorded = t.recorded || len(t.runs) > 0
 	}
 	status.ChildReferences = d.references(status)
-	p := d.write("the run fails: "+string(r.reason), d.ended(status, failure(r.reason, r.message)))
+	p := d.write("the run fails: "+string(r.reason), d.ended(status, r.condition()))
 	d.retry = 0 // of a refusal that does not matter any more
 	p.Actions = append(d.stopAll(cancelledByUser), p.Actions...)
 	p.Requeue = d.retry
@@ -183,7 +183,7 @@ func (d *decision) fail(r *refusal) Plan {
 
 // refuse ends a run that cannot be run.
 func (d *decision) refuse(r *refusal) Plan {
-	return d.write("the run fails: "+string(r.reason), d.ended(d.Run.Status, failure(r.reason, r.message)))
+	return d.write("the run fails: "+string(r.reason), d.ended(d.Run.Status, r.condition()))
 }
 
 // tooLarge ends a run whose status the server will not take. What it has stored so

@@ -224,7 +224,7 @@ func (r *Reconciler) createClaim(ctx context.Context, o *observation, claim *cor
 		if trouble != nil || there {
 			return false, trouble
 		}
-		o.Refused = fmt.Errorf("create PersistentVolumeClaim %q: %w", claim.Name, err)
+		o.Refused = &claimError{claim.Name, err}
 		return true, nil
 	default:
 		return false, err

@@ -11,13 +11,24 @@ import (
 	"millrace/reconcile"
 )
 
-// refuse ends a run that cannot be run.
+// refuse fails an attempt that cannot run. As in Tekton, that counts against spec.retries.
 func (d decision) refuse(r *refusal) Plan {
-	status := d.Run.Status
-	if status.StartTime == nil {
-		status.StartTime = d.startTime()
+	return d.finish(d.Run.Status, failure(r.reason, r.message), nil)
+}
+
+// refuseAfter is refuse for a run whose metadata and status are about to be written.
+func (d decision) refuseAfter(first []Action, status crds.TaskRunStatus, r *refusal) Plan {
+	if d.Run.Status.TaskSpec == nil && sizeOf(status.TaskSpec) > maxFiled {
+		status.TaskSpec = nil // so that the failure can be stored
 	}
-	return d.conclude(status, failure(r.reason, r.message))
+	p := d.finish(status, failure(r.reason, r.message), nil)
+	p.Actions = slices.Concat(first, p.Actions)
+	return p
+}
+
+// refuseWithoutRetry fails a run that another attempt cannot help, or could harm.
+func (d decision) refuseWithoutRetry(r *refusal) Plan {
+	return d.conclude(d.Run.Status, failure(r.reason, r.message))
 }
 
 // conclude ends the run with what its status says so far.
@@ -101,6 +112,9 @@ func (d decision) retry(status crds.TaskRunStatus, condition crds.Condition) Pla
 		status.Annotations = d.claimsUsed()
 	}
 	status.StartTime, status.CompletionTime, status.PodName = nil, nil, ""
+	if d.Run.Status.TaskSpec == nil && d.Pod == nil {
+		status.TaskSpec = nil // it failed validation, which a stored spec would skip
+	}
 	status.Steps, status.Sidecars, status.Results, status.Artifacts = onlyProvenance(status.Steps), nil, nil, nil
 	p := d.write("the attempt failed and another follows: "+condition.Reason, d.set(status, ongoing(crds.TaskRunReasonToBeRetried, condition.Message)))
 	p.Requeue = time.Millisecond

@@ -30,13 +30,15 @@ func (d decision) inheritedMetadata() *PatchMetadata {
 }
 
 // rejectWithMetadata fails a run whose Task was found. The run still inherits the
-// Task's metadata, so that label selectors find it.
+// Task's metadata, so that label selectors find it, and shows the Task as written.
 func (d decision) rejectWithMetadata(refused *refusal) Plan {
-	p := d.refuse(refused)
+	status := d.Run.Status
+	status.TaskSpec = taskSpec(d.Run, d.Task)
+	var first []Action
 	if metadata := d.inheritedMetadata(); metadata != nil {
-		p.Actions = append([]Action{*metadata}, p.Actions...)
+		first = append(first, *metadata)
 	}
-	return p
+	return d.refuseAfter(first, status, refused)
 }
 
 func (b blueprint) podLabels() map[string]string {

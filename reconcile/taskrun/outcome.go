@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/reconcile/internal/shell"
 )
 
 const (
@@ -127,6 +128,9 @@ func outcome(pod *corev1.Pod) crds.Condition {
 }
 
 func failure(reason crds.TaskRunReason, message string) crds.Condition {
+	if reason == crds.TaskRunReasonFailedValidation || reason == crds.TaskRunReasonInvalidParamValue {
+		message = shell.UserError(message)
+	}
 	return crds.Condition{Type: crds.ConditionSucceeded, Status: corev1.ConditionFalse, Reason: string(reason), Message: shorten(message)}
 }
 

@@ -64,11 +64,11 @@ func plan(o observation, now time.Time, c Config) Plan {
 	case run.IsDone():
 		return d.tidy()
 	case o.Unreadable != nil:
-		return d.refuse(invalid("the TaskRun cannot be read; correct and recreate it: %v", o.Unreadable))
+		return d.refuseWithoutRetry(invalid("the TaskRun cannot be read; correct and recreate it: %v", o.Unreadable))
 	case o.Unstorable != nil && o.hasBegun(run):
-		return d.refuse(&refusal{crds.TaskRunReasonResultLargerThanAllowedLimit, fmt.Sprintf("the run is too large to store with its results; make them smaller: %v", o.Unstorable)})
+		return d.refuseWithoutRetry(&refusal{crds.TaskRunReasonResultLargerThanAllowedLimit, fmt.Sprintf("the run is too large to store with its results; make them smaller: %v", o.Unstorable)})
 	case o.Unstorable != nil:
-		return d.refuse(invalid("the run is too large to store with status.taskSpec; make its task smaller: %v", o.Unstorable))
+		return d.refuseWithoutRetry(invalid("the run is too large to store with status.taskSpec; make its task smaller: %v", o.Unstorable))
 	case run.IsCancelled():
 		message := fmt.Sprintf("TaskRun %q was cancelled. %s", run.Name, run.Spec.StatusMessage)
 		return d.end(crds.TaskRunReasonCancelled, strings.TrimSpace(message))

@@ -3,6 +3,7 @@ package taskrun
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -14,12 +15,26 @@ import (
 	"millrace/reconcile/call"
 )
 
-// refusedPod plans for a pod that the server would not create. What may change
-// without the run being changed is waited for, with the reason told: quota, a
-// LimitRange, a webhook, a ServiceAccount that is not there yet, a namespace that
-// is going away. A pod that is wrong in itself ends the run.
+// rejectionGrace is how long after the start of an attempt a rejection is retried if an
+// object that is about to be created could lift it.
+const rejectionGrace = 5 * time.Second
+
+// A claimError is the API server's rejection of a workspace's PVC.
+type claimError struct {
+	name string
+	err  error
+}
+
+func (e *claimError) Error() string {
+	return fmt.Sprintf("PVC creation error for %s: %v", e.name, e.err)
+}
+func (e *claimError) Unwrap() error { return e.err }
+
+// refusedPod plans for a pod or PVC that the API server rejected. As in Tekton, the
+// attempt waits for an exhausted quota and fails for other rejections of the object.
 func (d decision) refusedPod(status crds.TaskRunStatus) Plan {
 	err := d.Refused
+	_, isClaim := errors.AsType[*claimError](err)
 	switch {
 	case isQuotaConflict(err):
 		p := d.write("the quota is being updated", d.set(status, ongoing(crds.TaskRunReasonPending, "tried to create pod, but it failed with ResourceQuotaConflictError")))
@@ -27,15 +42,49 @@ func (d decision) refusedPod(status crds.TaskRunStatus) Plan {
 		return p
 	case isQuotaExceeded(err):
 		return d.awaitQuota(status, err)
+	case isControllerDenied(err):
+		return d.retryRejected("pod", status, d.soon())
+	case mayPassSoon(err) && status.StartTime != nil && d.now.Sub(status.StartTime.Time) < rejectionGrace:
+		return d.retryRejected("pod", status, time.Second)
+	case isClaim:
+		return d.refuse(&refusal{crds.TaskRunReasonCouldntCreateWorkspacePVC, fmt.Sprintf("failed to create PVC for TaskRun %s/%s workspaces correctly: %v", d.Run.Namespace, d.Run.Name, err)})
 	case isPodSecurity(err):
 		return d.refuse(&refusal{crds.TaskRunReasonPodAdmissionFailed, err.Error()})
-	case call.MayBeLifted(err):
-		p := d.write("the pod is refused for now", d.set(status, ongoing(crds.TaskRunReasonPending, fmt.Sprintf("pod creation was rejected and will be retried: %v", err))))
-		p.Requeue = reconcile.Soonest(d.untilTimeout(status), d.soon())
-		return p
 	default:
 		return d.refuse(&refusal{crds.TaskRunReasonPodCreationFailed, creationFailed(d.Run, err)})
 	}
+}
+
+// refusedRequest plans for a ResolutionRequest that the API server rejected.
+func (d decision) refusedRequest() Plan {
+	if call.MayBeLifted(d.Refused) {
+		return d.retryRejected("ResolutionRequest", d.Run.Status, d.soon())
+	}
+	return d.refuse(unresolved("error requesting remote resource: %v", d.Refused))
+}
+
+func (d decision) retryRejected(kind string, status crds.TaskRunStatus, after time.Duration) Plan {
+	message := fmt.Sprintf("%s creation was rejected and will be retried: %v", kind, d.Refused)
+	p := d.write("the "+kind+" is refused for now", d.set(status, ongoing(crds.TaskRunReasonPending, message)))
+	p.Requeue = reconcile.Soonest(d.untilTimeout(status), after)
+	return p
+}
+
+// isControllerDenied reports whether the controller's own token or RBAC permission is at
+// fault. That affects every run, and none of them can correct it.
+func isControllerDenied(err error) bool {
+	return apierrors.IsUnauthorized(err) || apierrors.IsForbidden(err) && strings.Contains(err.Error(), "cannot create resource")
+}
+
+// mayPassSoon reports whether a rejection is for something that is not there yet: a
+// ServiceAccount, PriorityClass or RuntimeClass, the status of a new quota, or a webhook's
+// server.
+func mayPassSoon(err error) bool {
+	if !apierrors.IsForbidden(err) {
+		return call.WebhookAway(err) || apierrors.IsNotFound(err) || apierrors.IsConflict(err)
+	}
+	return slices.ContainsFunc([]string{"not found", "was found", "status unknown for quota"},
+		func(phrase string) bool { return strings.Contains(err.Error(), phrase) })
 }
 
 // awaitQuota takes the start back: a run that waits for its turn does not use up

@@ -124,7 +124,7 @@ func (d decision) pendingActions() []resolution.Outcome {
 // awaitResolver waits for lookups and creates the ResolutionRequests that they need.
 func (d decision) awaitResolver(reason crds.TaskRunReason, what string, pending ...resolution.Outcome) Plan {
 	if d.Refused != nil {
-		return d.refusedPod(d.Run.Status)
+		return d.refusedRequest()
 	}
 	p := Plan{Why: "a resolver fetches the " + what, Requeue: resolution.QuietAll(pending, d.now)}
 	if p.Requeue == 0 {

@@ -126,7 +126,7 @@ func (d decision) create(why string, first []Action, status crds.TaskRunStatus) 
 		return d.refusedPod(status)
 	}
 	if d.LostClaim != "" {
-		return d.refuse(d.claimLost())
+		return d.refuseWithoutRetry(d.claimLost())
 	}
 	if wait := d.NotBefore.Sub(d.now); wait > 0 {
 		return Plan{Why: "the pod was refused a moment ago", Requeue: reconcile.Soonest(d.untilTimeout(status), wait)}
@@ -136,11 +136,11 @@ func (d decision) create(why string, first []Action, status crds.TaskRunStatus) 
 	}
 	b := blueprint{run: d.Run, spec: status.TaskSpec, images: d.Images, credentials: d.Credentials, limitRanges: d.LimitRanges, mode: d.Mode, config: d.config}
 	if refused := b.checkSecurity(); refused != nil {
-		return d.refuse(refused)
+		return d.refuseAfter(first, status, refused)
 	}
 	sketch, refused := b.sketch()
 	if refused != nil {
-		return d.refuse(refused)
+		return d.refuseAfter(first, status, refused)
 	}
 	if images := b.lookups(sketch.steps); len(images) > 0 {
 		// The start is told first: a registry may take seconds to say nothing.
@@ -153,7 +153,7 @@ func (d decision) create(why string, first []Action, status crds.TaskRunStatus) 
 	}
 	pod, refused := b.pod(sketch)
 	if refused != nil {
-		return d.refuse(refused)
+		return d.refuseAfter(first, status, refused)
 	}
 	p := d.write(why, status)
 	p.Actions = append(first, p.Actions...)
@@ -172,7 +172,7 @@ const unseen = 10 * time.Second
 // known: what a step runs, or what a secret is for.
 func (d decision) lacking(why string, first []Action, status crds.TaskRunStatus, err error) Plan {
 	if refused := new(refusal); errors.As(err, &refused) {
-		return d.refuse(refused)
+		return d.refuseAfter(first, status, refused)
 	}
 	p := d.write(why, d.set(status, ongoing(crds.TaskRunReasonPending, err.Error())))
 	p.Actions = append(first, p.Actions...)

@@ -160,20 +160,37 @@ func limitRange(s *stage) {
 	}, metav1.CreateOptions{})
 	s.must(err)
 	s.pass(2 * time.Second) // the server's admission hears of it by a watch
-	s.refusedPod(403, "cpu", func() { s.must(ranges.Delete(s.ctx, "none", metav1.DeleteOptions{})) })
+	s.rejectedPod(403, "cpu", func() { s.must(ranges.Delete(s.ctx, "none", metav1.DeleteOptions{})) })
+}
+
+// rejectedPod checks that a lasting rejection fails a run, and that the next run succeeds
+// after lift.
+func (s *stage) rejectedPod(code int, says string, lift func()) {
+	s.t.Helper()
+	from := time.Now()
+	s.create("a", quick)
+	s.answered(from, code)
+	s.failsToCreatePod("a", says)
+	lift()
+	s.create("b", quick)
+	s.succeeds("b")
+	s.recovered()
+}
+
+func (s *stage) failsToCreatePod(name, says string) {
+	s.t.Helper()
+	s.eventually("the run to fail", func() bool { _, over := reason(s.mustGet(name)); return over })
+	run := s.mustGet(name)
+	if c := run.Succeeded(); c.Reason != "PodCreationFailed" || !strings.Contains(c.Message, says) {
+		s.fatalf("got %+v, want PodCreationFailed with %q", c, says)
+	}
 }
 
 func noServiceAccount(s *stage) {
 	s.start()
-	from := time.Now()
+	s.create("early", `serviceAccountName: builder, `+quick)
+	s.failsToCreatePod("early", "builder")
 	s.create("a", `serviceAccountName: builder, `+quick)
-	s.pass(8 * time.Second)
-	if why, over := reason(s.mustGet("a")); over || why == "" {
-		s.fatalf("a run without its ServiceAccount: ended %v, reason %q", over, why)
-	}
-	if _, rate := s.rate(from, time.Now()); rate > 3 {
-		s.fatalf("%.1f requests a second for a pod that is refused", rate)
-	}
 	_, err := s.cluster.core.ServiceAccounts(s.ns).Create(s.ctx, &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Name: "builder"}}, metav1.CreateOptions{})
 	s.must(err)
 	s.succeeds("a")

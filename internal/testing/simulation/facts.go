@@ -129,6 +129,9 @@ func (f *Facts) seeTaskRun(e apiserver.Exchange) {
 	}
 	if run := f.Runs[e.Before.GetUID()]; run != nil {
 		run.see(e, isDone[crds.TaskRun])
+		if e.After != nil && failedForRejection(apiserver.As[crds.TaskRun](e.After).Succeeded()) {
+			run.Disturbed = append(run.Disturbed, "its pod was rejected")
+		}
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"millrace/crds"
 	"millrace/internal/testing/simulation/apiserver"
 	"millrace/internal/testing/simulation/kubelet"
 	"millrace/internal/testing/simulation/turnstile"
@@ -68,8 +69,7 @@ func requestFaults() []requestFault {
 	})
 }
 
-// refusedOnce are refusals of a pod that may be taken the next time: no run is to
-// fail for them.
+// refusedOnce are rejections of a pod that is accepted the next time.
 func refusedOnce() []requestFault {
 	refusals := map[string]*apierrors.StatusError{
 		"quota exceeded": quotaExceeded(), "LimitRange": limitRange(), "another webhook's No": webhookSaysNo(),
@@ -238,4 +238,11 @@ func Kinds() []string {
 	}
 	slices.Sort(kinds)
 	return slices.Compact(kinds)
+}
+
+// failedForRejection reports whether an attempt has failed for an injected rejection of
+// its pod or PVC. An exhausted quota is not among them, because a run must wait for it.
+func failedForRejection(c crds.Condition) bool {
+	final := []string{limitRange().Error(), webhookSaysNo().Error(), webhookAway().Error(), noServiceAccount().Error(), "because it is being terminated"}
+	return strings.HasPrefix(c.Message, "failed to create ") && slices.ContainsFunc(final, func(text string) bool { return strings.Contains(c.Message, text) })
 }

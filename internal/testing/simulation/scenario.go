@@ -28,7 +28,11 @@ func Scenarios() []Workload {
 	}
 	all := make([]Workload, 0, len(refusals)+7)
 	for _, r := range refusals {
-		all = append(all, Workload{Name: "refused: " + r.kind, Lasts: 2 * time.Minute, Users: refusedFor(r.err), judge: waitsAndSaysWhy(r.says)})
+		judge := failsAndSaysWhy(r.says)
+		if r.kind == "quota" {
+			judge = waitsAndSaysWhy(r.says)
+		}
+		all = append(all, Workload{Name: "refused: " + r.kind, Lasts: 2 * time.Minute, Users: refusedFor(r.err), judge: judge})
 	}
 	return append(all,
 		Workload{Name: TheFlood, Lasts: floodBegins + 5*time.Second, Users: flood, brief: true, quick: true, judge: fairToTheSmall},
@@ -177,6 +181,20 @@ func waitsAndSaysWhy(why string) func(*Facts, report) Check {
 				c := apiserver.As[crds.TaskRun](run.Last).Succeeded()
 				if c.Reason == "" || c.Reason == string(crds.TaskRunReasonStarted) || !strings.Contains(c.Message, why) {
 					report("a minute was waited for the pod, and the run said %s: %s", c.Reason, c.Message)
+				}
+			}
+		}}
+	}
+}
+
+// failsAndSaysWhy checks that a lasting rejection of its pod fails a run within ten seconds.
+func failsAndSaysWhy(why string) func(*Facts, report) Check {
+	return func(f *Facts, report report) Check {
+		return Check{End: func() {
+			for _, run := range f.Runs {
+				c := apiserver.As[crds.TaskRun](run.Last).Succeeded()
+				if took := run.Ended.Sub(run.Created); c.Reason != string(crds.TaskRunReasonPodCreationFailed) || !strings.Contains(c.Message, why) || took > 10*time.Second {
+					report("the pod was rejected, and after %s the run reported %s: %s", took, c.Reason, c.Message)
 				}
 			}
 		}}

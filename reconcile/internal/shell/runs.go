@@ -115,6 +115,9 @@ func (s *Runs[T, R]) PatchMetadata(ctx context.Context, key types.NamespacedName
 func (s *Runs[T, R]) StatusWritten(key types.NamespacedName, before, after R, conditionsBefore crds.Conditions) {
 	s.Gate.Wrote(key, s.Cache, after.GetResourceVersion())
 	if old, had := conditionsBefore.Get(crds.ConditionSucceeded); !had || old != after.Succeeded() {
+		if !had && after.IsDone() { // tools that wait for Started also see a run that fails at once
+			s.Event(after, corev1.EventTypeNormal, "Started", "")
+		}
 		eventType, reason, message := call.Event(had, after.Succeeded())
 		s.Event(after, eventType, reason, message)
 	}

@@ -1,4 +1,4 @@
-# What an administrator may lift is waited for, with the reason told.
+# A missing ServiceAccount is waited for briefly. A denial fails the run.
 kind: TaskRun
 metadata: {name: refused}
 spec:
@@ -17,7 +17,3 @@ kind: Moment
 at: 2s
 say: a webhook says No
 refuse: {code: 400, reason: BadRequest, message: 'admission webhook "policy.example.com" denied the request: no latest tags'}
----
-kind: Moment
-at: 1h
-say: nobody has lifted it
