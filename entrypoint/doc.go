@@ -63,8 +63,8 @@
 //     declared results. What is ours to say (when it started, why it ended) it
 //     cannot say for us.
 //
-//  11. The directory of -working_dir is created before any step runs, and
-//     belongs to the step's user.
+//  11. A command runs in the container's working directory. `entrypoint mkdir`
+//     creates such directories in an init container.
 //
 //  12. The post file comes last: who sees it finds the message and the exit code
 //     complete. Where it cannot be written at all (a full disk) the termination

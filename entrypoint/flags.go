@@ -31,14 +31,12 @@ type step struct {
 
 	continueOnError  bool
 	timeout          time.Duration // 0: none
-	workingDir       string        // made if it is not there; empty: where the container starts
 	compress         bool          // the termination message, where it would not fit
 	resultsElsewhere bool          // a container of its own tells them: see collector
 	maxMessage       int           // bytes of the termination message that kubelet will keep
 	stdoutPath       string        // a second place for what the command prints
 	stderrPath       string
 	outputGrace      time.Duration // see awaitClosed
-	laterDirs        []string      // working directories of later steps
 
 	arguments   map[int]template // of command, by place
 	environment []variable
@@ -68,7 +66,6 @@ func parseStep(args []string) (step, error) {
 	s.addFlags(f)
 	f.StringVar(&s.linksDir, "links_dir", "", "`directory` to fill with links to the status of all steps")
 	f.Func("workspace", "`directory` that a result may link into; may be repeated", appendTo(&s.workspaces))
-	f.Func("make_dir", "working `directory` of a later step; may be repeated", appendTo(&s.laterDirs))
 	f.DurationVar(&s.outputGrace, "output_grace", 30*time.Second, "how long to copy the output of background processes after the command exits")
 	f.BoolVar(&s.exec, "exec", false, "replace this process with the command")
 	f.Func("wait_file", "comma-separated `files` to wait for", names(&s.waitFiles))
@@ -81,7 +78,6 @@ func parseStep(args []string) (step, error) {
 	f.Func("step_results", "comma-separated `names` of the step's results", names(&s.stepResults))
 	f.StringVar(&onError, "on_error", "stopAndFail", "continue or stopAndFail")
 	f.DurationVar(&s.timeout, "timeout", 0, "how long the command may run")
-	f.StringVar(&s.workingDir, "working_dir", "", "`directory` in which the command runs, made before if need be")
 	f.IntVar(&s.maxMessage, "max_message", maxMessage, "how many `bytes` of termination message kubelet keeps")
 	f.BoolVar(&s.compress, "compress", false, "compress the termination message where it would be too large")
 	f.BoolVar(&s.resultsElsewhere, "results_elsewhere", false, "leave results out of the termination message: a container prints them")
@@ -187,7 +183,7 @@ func appendTo(list *[]string) func(string) error {
 
 func usage(f *flag.FlagSet) string {
 	var b strings.Builder
-	b.WriteString("usage: entrypoint [flags] -entrypoint COMMAND -- [arguments]\n       entrypoint init SOURCE DESTINATION\n       entrypoint results [flags]\n")
+	b.WriteString("usage: entrypoint [flags] -entrypoint COMMAND -- [arguments]\n       entrypoint init SOURCE DESTINATION\n       entrypoint mkdir DIRECTORY...\n       entrypoint results [flags]\n")
 	f.SetOutput(&b)
 	f.PrintDefaults()
 	return strings.TrimSuffix(b.String(), "\n")

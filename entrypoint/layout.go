@@ -56,9 +56,6 @@ func (s step) announceStart() error {
 	if len(s.steps) == 0 {
 		return nil
 	}
-	if s.workingDir != "" {
-		_ = os.MkdirAll(s.workingDir, 0o755) // an earlier step may still grant access; enter retries and reports
-	}
 	err := errors.Join(makeDir(filepath.Join(s.metadataDir, "results")), s.linkSteps())
 	// Written after an error too, or the earlier steps would wait forever.
 	return errors.Join(err, writeOver(s.ownFile(startedFile), ""))

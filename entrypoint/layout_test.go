@@ -18,11 +18,12 @@ func (p *pod) isolated(flags []string, scripts ...string) []*container {
 		links := p.path("steps", strconv.Itoa(i))
 		p.must(os.Mkdir(links, 0o777))
 		p.must(os.Chmod(links, 0o777))
+		dir := p.path("workspace", names[i])
+		p.must(os.Mkdir(dir, 0o755))
 		p.sh(script, append([]string{
 			"-steps", strings.Join(names, ","), "-run_dir", p.path("run"), "-links_dir", links,
 			"-step_metadata_dir", p.path("run", strconv.Itoa(i), "status"), "-workspace", p.path("workspace"),
-			"-working_dir", p.path("workspace", names[i]),
-		}, flags...)...)
+		}, flags...)...).Dir = dir
 	}
 	return p.steps
 }

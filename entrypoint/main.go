@@ -20,6 +20,8 @@ func main() {
 		switch args[0] {
 		case "init":
 			os.Exit(runInstall(args[1:]))
+		case "mkdir":
+			os.Exit(runMkdir(args[1:]))
 		case "results":
 			os.Exit(runCollector(args[1:]))
 		case "pause": // as an affinity assistant
@@ -51,6 +53,17 @@ func runInstall(args []string) int {
 	for ; len(args) > 0; args = args[2:] {
 		if err := install(args[0], args[1]); err != nil {
 			complainf("copying the entrypoint: %v", err)
+			return exitFailed
+		}
+	}
+	return 0
+}
+
+// runMkdir creates the working directories of the steps.
+func runMkdir(dirs []string) int {
+	for _, dir := range dirs {
+		if err := os.MkdirAll(dir, 0o755); err != nil {
+			complainf("creating a working directory: %v", err)
 			return exitFailed
 		}
 	}

@@ -42,9 +42,6 @@ func (s step) run(signals <-chan os.Signal) int {
 		complainf("not starting %s: %v", s.command[0], err)
 		return s.record(notStarted(err))
 	}
-	for _, dir := range s.laterDirs {
-		_ = os.MkdirAll(dir, 0o755) // in case the later step's user lacks permission; that step reports errors
-	}
 	s.inherited, s.linked = s.inheritedResults(), s.linkedResults()
 	status := s.record(s.startOrPause(signals))
 	if s.stay && status == 0 {
@@ -98,9 +95,6 @@ func (s step) prepare() error {
 			return err
 		}
 	}
-	if err := enter(s.workingDir); err != nil {
-		return err
-	}
 	if s.scriptFile == "" {
 		return nil
 	}
@@ -110,22 +104,6 @@ func (s step) prepare() error {
 		}
 	}
 	return writeNew(s.scriptFile, s.scriptText(), 0o755)
-}
-
-// enter makes a directory and goes there. Unlike a container runtime, which makes
-// directories as root, this does so as the user of the step, who is to write there.
-// Links are followed, as by any cd: where they lead, this user might have gone anyway.
-func enter(dir string) error {
-	if dir == "" {
-		return nil
-	}
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return fmt.Errorf("making the working directory: %w", err)
-	}
-	if err := os.Chdir(dir); err != nil {
-		return fmt.Errorf("entering the working directory: %w", err)
-	}
-	return nil
 }
 
 // record writes down how the step ended, in the order in which it may be read:

@@ -2,7 +2,6 @@ package taskrun
 
 import (
 	"encoding/json"
-	"path"
 	"regexp"
 	"slices"
 	"strconv"
@@ -36,11 +35,6 @@ func (b blueprint) layoutArgs(s sketch, i int) []string {
 			args = append(args, "-workspace", escape(dir))
 		}
 	}
-	for _, later := range s.steps[1:] {
-		if dir := workingDir(later.container.WorkingDir); i == 0 && inWorkspace(dir) {
-			args = append(args, "-make_dir", dir)
-		}
-	}
 	return args
 }
 
@@ -67,9 +61,6 @@ func (b blueprint) entrypointArgs(step mergedStep, env []corev1.EnvVar, i, size 
 	}
 	if size < maxMessage {
 		args = append(args, "-max_message", strconv.Itoa(size))
-	}
-	if dir := workingDir(step.container.WorkingDir); inWorkspace(dir) {
-		args = append(args, "-working_dir", dir)
 	}
 	args = append(args, b.credentialArgs()...)
 	earlier := b.spec.Steps[:i]
@@ -268,19 +259,4 @@ func conditions(earlier []crds.Step, when crds.WhenExpressions) string {
 		panic(err) // strings only
 	}
 	return string(raw)
-}
-
-// workingDir makes a relative directory one of the workspace, as Tekton does.
-func workingDir(dir string) string {
-	if dir == "" || path.IsAbs(dir) {
-		return dir
-	}
-	return path.Join(workspaceDir, dir)
-}
-
-// inWorkspace tells the directories that Tekton has an init container make. Here
-// the entrypoint makes them: the container runtime would do it as root, so that
-// steps of other users could not write there.
-func inWorkspace(dir string) bool {
-	return strings.HasPrefix(path.Clean(dir), workspaceDir+"/")
 }

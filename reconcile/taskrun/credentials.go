@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strconv"
@@ -149,8 +148,8 @@ func (b blueprint) credentialVolumes() []corev1.Volume {
 			Secret: &corev1.SecretVolumeSource{SecretName: c.Secret},
 		}})
 	}
-	for i := range b.spec.Steps {
-		if b.needsCredentialsDir(i) {
+	if !b.config.DisableCredentials {
+		for i := range b.spec.Steps {
 			home := emptyDir(credentialVolume + strconv.Itoa(i))
 			home.EmptyDir.Medium = corev1.StorageMediumMemory
 			volumes = append(volumes, home)
@@ -159,22 +158,12 @@ func (b blueprint) credentialVolumes() []corev1.Volume {
 	return volumes
 }
 
-// needsCredentialsDir reports whether a step gets a writable $(credentials.path). Without
-// credentials the volume is added only if the step names the path, which saves a mount.
-func (b blueprint) needsCredentialsDir(step int) bool {
-	if len(b.credentials) > 0 {
-		return true
-	}
-	raw, err := json.Marshal([]any{b.spec.Steps[step], b.spec.StepTemplate, podTemplate(b.run, b.config).Env})
-	return !b.config.DisableCredentials && (err != nil || strings.Contains(string(raw), credentialsDir))
-}
-
 func (b blueprint) credentialMounts(step int) []corev1.VolumeMount {
 	var mounts []corev1.VolumeMount
 	for _, c := range b.credentials {
 		mounts = append(mounts, corev1.VolumeMount{Name: secretVolumeName(c.Secret), MountPath: credentialSecretsDir + "/" + c.Secret, ReadOnly: true})
 	}
-	if b.needsCredentialsDir(step) {
+	if !b.config.DisableCredentials {
 		mounts = append(mounts, corev1.VolumeMount{Name: credentialVolume + strconv.Itoa(step), MountPath: credentialsDir})
 	}
 	return mounts

@@ -102,7 +102,7 @@ func (b blueprint) pod(s sketch) (*corev1.Pod, *refusal) {
 		Spec:       b.podSpec(s.template),
 	}
 	native, regular := b.sidecars(s.workspaces)
-	pod.Spec.InitContainers = append(b.prepare(s.template), native...)
+	pod.Spec.InitContainers = slices.Concat(b.prepare(s.template), b.workingDirInitializer(s.steps, s.template), native)
 	for i, c := range pod.Spec.InitContainers {
 		pod.Spec.InitContainers[i].Resources = b.config.resources(c.Name, c.Resources)
 	}
@@ -278,9 +278,7 @@ func (b blueprint) containers(s sketch, size int) []corev1.Container {
 		c.Args = append(b.layoutArgs(s, i), b.entrypointArgs(step, c.Env, i, size)...)
 		c.Command = []string{entrypoint}
 		c.TerminationMessagePath = terminationLog
-		if c.WorkingDir = workingDir(c.WorkingDir); inWorkspace(c.WorkingDir) {
-			c.WorkingDir = workspaceDir // from where the entrypoint goes on
-		}
+		c.WorkingDir = workingDir(c.WorkingDir)
 		c.VolumeMounts = withMounts(c.VolumeMounts, append(b.internalMounts(i), b.credentialMounts(i)...))
 		containers = append(containers, c)
 	}

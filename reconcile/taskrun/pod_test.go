@@ -156,22 +156,48 @@ func TestPrepareIsRestrictedByItself(t *testing.T) {
 	}
 }
 
-// A directory in the workspace is for the entrypoint to make, any other for the
-// container runtime.
 func TestWorkingDir(t *testing.T) {
-	for dir, want := range map[string]struct{ container, entrypoint string }{
+	for dir, want := range map[string]struct{ container, initializer string }{
 		"":                  {"", ""},
 		"/":                 {"/", ""},
 		"/workspace":        {"/workspace", ""},
 		"/workspaces/x":     {"/workspaces/x", ""},
 		"/workspace/../etc": {"/workspace/../etc", ""},
-		"/workspace/x":      {"/workspace", "/workspace/x"},
-		"sub/dir":           {"/workspace", "/workspace/sub/dir"},
+		"/workspace/x":      {"/workspace/x", "/workspace/x"},
+		"sub/dir":           {"/workspace/sub/dir", "/workspace/sub/dir"},
 		"../etc":            {"/etc", ""},
+		"/workspace/w":      {"/workspace/w", ""},
+		"/workspace/w/repo": {"/workspace/w/repo", ""},
+		"/workspace/w2":     {"/workspace/w2", "/workspace/w2"},
 	} {
-		c := podOf(t, "taskSpec: {steps: [{image: x, script: x, workingDir: '"+dir+"'}]}").Spec.Containers[0]
-		if got := flagOf(c, "-working_dir"); c.WorkingDir != want.container || got != want.entrypoint {
-			t.Errorf("%q: container in %q, entrypoint to %q, want %+v", dir, c.WorkingDir, got, want)
+		pod := podOf(t, "workspaces: [{name: w, emptyDir: {}}]\ntaskSpec: {workspaces: [{name: w}], steps: [{image: x, script: x, workingDir: '"+dir+"'}]}")
+		created := ""
+		for _, c := range pod.Spec.InitContainers {
+			created += strings.Join(c.Args, " ")
+			if !*c.SecurityContext.RunAsNonRoot || c.SecurityContext.RunAsUser != nil {
+				t.Errorf("%q: the initializer must run as the pod's non-root user: %v", dir, c.SecurityContext)
+			}
+		}
+		if got := pod.Spec.Containers[0].WorkingDir; got != want.container || created != want.initializer {
+			t.Errorf("%q: container in %q, initializer creates %q, want %+v", dir, got, created, want)
+		}
+	}
+}
+
+func TestEveryStepHasItsOwnCredentialsDir(t *testing.T) {
+	for disabled, want := range map[bool][]string{false: {"tekton-creds-init-home-0", "tekton-creds-init-home-1"}, true: nil} {
+		c := configuredCluster(t, Config{DisableCredentials: disabled}, "taskSpec: {steps: [{image: x, script: x}, {image: x, script: x}]}")
+		c.settle(nil)
+		var got []string
+		for _, step := range c.pod().Spec.Containers {
+			for _, mount := range step.VolumeMounts {
+				if mount.MountPath == "/tekton/creds" && !mount.ReadOnly {
+					got = append(got, mount.Name)
+				}
+			}
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("disable-creds-init=%v: volumes %q, want %q", disabled, got, want)
 		}
 	}
 }
