@@ -91,6 +91,10 @@
 //     the program prints all results when the steps have ended, of any size up to
 //     -max_size, by the rules of claim 8; of larger ones it prints how large they are.
 //
+//  18. As `entrypoint sidecar`, the program runs a sidecar's command and stops it after
+//     the last step. It then exits with 0 and reports the command's exit code in the
+//     termination message.
+//
 // It does not promise that background processes outlive the command: when this
 // program ends its container ends, as it would without this program. Nor, without
 // -max_message, that a message reaches the controller whole: kubelet keeps 12 KiB

@@ -183,7 +183,7 @@ func appendTo(list *[]string) func(string) error {
 
 func usage(f *flag.FlagSet) string {
 	var b strings.Builder
-	b.WriteString("usage: entrypoint [flags] -entrypoint COMMAND -- [arguments]\n       entrypoint init SOURCE DESTINATION\n       entrypoint mkdir DIRECTORY...\n       entrypoint results [flags]\n")
+	b.WriteString("usage: entrypoint [flags] -entrypoint COMMAND -- [arguments]\n       entrypoint init SOURCE DESTINATION\n       entrypoint mkdir DIRECTORY...\n       entrypoint results [flags]\n       entrypoint sidecar [flags] -- COMMAND [arguments]\n")
 	f.SetOutput(&b)
 	f.PrintDefaults()
 	return strings.TrimSuffix(b.String(), "\n")

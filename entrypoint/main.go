@@ -22,6 +22,8 @@ func main() {
 			os.Exit(runInstall(args[1:]))
 		case "mkdir":
 			os.Exit(runMkdir(args[1:]))
+		case "sidecar":
+			os.Exit(runSupervisor(args[1:]))
 		case "results":
 			os.Exit(runCollector(args[1:]))
 		case "pause": // as an affinity assistant

@@ -61,7 +61,6 @@ func (d decision) ended(status crds.TaskRunStatus, condition crds.Condition) crd
 	if condition.Status == corev1.ConditionFalse && condition.Reason != string(crds.TaskRunReasonCreateContainerConfigError) {
 		status.Steps = endSteps(status.Steps, condition.Reason, *status.CompletionTime)
 	}
-	status.Sidecars = endSidecars(status.Sidecars, condition.Reason, *status.CompletionTime)
 	return status
 }
 

@@ -31,6 +31,8 @@ type Image struct {
 	Pinned     string
 	Entrypoint []string
 	Cmd        []string
+	// StopSignal is the image's STOPSIGNAL, or empty for SIGTERM.
+	StopSignal string
 }
 
 // imageAnswer is the outcome of one look-up.
@@ -57,13 +59,18 @@ func (s mergedStep) needsEntrypoint() bool {
 	return s.Script == "" && len(s.container.Command) == 0
 }
 
-// lookups are the images of steps without command and script that have not been
-// looked up in this reconcile, each once.
+// lookups are the images of steps and sidecars without command and script that have
+// not been looked up in this reconcile, each once.
 func (b blueprint) lookups(steps []mergedStep) []string {
 	var images []string
 	for _, step := range steps {
 		if _, known := b.images[step.container.Image]; step.needsEntrypoint() && !known {
 			images = appendOnce(images, step.container.Image)
+		}
+	}
+	for _, sidecar := range b.spec.Sidecars {
+		if _, known := b.images[sidecar.Image]; b.maySupervise(sidecar) && !known {
+			images = appendOnce(images, sidecar.Image)
 		}
 	}
 	return images

@@ -73,10 +73,11 @@ func alive(pod *corev1.Pod) bool {
 }
 
 // strangerRuns tells of a container that would keep the pod running after its
-// steps: a regular sidecar, declared or injected.
+// steps: a regular sidecar, declared or injected. A supervised sidecar stops by itself,
+// unless a failed step was killed before it could write its post file.
 func strangerRuns(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool {
-		return !isStep(s.Name) && s.State.Terminated == nil
+		return !isStep(s.Name) && s.State.Terminated == nil && (!isSupervised(pod, s.Name) || failed(pod))
 	})
 }
 

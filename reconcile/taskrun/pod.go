@@ -278,7 +278,6 @@ func (b blueprint) containers(s sketch, size int) []corev1.Container {
 		c.Args = append(b.layoutArgs(s, i), b.entrypointArgs(step, c.Env, i, size)...)
 		c.Command = []string{entrypoint}
 		c.TerminationMessagePath = terminationLog
-		c.WorkingDir = workingDir(c.WorkingDir)
 		c.VolumeMounts = withMounts(c.VolumeMounts, append(b.internalMounts(i), b.credentialMounts(i)...))
 		containers = append(containers, c)
 	}

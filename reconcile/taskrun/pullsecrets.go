@@ -2,6 +2,7 @@ package taskrun
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
@@ -45,6 +46,9 @@ func (r *Reconciler) pullSecrets(ctx context.Context, o *observation) (secrets [
 
 // entrypoint looks up an image for a run. If that fails, the error names the missing pull secrets.
 func (r *Reconciler) entrypoint(ctx context.Context, run types.UID, image string, secrets []corev1.Secret, missing []string) imageAnswer {
+	if r.parts.Images == nil {
+		return imageAnswer{Err: errors.New("image lookups are not configured: set Parts.Images")}
+	}
 	found, err := r.parts.Images.Entrypoint(context.WithValue(ctx, lookupOwnerKey{}, run), image, secrets)
 	return imageAnswer{Image: found, Err: registry.NameMissing(err, missing)}
 }

@@ -138,7 +138,7 @@ func (r *Registry) fetch(ctx context.Context, ref name.Reference, logins []authn
 	if err != nil {
 		return Image{}, v1.Hash{}, fmt.Errorf("get image configuration: %w", err)
 	}
-	found := Image{Entrypoint: config.Config.Entrypoint, Cmd: config.Config.Cmd}
+	found := Image{Entrypoint: config.Config.Entrypoint, Cmd: config.Config.Cmd, StopSignal: config.Config.StopSignal}
 	r.remember(descriptor.Digest, found)
 	return found, descriptor.Digest, nil
 }

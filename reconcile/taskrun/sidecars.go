@@ -8,13 +8,12 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
 )
 
 // A sidecar is a regular container by default: all sidecars start together, none
-// is restarted, and the controller stops the pod after the last step. A native
+// is restarted, and they are stopped after the last step (see supervised.go). A native
 // sidecar is an init container that the kubelet starts in order, restarts and
 // stops (KEP-753). See ready.go for how steps wait for both kinds.
 
@@ -35,6 +34,9 @@ func (b blueprint) sidecars(w workspaces) (native, regular []corev1.Container) {
 		c.VolumeMounts = withMounts(sidecar.VolumeMounts, w.mounts(b.spec, sidecar.Workspaces))
 		if sidecar.Script != "" {
 			b.runScript(&c, sidecar, i)
+		}
+		if b.maySupervise(sidecar) {
+			b.supervise(&c)
 		}
 		if b.config.noReadyMarker {
 			c.StartupProbe = startupProbe(sidecar)
@@ -136,6 +138,9 @@ func sidecarStates(pod *corev1.Pod) []crds.SidecarState {
 	statuses := sidecarStatuses(pod)
 	states := make([]crds.SidecarState, 0, len(statuses))
 	for _, status := range statuses {
+		if isSupervised(pod, status.Name) {
+			status.State = commandState(status.State)
+		}
 		states = append(states, crds.SidecarState{
 			ContainerState: crds.ContainerState(status.State),
 			Name:           strings.TrimPrefix(status.Name, sidecarPrefix),
@@ -146,21 +151,16 @@ func sidecarStates(pod *corev1.Pod) []crds.SidecarState {
 	return states
 }
 
-// endSidecars marks sidecars as ended with the run: those that run are stopped
-// when the steps have ended, and a run that is done is not written again to tell.
-func endSidecars(states []crds.SidecarState, reason string, at metav1.Time) []crds.SidecarState {
-	ended := slices.Clone(states)
-	for i, state := range ended {
-		if state.Terminated != nil {
-			continue
+// withStoppedSidecars updates the states of sidecars that terminated after the run completed.
+func withStoppedSidecars(states []crds.SidecarState, pod *corev1.Pod) []crds.SidecarState {
+	states = slices.Clone(states)
+	for _, current := range sidecarStates(pod) {
+		i := slices.IndexFunc(states, func(s crds.SidecarState) bool { return s.Container == current.Container })
+		if i >= 0 && states[i].Terminated == nil && current.Terminated != nil {
+			states[i] = current
 		}
-		terminated := corev1.ContainerStateTerminated{ExitCode: 1, Reason: reason, FinishedAt: at}
-		if state.Running != nil {
-			terminated = corev1.ContainerStateTerminated{Reason: "Completed", Message: "the sidecar was stopped after the steps finished", FinishedAt: at, StartedAt: state.Running.StartedAt}
-		}
-		ended[i].ContainerState = crds.ContainerState{Terminated: &terminated}
 	}
-	return ended
+	return states
 }
 
 // A native sidecar that ends badly is started again by the kubelet, which waits longer

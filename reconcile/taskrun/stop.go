@@ -82,10 +82,17 @@ func (d decision) removeUnbegun() DeletePod {
 }
 
 // tidy is all that is left to do for a run that is done: its pod may have
-// outlived it if the controller died at the wrong moment.
+// outlived it if the controller died at the wrong moment, and its sidecars terminate later.
 func (d decision) tidy() Plan {
-	if whose(d.Pod, d.Run) != ours || !alive(d.Pod) {
+	if whose(d.Pod, d.Run) != ours {
 		return Plan{Why: "the run is done"}
+	}
+	if !alive(d.Pod) {
+		status := d.Run.Status
+		if d.Unstorable == nil {
+			status.Sidecars = withStoppedSidecars(status.Sidecars, d.Pod)
+		}
+		return d.write("the run is done", status)
 	}
 	reason := crds.TaskRunReason(d.Run.Succeeded().Reason)
 	if d.mayHaveBegun(reason) {

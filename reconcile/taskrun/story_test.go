@@ -128,6 +128,7 @@ type storyImage struct {
 	Pinned     string   `json:"pinned,omitempty"`
 	Entrypoint []string `json:"entrypoint,omitempty"`
 	Cmd        []string `json:"cmd,omitempty"`
+	StopSignal string   `json:"stopSignal,omitempty"`
 	Missing    string   `json:"missing,omitempty"` // the registry says so
 	Trouble    string   `json:"trouble,omitempty"` // the registry does not answer
 }
@@ -142,7 +143,7 @@ func (c storyConfig) Entrypoint(_ context.Context, image string, _ []corev1.Secr
 	case answer.Trouble != "":
 		return Image{}, errors.New(answer.Trouble)
 	default:
-		return Image{Pinned: answer.Pinned, Entrypoint: answer.Entrypoint, Cmd: answer.Cmd}, nil
+		return Image{Pinned: answer.Pinned, Entrypoint: answer.Entrypoint, Cmd: answer.Cmd, StopSignal: answer.StopSignal}, nil
 	}
 }
 

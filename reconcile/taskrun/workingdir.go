@@ -15,14 +15,6 @@ import (
 // /workspace volume, an init container creates it as the pod's user. Anywhere else,
 // including a workspace mounted below /workspace, the container runtime creates it as root.
 
-// workingDir resolves a relative directory against /workspace.
-func workingDir(dir string) string {
-	if dir == "" || path.IsAbs(dir) {
-		return dir
-	}
-	return path.Join(workspaceDir, dir)
-}
-
 // inWorkspace reports whether dir is below /workspace.
 func inWorkspace(dir string) bool { return isBelow(dir, workspaceDir) }
 
@@ -31,7 +23,7 @@ func isBelow(dir, parent string) bool { return strings.HasPrefix(path.Clean(dir)
 // inWorkspaceVolume reports whether a step's workingDir is a subdirectory of the
 // /workspace volume that none of the step's own mounts hides.
 func inWorkspaceVolume(c corev1.Container) bool {
-	dir := path.Clean(workingDir(c.WorkingDir))
+	dir := path.Clean(c.WorkingDir)
 	return inWorkspace(dir) && !slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool {
 		at := validation.InContainer(m.MountPath)
 		return dir == at || isBelow(dir, at)
@@ -43,7 +35,7 @@ func (b blueprint) workingDirInitializer(steps []mergedStep, template crds.PodTe
 	var dirs []string
 	for _, step := range steps {
 		if inWorkspaceVolume(step.container) {
-			dirs = appendOnce(dirs, escape(path.Clean(workingDir(step.container.WorkingDir))))
+			dirs = appendOnce(dirs, escape(path.Clean(step.container.WorkingDir)))
 		}
 	}
 	if len(dirs) == 0 {

@@ -3,6 +3,7 @@ package simulation
 import (
 	"encoding/json"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -135,6 +136,22 @@ func text(v any) string {
 	return string(raw)
 }
 
+// onlySidecarsStopped recognizes the one write that a completed TaskRun may get: the
+// final state of sidecars that had not terminated.
+func onlySidecarsStopped(before, after crds.TaskRunStatus) bool {
+	if len(before.Sidecars) != len(after.Sidecars) {
+		return false
+	}
+	stopped := false
+	before.Sidecars, before.ObservedGeneration = slices.Clone(before.Sidecars), after.ObservedGeneration
+	for i, sidecar := range after.Sidecars {
+		if before.Sidecars[i].Terminated == nil && sidecar.Terminated != nil {
+			before.Sidecars[i], stopped = sidecar, true
+		}
+	}
+	return stopped && reflect.DeepEqual(before, after)
+}
+
 // completedIsOver is I5. What is made for a run that has ended is made by who knew
 // that when the request was sent; another may not have been told yet.
 func completedIsOver(_ *Facts, report report) Check {
@@ -150,7 +167,7 @@ func completedIsOver(_ *Facts, report report) Check {
 	return Check{
 		See: func(e apiserver.Exchange) {
 			before, after, ok := changes(e)
-			if ok && before.IsDone() {
+			if ok && before.IsDone() && !onlySidecarsStopped(before.Status, after.Status) {
 				report("%s had ended, and is written by %s", e.Key, e.Request)
 			}
 			if ok && after.IsDone() {

@@ -81,7 +81,7 @@ func parseStep(c corev1.Container) step {
 	f := flag.NewFlagSet("entrypoint", flag.ContinueOnError)
 	f.SetOutput(io.Discard)
 	var script, results, own, wait, command, ignored string
-	for _, name := range []string{"post_file", "termination_path", "step_metadata_dir", "results_dir", "stdout_path", "stderr_path", "script_file", "working_dir", "links_dir", "workspace", "make_dir"} {
+	for _, name := range []string{"post_file", "termination_path", "step_metadata_dir", "results_dir", "stdout_path", "stderr_path", "script_file", "links_dir", "workspace"} {
 		f.StringVar(&ignored, name, "", "")
 	}
 	stay := false

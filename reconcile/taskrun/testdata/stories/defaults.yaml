@@ -39,7 +39,7 @@ spec:
     params: [{name: arch}]
     results: [{name: r}]
     workspaces: [{name: source}, {name: maybe, optional: true}]
-    sidecars: [{name: s, image: busybox:1}]
+    sidecars: [{name: s, image: busybox:1, command: [serve]}]
     steps:
     - {name: small, image: busybox:1, script: x}
     - {name: big-build, image: busybox:1, script: x}

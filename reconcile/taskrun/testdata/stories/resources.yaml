@@ -9,7 +9,7 @@ spec:
   - {name: s, computeResources: {requests: {cpu: 50m}}}
   taskSpec:
     stepTemplate: {computeResources: {requests: {cpu: 100m, memory: 64Mi}}}
-    sidecars: [{name: s, image: busybox:1, computeResources: {requests: {memory: 32Mi}}}]
+    sidecars: [{name: s, image: busybox:1, command: [serve], computeResources: {requests: {memory: 32Mi}}}]
     steps:
     - {name: a, image: busybox:1, script: x}
     - {name: b, image: busybox:1, script: x, computeResources: {requests: {memory: 128Mi}}}

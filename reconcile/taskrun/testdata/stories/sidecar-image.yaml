@@ -1,4 +1,7 @@
 # The image of a sidecar cannot be pulled.
+kind: Config
+images: {"nowhere:1": {missing: not found}}
+---
 apiVersion: tekton.dev/v1
 kind: TaskRun
 metadata: {name: imageless-sidecar}

@@ -60,7 +60,7 @@ pod:
 ---
 kind: Moment
 at: 7s
-say: the pod has ended, and the run is not written again
+say: the pod has ended, and the final state of the sidecar is recorded
 pod:
   phase: Failed
   containerStatuses:

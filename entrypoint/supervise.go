@@ -1,0 +1,119 @@
+package main
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"syscall"
+	"time"
+)
+
+// exitStartError is what container runtimes report for a command that cannot start.
+const exitStartError = 128
+
+// A supervisor runs a sidecar's command and stops it after the last step. It then exits
+// with 0, so that the pod can succeed, and reports the command's exit code in the
+// termination message. A command that exits earlier gives the container its own code.
+type supervisor struct {
+	lastPostFile    string
+	terminationPath string
+	stopSignal      int
+	grace           time.Duration
+	command         []string
+}
+
+func parseSupervisor(args []string) (supervisor, error) {
+	var s supervisor
+	f := flag.NewFlagSet("sidecar", flag.ContinueOnError)
+	f.SetOutput(io.Discard)
+	f.StringVar(&s.lastPostFile, "stop_file", "", "stop the command when this `file` exists, with or without .err")
+	f.StringVar(&s.terminationPath, "termination_path", "/dev/termination-log", "`file` for the termination message")
+	f.IntVar(&s.stopSignal, "stop_signal", int(syscall.SIGTERM), "`number` of the signal that stops the command")
+	f.DurationVar(&s.grace, "grace", 30*time.Second, "how long to wait before killing the command")
+	if err := f.Parse(args); err != nil {
+		return s, err
+	}
+	if s.command = f.Args(); len(s.command) == 0 || s.lastPostFile == "" {
+		return s, errors.New("usage: entrypoint sidecar -stop_file FILE [flags] -- COMMAND [arguments]")
+	}
+	return s, nil
+}
+
+func runSupervisor(args []string) int {
+	signals := listen()
+	s, err := parseSupervisor(args)
+	if err != nil {
+		complainf("%v", err)
+		return exitUsage
+	}
+	pid, err := s.start()
+	if err != nil {
+		complainf("not starting %s: %v", s.command[0], err)
+		return exitStartError
+	}
+	code, stopped := s.wait(pid, signals)
+	if !stopped {
+		return code
+	}
+	if err := s.report(code); err != nil {
+		complainf("reporting the sidecar's exit code: %v", err)
+		return code
+	}
+	return 0
+}
+
+// start keeps the command in this process group, so that it can use the container's terminal.
+func (s supervisor) start() (int, error) {
+	path, err := lookPath(s.command[0], os.Getenv("PATH"))
+	if err != nil {
+		return 0, err
+	}
+	pid, err := syscall.ForkExec(path, s.command, &syscall.ProcAttr{Env: os.Environ(), Files: []uintptr{0, 1, 2}})
+	if err != nil {
+		return 0, explain(path, err)
+	}
+	return pid, nil
+}
+
+// wait forwards signals until the command exits. stopped is true if the steps finished first.
+func (s supervisor) wait(pid int, signals <-chan os.Signal) (code int, stopped bool) {
+	exited := make(chan syscall.WaitStatus, 1)
+	go func() { exited <- reap(pid) }()
+	finished := make(chan error, 1)
+	go func() {
+		steps := collector{waitFiles: []string{s.lastPostFile}}
+		finished <- await(steps.waitFiles, steps.ended, nil)
+	}()
+	var overdue <-chan time.Time
+	for {
+		// Kill fails only if the command has exited, which the next iteration sees.
+		select {
+		case sig := <-signals:
+			_ = syscall.Kill(pid, number(sig))
+		case err := <-finished:
+			if err != nil {
+				complainf("stopping the sidecar, because waiting for the steps failed: %v", err)
+			}
+			stopped, overdue = err == nil, time.After(s.grace)
+			_ = syscall.Kill(pid, syscall.Signal(s.stopSignal))
+		case <-overdue:
+			_ = syscall.Kill(pid, syscall.SIGKILL)
+		case status := <-exited:
+			if status.Signaled() {
+				return exitSignalled + int(status.Signal()), stopped
+			}
+			return status.ExitStatus(), stopped
+		}
+	}
+}
+
+// report puts the exit code in front of the command's own termination message. The
+// controller parses that line.
+func (s supervisor) report(code int) error {
+	line := fmt.Sprintf("stopped after the steps with exit code %d\n", code)
+	own, _ := readRegular(s.terminationPath, maxObject)                         // most commands write none
+	own = own[max(0, len(own)+len(line)-maxMessage):]                           // the kubelet keeps only the end of a longer file
+	return os.WriteFile(s.terminationPath, append([]byte(line), own...), 0o666) //nolint:gosec // the kubelet created the file with this mode
+}
