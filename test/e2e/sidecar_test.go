@@ -1,0 +1,31 @@
+//go:build e2e
+
+package e2e
+
+import "testing"
+
+func TestStoppedSidecarKeepsItsLogAndExitCode(t *testing.T) {
+	s := newSpace(t)
+	s.create(`
+apiVersion: tekton.dev/v1
+kind: TaskRun
+metadata: {name: run}
+spec:
+  taskSpec:
+    sidecars:
+    - name: db
+      image: busybox
+      args: [sh, -c, 'trap "echo down; exit 3" TERM; echo up; touch /tmp/up; sleep 600 & wait']
+      readinessProbe: {exec: {command: [test, -e, /tmp/up]}, periodSeconds: 1, timeoutSeconds: 10}
+    steps: [{name: a, image: busybox, script: "true"}]`)
+	pod := s.untilReason("run", "Succeeded").Status.PodName
+	eventually(t, "the sidecar's exit code in the status", func() bool {
+		return s.must("get", "taskrun", "run", "-o", "jsonpath={.status.sidecars[0].terminated.exitCode}") == "3"
+	})
+	eventually(t, "the pod to succeed", func() bool {
+		return s.must("get", "pod", pod, "-o", "jsonpath={.status.phase}") == "Succeeded"
+	})
+	if got := s.must("logs", pod, "-c", "sidecar-db"); got != "up\ndown" {
+		t.Errorf("sidecar log: %q", got)
+	}
+}
