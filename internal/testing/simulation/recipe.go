@@ -115,7 +115,7 @@ func stepResults(draw draw) (crds.TaskRunSpec, Expect) {
 	spec := embedded(look, stepOf("tell", "result=said=$(steps.look.results.colour)", "--token=$(steps.look.results.token)"))
 	from := crds.NewString("$(steps.look.results.colour)")
 	spec.TaskSpec.Results = []crds.TaskResult{{Name: "said"}, {Name: "seen", Value: &from}}
-	return spec, Expect{Reason: succeeded, Work: work, Results: "said=green,seen=green"}
+	return spec, Expect{Reason: succeeded, Work: work, Results: "seen=green,said=green"}
 }
 
 // fromAction runs the StepAction "greet" of the namespace.
