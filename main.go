@@ -172,6 +172,7 @@ func (a *app) watchPods() {
 	a.pods.Handlers = []func(indexer.Change){
 		handler.When(deleted, a.recordDeletedPod),
 		handler.When(a.Leading, handler.EnqueueOwner("pods", tektonKind(crds.KindTaskRun), a.taskRunController.queue, deleted, podCompleted(phase))),
+		handler.When(a.Leading, a.groups.WatchPods(a.pods.Indexer, a.API.Core, taskrun.PodSelector)),
 		handler.When(predicate.And(a.Leading, podLeftPending(phase)), a.Metrics.PodLatency(a.RunMetrics(a.activeTaskRuns))),
 	}
 }

@@ -60,3 +60,31 @@ spec: {taskSpec: {steps: [{image: busybox, script: "true"}]}}`, name, group, pol
 	s.untilPipelineRun("second", "Cancelled")
 	s.wantField("pipelinerun/second", ".status.childReferences", "")
 }
+
+// The step ignores SIGTERM, so it runs for the pod's grace period after the cancellation.
+func TestCancelledRunKeepsItsSlotWhileAStepRuns(t *testing.T) {
+	t.Parallel()
+	s := newSpace(t)
+	s.create(`
+apiVersion: tekton.dev/v1
+kind: PipelineRun
+metadata: {name: writer, annotations: {millrace.dev/concurrency-group: g}}
+spec:
+  pipelineSpec:
+    tasks:
+    - {name: t, taskSpec: {steps: [{name: s, image: busybox, script: "trap '' TERM; echo testing; while true; do sleep 1; done"}]}}`)
+	s.untilMade("writer-t")
+	s.until("writer-t", "running its step", firstStepRuns)
+	s.create(`
+apiVersion: tekton.dev/v1
+kind: TaskRun
+metadata: {name: next, annotations: {millrace.dev/concurrency-group: g}}
+spec: {taskSpec: {steps: [{image: busybox, script: "true"}]}}`)
+	s.untilReason("next", "Queued")
+	s.must("patch", "pipelinerun", "writer", "--type=merge", "-p", `{"spec":{"status":"Cancelled"}}`)
+	s.untilPipelineRun("writer", "Cancelled")
+	s.untilReason("next", "Succeeded")
+	if running := s.must("get", "pods", "-l", "tekton.dev/pipelineRun=writer", "-o", "jsonpath={.items[*].status.containerStatuses[*].state.running}"); running != "" {
+		t.Errorf("the next run completed while a step of the cancelled run was running: %s", running)
+	}
+}

@@ -1,8 +1,10 @@
 // Package concurrency limits how many runs of a group execute at once.
 //
 // A valid run joins its group by writing a label and a ticket to its own metadata. It
-// holds a slot from its start until it completes or is deleted. The queue is an index of
-// the run caches, so it survives a restart, and nothing is written when it advances.
+// holds a slot from its start until it completes or is deleted. The slot then stays taken
+// while a child run is unfinished or a pod may run a step; these inherit a label that
+// names the slot. The queue is an index of the caches, so it survives a restart, and
+// nothing is written when it advances.
 //
 // Caches lag, which could admit too many runs in two ways:
 //

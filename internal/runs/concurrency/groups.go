@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -22,7 +23,7 @@ const (
 	// joinGrace is how long a run waits for older runs to be reconciled for the first time.
 	// Workers take keys in any order, and a run of another controller never is.
 	joinGrace = 3 * time.Second
-	// maxSynced bounds the memory for groups that are empty again. Forgetting one costs two lists.
+	// maxSynced bounds the memory for groups that are empty again. Forgetting one costs three lists.
 	maxSynced = 4096
 )
 
@@ -30,7 +31,10 @@ var errCacheBehind = errors.New("the cache is behind the API server")
 
 // Groups admits the runs of all groups. Its zero value is ready for [Groups.Watch].
 type Groups struct {
-	sources []*source
+	sources     []*source
+	occupants   []*occupants
+	pods        *resource
+	podSelector string
 
 	mu      sync.Mutex // taken before the locks of the indexers and queues
 	members map[groupKey]map[types.UID]*member
@@ -50,19 +54,38 @@ type Metrics func(resource string, queued func() int) (waited func(time.Duration
 // facets of the Succeeded condition's status and reason. Call it before any other method.
 func (g *Groups) Watch(cache *indexer.Indexer, api rest.Interface, enqueue func(types.NamespacedName), metrics Metrics) func(indexer.Change) {
 	s := &source{
-		cache: cache, api: api, enqueue: enqueue,
+		resource: resource{cache, api}, enqueue: enqueue,
 		status: wire.NewFacet("status.conditions[type=Succeeded].status"), reason: wire.NewFacet("status.conditions[type=Succeeded].reason"),
 	}
 	s.index = indexer.AddIndex(cache, "concurrency", s.indexKeys)
 	s.waited = metrics(cache.Name(), func() int { return s.index.Len(groupKey{}) })
 	g.sources = append(g.sources, s)
 	g.members, g.synced = map[groupKey]map[types.UID]*member{}, map[groupKey]bool{}
-	return func(c indexer.Change) { g.handle(s, c) }
+	children := g.addOccupants(cache, func(run *wire.Object) bool { return !s.completed(run) && !run.Deleting() })
+	return func(c indexer.Change) {
+		g.handle(s, c)
+		g.handleOccupant(children, c)
+	}
+}
+
+// lostLabel returns the group of a run whose label a change has removed or replaced.
+func lostLabel(c indexer.Change) (group groupKey, lost bool) {
+	if c.Old == nil || c.New == nil {
+		return group, false
+	}
+	was, _ := c.Old.Label(Label)
+	if is, _ := c.New.Label(Label); was == "" || is == was {
+		return group, false
+	}
+	return groupKey{strings.Clone(c.Key.Namespace), strings.Clone(was)}, true
 }
 
 // handle enqueues the head of a queue when a member leaves or its spec changes.
 func (g *Groups) handle(s *source, c indexer.Change) {
 	was, ok := s.groupOf(c.Old)
+	if !ok {
+		was, ok = lostLabel(c) // which frees the slot of a completed run, too
+	}
 	if !ok {
 		return
 	}
@@ -146,6 +169,13 @@ func (g *Groups) decide(group groupKey, run metav1.Object) (d decision) {
 		return d
 	}
 	ahead, limit := q.position(m)
+	if ahead < limit { // a full group needs no scan of its pods
+		for holder, own := range g.lingeringLocked(group) {
+			if holder != m.UID {
+				ahead, limit = ahead+1, min(limit, own)
+			}
+		}
+	}
 	by, superseded := q.superseded()
 	age := time.Since(m.firstSeen)
 	d.wait = &Wait{}
@@ -187,8 +217,13 @@ func (g *Groups) oldestNewRun(namespace string) (version string) {
 
 func (g *Groups) sync(ctx context.Context, group groupKey) error {
 	for _, s := range g.sources {
-		if err := s.catchUp(ctx, group); err != nil {
+		if err := s.catchUp(ctx, group.namespace, Label+"="+group.label); err != nil {
 			return fmt.Errorf("list the %s of the concurrency group: %w", s.cache.Name(), err)
+		}
+	}
+	if g.pods != nil {
+		if err := g.pods.catchUp(ctx, group.namespace, g.podSelector+","+slotPrefix+group.label); err != nil {
+			return fmt.Errorf("list the pods of the concurrency group: %w", err)
 		}
 	}
 	g.mu.Lock()

@@ -31,6 +31,9 @@ type rig struct {
 	Groups
 	t                   *testing.T
 	cache               *indexer.Indexer
+	podCache            *indexer.Indexer
+	podHandler          func(indexer.Change)
+	listedPods          []*corev1.Pod
 	handler             func(indexer.Change)
 	version             int
 	runs                map[string]*crds.TaskRun
@@ -55,13 +58,19 @@ func withRig(t *testing.T, test func(*rig)) {
 			if request.Method == http.MethodPatch {
 				r.cancelled = append(r.cancelled, path.Base(request.URL.Path))
 			}
-			return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(bytes.NewReader(must(json.Marshal(map[string]any{"items": r.listed}))))}, nil
+			var items any = r.listed
+			if path.Base(request.URL.Path) == "pods" {
+				items = r.listedPods
+			}
+			return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(bytes.NewReader(must(json.Marshal(map[string]any{"items": items}))))}, nil
 		})}
 		r.handler = r.Watch(r.cache, api, func(key types.NamespacedName) { r.enqueued = append(r.enqueued, key.Name) },
 			func(_ string, queued func() int) func(time.Duration) {
 				r.queued = queued
 				return func(d time.Duration) { r.waits = append(r.waits, d) }
 			})
+		r.podCache = indexer.New("pods")
+		r.podHandler = r.WatchPods(r.podCache, api, "tekton.dev/taskRun")
 		test(r)
 	})
 }

@@ -18,7 +18,7 @@ type member struct {
 	version string
 	created time.Time
 
-	started   bool
+	started   bool // and not being deleted
 	admitted  bool // by this process
 	withdrawn bool // has a spec.status or is being deleted, so it will not start
 	cancelled bool

@@ -21,14 +21,25 @@ import (
 // namespace, which may yet join a group. The zero value stands for all queued runs.
 type groupKey struct{ namespace, label string }
 
-// A source is the cache and the API resource of one kind of run.
+// A resource is the cache and the API client of one kind of object.
+type resource struct {
+	cache *indexer.Indexer // named after the resource
+	api   rest.Interface
+}
+
+// A source is the resource of one kind of run.
 type source struct {
-	cache          *indexer.Indexer // named after the resource
+	resource
+
 	index          *indexer.Index[groupKey]
 	status, reason wire.Facet
-	api            rest.Interface
 	enqueue        func(types.NamespacedName)
 	waited         func(time.Duration)
+}
+
+func (s *source) completed(run *wire.Object) bool {
+	status, _ := run.Facet(s.status)
+	return status == "True" || status == "False"
 }
 
 // groupOf returns the group of an unfinished run.
@@ -37,7 +48,7 @@ func (s *source) groupOf(run *wire.Object) (key groupKey, ok bool) {
 		return key, false
 	}
 	label, _ := run.Label(Label)
-	if status, _ := run.Facet(s.status); label == "" || status == "True" || status == "False" {
+	if label == "" || s.completed(run) {
 		return key, false
 	}
 	return groupKey{strings.Clone(run.Key().Namespace), strings.Clone(label)}, true
@@ -82,16 +93,16 @@ func (s *source) refresh(m *member, cached indexer.Glance) bool {
 	}
 	m.ticket, m.source, m.version, m.created = t, s, run.ResourceVersion, run.CreationTimestamp.Time
 	m.key = types.NamespacedName{Namespace: run.Namespace, Name: run.Name}
-	m.started = run.Status.TaskSpec != nil || run.Status.PipelineSpec != nil
+	m.started = (run.Status.TaskSpec != nil || run.Status.PipelineSpec != nil) && run.DeletionTimestamp == nil
 	m.withdrawn = run.Spec.Status != "" || run.DeletionTimestamp != nil
 	m.cancelled = strings.Contains(run.Spec.Status, "Cancelled") || run.DeletionTimestamp != nil
 	m.admitted = m.admitted && !m.withdrawn // a start that is still in flight will conflict
 	return true
 }
 
-// catchUp waits until the cache has every run of the group that the API server has.
-func (s *source) catchUp(ctx context.Context, group groupKey) error {
-	raw, err := call.Body(s.api.Get().MaxRetries(0).Namespace(group.namespace).Resource(s.cache.Name()).Param("labelSelector", Label+"="+group.label).
+// catchUp waits until the cache has every selected object that the API server has.
+func (s *resource) catchUp(ctx context.Context, namespace, selector string) error {
+	raw, err := call.Body(s.api.Get().MaxRetries(0).Namespace(namespace).Resource(s.cache.Name()).Param("labelSelector", selector).
 		SetHeader("Accept", "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json").Do(ctx))
 	if err != nil {
 		return err
@@ -105,7 +116,7 @@ func (s *source) catchUp(ctx context.Context, group groupKey) error {
 	for _, run := range list.Items {
 		err := s.cache.WaitFor(ctx, run.ResourceVersion)
 		// WaitFor does not wait for a quarantined object.
-		_, version, ok := s.cache.Known(types.NamespacedName{Namespace: group.namespace, Name: run.Name})
+		_, version, ok := s.cache.Known(types.NamespacedName{Namespace: namespace, Name: run.Name})
 		if err != nil || !ok || compareVersions(version, run.ResourceVersion) < 0 {
 			return errCacheBehind
 		}

@@ -24,6 +24,10 @@ const (
 	// Label holds a hash of the group's name.
 	Label = "millrace.dev/queue"
 
+	// slotPrefix, followed by the value of Label, is a label that holds the UID of a member.
+	// The member's child runs and pods inherit it.
+	slotPrefix = "slot.millrace.dev/"
+
 	annotationTicket  = "millrace.dev/queue-ticket"
 	annotationParents = "millrace.dev/parent-queues" // the Label values of a child's ancestors
 )
@@ -79,7 +83,8 @@ func Join(kind string, run metav1.Object, vars func() variables.Set, now time.Ti
 		UID: run.GetUID(), Group: group, Limit: cmp.Or(limit, 1), Cancel: own[crds.AnnotationConcurrencyPolicy] == crds.ConcurrencyCancel,
 		Joined: now.UTC(), Version: run.GetResourceVersion(),
 	})
-	return map[string]string{Label: labelOf(group)}, map[string]string{annotationTicket: string(raw)}, err
+	labels = map[string]string{Label: labelOf(group), slotPrefix + labelOf(group): string(run.GetUID())}
+	return labels, map[string]string{annotationTicket: string(raw)}, err
 }
 
 // expand rejects an unknown variable, which would put unrelated runs into one group.
@@ -114,6 +119,11 @@ func Inherit(labels, annotations map[string]string, parent metav1.Object) {
 	if Joined(parent) {
 		held = append(held, parent.GetLabels()[Label])
 	}
+	for _, label := range held {
+		if holder := parent.GetLabels()[slotPrefix+label]; holder != "" {
+			labels[slotPrefix+label] = holder
+		}
+	}
 	if len(held) > 0 {
 		annotations[annotationParents] = strings.Join(held, " ")
 	}
@@ -121,7 +131,7 @@ func Inherit(labels, annotations map[string]string, parent metav1.Object) {
 
 // Strip removes the metadata that this package writes.
 func Strip(labels, annotations map[string]string) {
-	delete(labels, Label)
+	maps.DeleteFunc(labels, func(name, _ string) bool { return name == Label || strings.HasPrefix(name, slotPrefix) })
 	delete(annotations, annotationTicket)
 	delete(annotations, annotationParents)
 }

@@ -3,8 +3,10 @@ package simulation
 import (
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -36,6 +38,7 @@ func asGroupRun(resource string, o *apiserver.Object) groupRun {
 		run := apiserver.As[crds.PipelineRun](o)
 		r.running, r.waiting = run.Status.PipelineSpec != nil && !run.IsDone(), run.Succeeded().Reason == crds.ReasonQueued && run.Spec.Status == ""
 	}
+	r.running = r.running && o.GetDeletionTimestamp() == nil
 	return r
 }
 
@@ -55,15 +58,49 @@ func (f *Facts) groupRuns() (all []groupRun) {
 	return all
 }
 
+// stepOwner returns the run of a group for which the pod is running a step, if any.
+func (f *Facts) stepOwner(resource string, o *apiserver.Object) groupRun {
+	if o == nil || resource != "pods" {
+		return groupRun{}
+	}
+	pod, owner := apiserver.As[corev1.Pod](o), metav1.GetControllerOf(o)
+	runsStep := slices.ContainsFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool {
+		return strings.HasPrefix(s.Name, "step-") && s.State.Running != nil
+	})
+	if !runsStep || stepsEnded(pod) || len(pod.Labels) == 0 || owner == nil || f.Runs[owner.UID] == nil {
+		return groupRun{}
+	}
+	resource, run := "taskruns", f.Runs[owner.UID].Last
+	for parent := f.parent(run); parent != nil; parent = f.parent(run) {
+		resource, run = "pipelineruns", parent.Last
+	}
+	return asGroupRun(resource, run)
+}
+
 // withinLimit is I17.
 func withinLimit(f *Facts, report report) Check {
+	pods := map[types.NamespacedName]*apiserver.Object{}
 	return Check{See: func(e apiserver.Exchange) {
+		if e.Resource == "pods" && e.Committed() {
+			pods[e.Key] = e.After
+		}
 		run := asGroupRun(e.Resource, e.After)
 		if !e.Committed() || !run.running || asGroupRun(e.Resource, e.Before).running {
 			return
 		}
 		limit, _ := strconv.Atoi(run.GetAnnotations()[crds.AnnotationConcurrencyLimit])
-		if running := slices.DeleteFunc(f.groupRuns(), func(r groupRun) bool { return r.group != run.group || !r.running }); len(running) > limit {
+		running := map[types.UID]bool{}
+		for _, r := range f.groupRuns() {
+			if r.group == run.group && r.running {
+				running[r.GetUID()] = true
+			}
+		}
+		for _, pod := range pods {
+			if r := f.stepOwner("pods", pod); r.group == run.group && len(r.GetLabels()) > 0 {
+				running[r.GetUID()] = true
+			}
+		}
+		if len(running) > limit {
 			report("%s is run %d of group %s, whose limit is %d", e.Key, len(running), run.group, limit)
 		}
 	}}
@@ -76,6 +113,10 @@ func noStarvation(f *Facts, report report) Check {
 		See: func(e apiserver.Exchange) {
 			switch was, is := asGroupRun(e.Resource, e.Before), asGroupRun(e.Resource, e.After); {
 			case !e.Committed():
+			case e.Resource == "pods":
+				if r := f.stepOwner(e.Resource, e.Before); r.group != "" && f.stepOwner(e.Resource, e.After).group == "" {
+					freed[r.group] = e.At
+				}
 			case was.running && !is.running:
 				freed[was.group] = e.At
 			case was.waiting && is.running && !f.Calm.IsZero() && e.At.Sub(f.Calm) > healing && e.At.Sub(freed[is.group]) > 10*time.Second:

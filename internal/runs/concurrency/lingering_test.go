@@ -1,0 +1,148 @@
+package concurrency
+
+import (
+	"encoding/json"
+	"maps"
+	"slices"
+	"strconv"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+	"millrace/fifo"
+	"millrace/indexer"
+	"millrace/wire"
+)
+
+func ownedBy(run *crds.TaskRun, kind, name string) metav1.ObjectMeta {
+	return metav1.ObjectMeta{
+		Namespace: "ns", Name: name, UID: types.UID(name), Labels: map[string]string{}, Annotations: map[string]string{},
+		OwnerReferences: []metav1.OwnerReference{{Kind: kind, Name: run.Name, UID: run.UID, Controller: new(true)}},
+	}
+}
+
+// child creates a child as a PipelineRun would. The package treats both kinds alike.
+func (r *rig) child(parent, name string) {
+	run := &crds.TaskRun{ObjectMeta: ownedBy(r.runs[parent], crds.KindPipelineRun, name)}
+	Inherit(run.Labels, run.Annotations, r.runs[parent])
+	r.store(run)
+}
+
+// pod creates a running pod with one step and a sidecar.
+func (r *rig) pod(run string) *corev1.Pod {
+	pod := &corev1.Pod{ObjectMeta: ownedBy(r.runs[run], crds.KindTaskRun, run+"-pod")}
+	pod.Labels = maps.Clone(r.runs[run].Labels)
+	pod.Spec.Containers = []corev1.Container{{Name: "step-s"}, {Name: "sidecar-s"}}
+	pod.Status.Phase = corev1.PodRunning
+	r.apply(r.podCache, r.podHandler, fifo.Updated, pod)
+	return pod
+}
+
+func (r *rig) apply(cache *indexer.Indexer, handler func(indexer.Change), event fifo.DeltaType, object metav1.Object) {
+	r.version++
+	object.SetResourceVersion(strconv.Itoa(r.version))
+	o := must(wire.Scan(wire.JSON, must(json.Marshal(object)))).Own()
+	for _, change := range cache.Apply(fifo.Entry{Key: o.Key(), Deltas: []fifo.Delta{{Type: event, Object: o, UID: o.UID()}}}) {
+		handler(change)
+	}
+}
+
+// admitsAfter checks that a run waits until free is called, and is then enqueued and admitted.
+func (r *rig) admitsAfter(name string, free func()) {
+	r.t.Helper()
+	r.admit(name, "")
+	r.enqueued = nil
+	free()
+	if !slices.Contains(r.enqueued, name) {
+		r.t.Errorf("enqueued %v, want %s", r.enqueued, name)
+	}
+	r.admit(name, name)
+}
+
+func TestSlotIsTakenUntilThePodStops(t *testing.T) {
+	for name, stop := range map[string]func(*rig, *corev1.Pod){
+		"pod is gone": func(r *rig, pod *corev1.Pod) { r.apply(r.podCache, r.podHandler, fifo.Deleted, pod) },
+		"pod has failed": func(r *rig, pod *corev1.Pod) {
+			pod.Status.Phase = corev1.PodFailed
+			r.apply(r.podCache, r.podHandler, fifo.Updated, pod)
+		},
+		"only a sidecar runs": func(r *rig, pod *corev1.Pod) {
+			pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "step-s", State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}}}}
+			r.apply(r.podCache, r.podHandler, fifo.Updated, pod)
+		},
+		"run loses its label": func(r *rig, _ *corev1.Pod) {
+			delete(r.runs["a"].Labels, Label)
+			r.store(r.runs["a"])
+		},
+	} {
+		for _, policy := range []string{crds.ConcurrencyQueue, crds.ConcurrencyCancel} {
+			t.Run(name+"/"+policy, func(t *testing.T) {
+				withRig(t, func(r *rig) {
+					r.create("a", "1", policy)
+					r.admit("a", "a")
+					pod := r.pod("a")
+					pod.DeletionTimestamp = new(metav1.Now())
+					r.apply(r.podCache, r.podHandler, fifo.Updated, pod)
+					r.set("a", corev1.ConditionFalse, "TaskRunCancelled")
+					r.create("b", "5", policy) // the limit of a still applies
+					r.admitsAfter("b", func() { stop(r, pod) })
+				})
+			})
+		}
+	}
+}
+
+func TestDescendantsOccupyOneSlot(t *testing.T) {
+	withRig(t, func(r *rig) {
+		r.create("abc", "2", crds.ConcurrencyQueue)
+		r.admit("a", "a")
+		r.child("a", "nested")
+		r.child("nested", "x")
+		r.child("nested", "y")
+		pod := r.pod("x")
+		for _, name := range []string{"a", "nested", "x"} {
+			r.set(name, corev1.ConditionFalse, "Cancelled")
+		}
+		r.admit("bc", "b")
+		r.apply(r.podCache, r.podHandler, fifo.Deleted, pod)
+		r.admitsAfter("c", func() { r.set("y", corev1.ConditionFalse, "Cancelled") }) // y could create a pod
+	})
+}
+
+func TestDeletedRunKeepsItsSlotUntilThePodStops(t *testing.T) {
+	for _, event := range []fifo.DeltaType{fifo.Deleted, fifo.Updated} { // without and with a finalizer
+		withRig(t, func(r *rig) {
+			r.create("ab", "1", crds.ConcurrencyQueue)
+			r.admit("ab", "a")
+			pod := r.pod("a")
+			r.runs["a"].Status.TaskSpec, r.runs["a"].DeletionTimestamp = &crds.TaskSpec{}, new(metav1.Now())
+			r.apply(r.cache, r.handler, event, r.runs["a"])
+			r.admitsAfter("b", func() { r.apply(r.podCache, r.podHandler, fifo.Deleted, pod) })
+		})
+	}
+}
+
+func TestCopyOfAChildOccupiesNoSlot(t *testing.T) {
+	withRig(t, func(r *rig) {
+		r.create("ab", "1", crds.ConcurrencyQueue)
+		r.admit("ab", "a")
+		r.child("a", "copy")
+		r.runs["copy"].OwnerReferences = nil
+		r.set("copy", corev1.ConditionUnknown, "Running")
+		r.pod("copy")
+		r.admitsAfter("b", func() { r.set("a", corev1.ConditionTrue, "Succeeded") })
+	})
+}
+
+func TestNothingIsAdmittedFromAStalePodCache(t *testing.T) {
+	withRig(t, func(r *rig) {
+		r.create("a", "1", crds.ConcurrencyQueue)
+		r.listedPods = []*corev1.Pod{{ObjectMeta: metav1.ObjectMeta{Name: "uncached", ResourceVersion: "99"}}}
+		r.admit("a", "")
+		r.listedPods = nil
+		r.admit("a", "a")
+	})
+}
