@@ -84,6 +84,8 @@ const (
 	PipelineRunReasonCELEvaluationFailed PipelineRunReason = "CELEvaluationFailed"
 	// PipelineRunReasonResourceVerificationFailed: a signature is missing or wrong.
 	PipelineRunReasonResourceVerificationFailed PipelineRunReason = "ResourceVerificationFailed"
+	// PipelineRunReasonCouldntCreateWorkspacePVC: the API server rejected the PVC of a volumeClaimTemplate.
+	PipelineRunReasonCouldntCreateWorkspacePVC PipelineRunReason = "CouldntCreateWorkspacePVC"
 )
 
 // String returns the word itself.

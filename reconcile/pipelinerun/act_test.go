@@ -753,7 +753,7 @@ func TestARefusalOfWhatIsThereIsNoEnd(t *testing.T) {
 }
 
 // A run that is cancelled while the cache of TaskRuns stands still asks the server for
-// its children: it stops them, and does not end before they have (seed 207873).
+// its children: it cancels them and completes in the same reconcile.
 func TestAChildThatNoCacheShowsIsStoppedToo(t *testing.T) {
 	for name, label := range map[string]string{"as it was made": `{}`, "without its label": `{"metadata":{"labels":{"tekton.dev/pipelineRun":null}}}`} {
 		t.Run(name, func(t *testing.T) {
@@ -777,14 +777,8 @@ func TestAChildThatNoCacheShowsIsStoppedToo(t *testing.T) {
 				if c.gate.doubt {
 					t.Error("it is in doubt still")
 				}
-				c.settle(nil)
-				if run := c.run(); run.IsDone() || len(run.Status.ChildReferences) != 1 {
-					t.Errorf("before the child has ended: %+v", run.Status)
-				}
-				c.ends("run-a", corev1.ConditionFalse, "TaskRunCancelled")
-				c.settle(nil)
-				if run := c.run(); !run.IsDone() || len(run.Status.ChildReferences) != 1 {
-					t.Errorf("after that: %+v", run.Status)
+				if run := c.run(); !run.IsFailed() || run.Succeeded().Reason != "Cancelled" || len(run.Status.ChildReferences) != 1 {
+					t.Errorf("status: %+v", run.Status)
 				}
 			})
 		})
@@ -794,7 +788,7 @@ func TestAChildThatNoCacheShowsIsStoppedToo(t *testing.T) {
 // A process that was started anew, and is shown an old state of the TaskRuns, is in doubt
 // about nothing. A run that was cut short since then asks for its children all the same
 // before it ends, and one that turns up after its task was written down without it, or as
-// passed over, is waited for (seed 1051).
+// passed over, is cancelled or waited for (seed 1051).
 func TestARunThatIsCutShortAsksForItsChildren(t *testing.T) {
 	const (
 		one    = `{name: a, taskSpec: {steps: [{image: x}]}}`
@@ -834,7 +828,11 @@ func TestARunThatIsCutShortAsksForItsChildren(t *testing.T) {
 						t.Fatal(err)
 					}
 				}
-				if run := c.run(); run.IsDone() || len(run.Status.ChildReferences) != 1+others || len(run.Status.SkippedTasks) != 0 {
+				atOnce := c.run().IsCancelled()
+				if got := c.taskRun(story.child).IsCancelled(); got != atOnce {
+					t.Errorf("the child is cancelled: %t, want %t", got, atOnce)
+				}
+				if run := c.run(); run.IsDone() != atOnce || len(run.Status.ChildReferences) != 1+others || len(run.Status.SkippedTasks) != 0 {
 					t.Errorf("before the child has ended: %+v\n%s", run.Status, strings.Join(c.calls, "\n"))
 				}
 				c.thaw()
@@ -880,14 +878,13 @@ func TestARunThatCannotGoOnStopsWhatNoCacheShows(t *testing.T) {
 	}
 }
 
-// A run is in doubt, and its children are asked for; then one is made, and the name of the
-// other is somebody else's for good, which ends the run at once. The first is asked to stop before that is written: should the process die
-// then, the next one may be shown the end of the run and not the child, and has nothing to
-// stop.
+// A child is created, and the next one is rejected as invalid, which fails the run at once. The
+// first is cancelled before that is written, because after a crash the next process may
+// see the completed run and not the child.
 func TestAChildOfAMomentAgoIsStoppedBeforeItsRunEnds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := newCluster(t, `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run}, spec: {pipelineSpec: {tasks: [{name: a, taskSpec: {steps: [{image: x}]}}, {name: b, taskSpec: {steps: [{image: x}]}}]}}}`,
-			`{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: run-b}, spec: {taskSpec: {steps: [{image: x}]}}}`)
+		c := newCluster(t, `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run}, spec: {pipelineSpec: {tasks: [{name: a, taskSpec: {steps: [{image: x}]}}, {name: b, taskSpec: {steps: [{image: x}]}}]}}}`)
+		c.faults[7] = badRequest // the creation of run-b
 		for range 3 {
 			c.gate.doubt = true // the server is asked for children before the first is made
 			if _, err := c.rec.Reconcile(t.Context(), types.NamespacedName{Namespace: "default", Name: "run"}); err != nil {

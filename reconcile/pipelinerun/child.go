@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
@@ -33,7 +34,7 @@ func (d *decision) begin(t *task) ([]Action, *refusal) {
 	v := d.of(t)
 	all, r := d.combinations(v, t)
 	if r != nil {
-		return nil, r
+		return nil, t.reject(r)
 	}
 	made := keyed(slices.Concat(t.runs, t.reused), func(r run) string { return r.Name })
 	var actions []Action
@@ -49,18 +50,20 @@ func (d *decision) begin(t *task) ([]Action, *refusal) {
 		runs = append(runs, run{ChildStatusReference: ref, child: made[name].child, told: made[name].told})
 		switch {
 		case made[name].child != nil:
+		case apierrors.IsAlreadyExists(d.Refused[name]):
+			return nil, t.reject(createFailed(name, d.Refused[name]))
 		case d.Refused[name] != nil, len(d.Refused) >= maxRefused, d.lacksClaim():
 			whole = false
 		default:
 			action, err := d.create(t, name, c)
 			if err != nil {
-				return nil, refused(crds.PipelineRunReasonCreateRunFailed, "pipeline task %q: %v", t.Name, err)
+				return nil, d.cannotBuild(t, err)
 			}
 			actions = append(actions, action)
 		}
 	}
 	if err := d.vars.Overspent(); err != nil {
-		return nil, invalid("%v", err)
+		return nil, t.reject(invalid("%v", err))
 	}
 	if len(actions) > 0 && len(d.Run.Status.ChildReferences) == 0 && !d.claimed {
 		d.claimed = true

@@ -40,11 +40,13 @@ func (d *decision) withCleanup(p Plan) Plan {
 	for _, name := range assistantsOf(d.Run) {
 		deletions = append(deletions, deleteObject{Kind: kindStatefulSet, Name: name})
 	}
+	// A stopped run does not wait for its children, and nothing would unprotect the PVC later.
+	unprotect := !d.awaitsChildren() || d.Run.IsCancelled() || d.late || d.tasksLate
 	_, perRun := d.assistantFor("")
 	requested := d.Run.Annotations[crds.AnnotationAutoCleanupPVC] == "true" && d.config.Coschedule.Mode != coschedule.Disabled
 	for _, b := range d.Run.Spec.Workspaces {
 		if b.VolumeClaimTemplate != nil && (perRun || requested) {
-			deletions = append(deletions, deleteObject{kindClaim, claimName(d.Run, b), !d.awaitsChildren()})
+			deletions = append(deletions, deleteObject{kindClaim, claimName(d.Run, b), unprotect})
 		}
 	}
 	if len(deletions) > 0 && !d.Confirmed {

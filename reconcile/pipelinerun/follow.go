@@ -119,6 +119,9 @@ func (d *decision) advance() Plan {
 		}
 		begun[t] = true
 		actions, r := d.begin(t)
+		if t.rejected != nil {
+			return d.storeRejection(t)
+		}
 		if r != nil {
 			return d.fail(r)
 		}

@@ -28,6 +28,7 @@ type task struct {
 	reason   crds.SkippingReason  // of a skipped one
 	shown    crds.WhenExpressions // its conditions, with values
 	fault    string               // of an invalid one
+	rejected *refusal             // why its children cannot be created
 	loaded   bool                 // the results are among the variables
 	calm     bool                 // a parameter says that a failure does not matter
 }

@@ -84,6 +84,8 @@ func (d *decision) askedToEnd() bool {
 func (d *decision) underWay(n counts) crds.Condition {
 	reason := crds.PipelineRunReasonRunning
 	switch {
+	case d.waitsForPVC != "":
+		return ongoing(crds.PipelineRunReasonPending, d.waitsForPVC)
 	case d.tasksTimedOut():
 		reason = crds.PipelineRunReasonTimeoutRunningFinally
 	case d.Run.IsGracefullyCancelled():
@@ -122,7 +124,12 @@ func (d *decision) outcome(n counts) crds.Condition {
 	if n.ineligible > 0 {
 		message += fmt.Sprintf(", Failed Validation: %d", n.ineligible)
 	}
-	switch {
+	if r := d.firstRejection(ignored); r != nil {
+		message += "; " + r.message
+	}
+	switch rejected := d.firstRejection(failed); {
+	case rejected != nil:
+		return rejected.condition()
 	case n.ineligible > 0:
 		return failure(crds.PipelineRunReasonFailedValidation, message+d.faults())
 	case d.tasksTimedOut():

@@ -88,8 +88,7 @@ func TestAPipelineWithinAPipeline(t *testing.T) {
 	})
 }
 
-// Whatever is lost or refused while a pipeline within a pipeline is asked to stop, it is,
-// with what it has begun, and neither says that it has ended before its TaskRun has.
+// Cancellation reaches a nested run and its TaskRun. Neither PipelineRun waits for the TaskRun.
 func TestCancelReachesThePipelinesWithin(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, pipelineOfOne("outer", "{name: a, pipelineRef: {name: inner}}"), pipelineOfOne("inner", "{name: c, taskSpec: {steps: [{image: x}]}}"), outerRun)
@@ -99,11 +98,6 @@ func TestCancelReachesThePipelinesWithin(t *testing.T) {
 		if got := c.taskRun("run-a-c").Spec.Status; got != crds.TaskRunSpecStatusCancelled {
 			t.Errorf("the TaskRun is asked %q", got)
 		}
-		if c.run().IsDone() || c.pipelineRun("run-a").IsDone() {
-			t.Error("there is still a TaskRun")
-		}
-		c.ends("run-a-c", corev1.ConditionFalse, string(crds.TaskRunReasonCancelled))
-		c.settleAll()
 		for _, name := range []string{"run", "run-a"} {
 			if got := c.pipelineRun(name).Succeeded().Reason; got != "Cancelled" {
 				t.Errorf("%s: %q", name, got)

@@ -242,6 +242,7 @@ type decision struct {
 	statesSet                    bool          // how tasks ended is among the variables
 	claimed                      bool          // the claims are among the actions
 	waitsFor                     string        // what keeps a child from being made, for people
+	waitsForPVC                  string        // the condition's message while a rejected PVC is retried
 	retry                        time.Duration // when to try that again
 }
 

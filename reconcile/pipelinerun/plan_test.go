@@ -225,6 +225,7 @@ func TestAFailedRunNamesNoChildThatWasNotMade(t *testing.T) {
 	w.reconcile()
 	w.end("run-first", "Succeeded", crds.TaskRunResult{Name: "r", Value: crds.NewArray("1", "2", "3")})
 	w.reconcile()
+	w.reconcile() // acts on the stored rejection
 	if !w.run.IsFailed() {
 		t.Fatalf("the run is at %+v", w.run.Succeeded())
 	}
@@ -245,6 +246,7 @@ func TestAMatrixThatTurnsOutTooLargeIsRefusedWhole(t *testing.T) {
 		w.reconcile()
 		w.end("run-first", "Succeeded", crds.TaskRunResult{Name: "r", Value: crds.NewArray(strings.Split(strings.Repeat("v,", values-1)+"v", ",")...)})
 		w.reconcile()
+		w.reconcile() // acts on a stored rejection
 		if values <= 2 {
 			if w.child("run-c-0") == nil || w.child("run-c-1") == nil || w.run.IsDone() {
 				t.Errorf("of %d values: %+v, and the run is at %+v", values, w.children, w.run.Succeeded())

@@ -68,6 +68,7 @@ const (
 	overloaded                   // 429
 	forbidden
 	garbled // is answered with what is no object
+	badRequest
 )
 
 var errLost = errors.New("connection reset by peer")
@@ -208,6 +209,8 @@ func (s *server) enter(format string, args ...any) (done bool, err error) {
 		return false, apierrors.NewTooManyRequests("slow down", 1)
 	case forbidden:
 		return false, apierrors.NewForbidden(schema.GroupResource{}, "x", errors.New("not for you"))
+	case badRequest:
+		return false, apierrors.NewBadRequest("invalid spec")
 	case garbled:
 		return false, &call.UnreadableError{Err: errors.New("unexpected end of JSON input")}
 	default:

@@ -17,7 +17,7 @@ func (d *decision) look(t *task) *refusal {
 		return r
 	}
 	switch {
-	case t.recorded, t.state == ineligible, t.state == skipped:
+	case t.recorded, t.rejected != nil, t.state == ineligible, t.state == skipped:
 		return nil
 	case len(t.runs) > 0: // made, and not written down
 		t.state = ready

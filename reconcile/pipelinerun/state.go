@@ -50,6 +50,9 @@ func (c *child) saysCancelled() bool {
 // assess tells the state of a task that has runs.
 func (t *task) assess() state {
 	worst := succeeded
+	if t.rejected != nil {
+		worst = t.failure()
+	}
 	for _, r := range t.runs {
 		switch one := t.assessRun(r.child); {
 		case one == running:
@@ -107,6 +110,7 @@ func (d *decision) tally() (missing []string) {
 	if slices.Contains(d.Tally.refOf, -1) {
 		d.adopt()
 	}
+	d.loadRejections()
 	return missing
 }
 

@@ -4,7 +4,10 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"millrace/crds"
 	"millrace/reconcile"
@@ -84,40 +87,29 @@ func (d *decision) stops() Plan {
 	return p
 }
 
-// windDown ends a run from outside: by its user, or because its time is up. It has
-// not ended before its TaskRuns have, and the pipelines within it: what is said to have
-// stopped does nothing any more. CustomRuns are asked and not waited for, since nobody may be there to answer.
+// windDown ends a run that is cancelled or has timed out. As in Tekton, it cancels the
+// children and completes the run without waiting for them. The children go first, so a
+// crash in between repeats the plan.
 func (d *decision) windDown(reason crds.PipelineRunReason, message, told string) Plan {
-	status := d.Run.Status
-	awaited := 0
-	for _, t := range d.tasks {
-		for _, r := range t.runs {
-			t.recorded = true
-			if r.child != nil && !r.child.done() && r.child.Kind != crds.KindCustomRun {
-				awaited++
-			}
-		}
-	}
-	if kinds := d.unsought(); awaited == 0 && len(kinds) > 0 {
+	if kinds := d.unsought(); len(kinds) > 0 {
 		return Plan{Why: "the run is stopping and may have uncached children", Kinds: kinds}
 	}
+	for _, t := range d.tasks {
+		t.recorded = t.recorded || len(t.runs) > 0
+	}
+	status := d.Run.Status
 	status.ChildReferences = d.references(status)
 	// Tekton completes the run at the deadline, so it lists no task skipped after that.
-	if !slices.ContainsFunc(d.Children, func(c *child) bool { return c.TimedOut }) {
+	if !slices.ContainsFunc(d.Children, func(c *child) bool { return c.TimedOut && c.done() }) {
 		status.SkippedTasks = d.skippedTasks()
 	}
-	if awaited == 0 && reason == crds.PipelineRunReasonTimedOut {
+	if reason == crds.PipelineRunReasonTimedOut {
 		status.Results, _ = d.results() // the timeout is the failure to report
 		if len(d.need) > 0 {
 			return Plan{Why: "task results are needed for the pipeline results", Results: slices.Sorted(maps.Keys(d.need))}
 		}
 	}
-	if awaited > 0 {
-		status = d.set(status, ongoing(crds.PipelineRunReasonStopping, fmt.Sprintf("%s; waiting for %d of its %s to stop", message, awaited, d.awaitedOnes())))
-	} else {
-		status = d.ended(status, failure(reason, message))
-	}
-	p := d.write("the run is stopping: "+string(reason), status)
+	p := d.write("the run is stopping: "+string(reason), d.ended(status, failure(reason, message)))
 	p.Actions = append(d.stopAll(told), p.Actions...)
 	p.Requeue = d.retry
 	return p
@@ -152,14 +144,6 @@ func (d *decision) unseen() (kinds []string) {
 		}
 	}
 	return kinds
-}
-
-// awaitedOnes is what to call the runs that are waited for.
-func (d *decision) awaitedOnes() string {
-	if slices.ContainsFunc(d.tasks, func(t *task) bool { return t.kind() == crds.KindPipelineRun }) {
-		return "runs"
-	}
-	return "TaskRuns"
 }
 
 // fail ends a run that cannot go on, and stops what it has begun; before that the server
@@ -212,15 +196,40 @@ func (d *decision) tidy() Plan {
 func (d *decision) answers() *refusal {
 	for _, name := range slices.Sorted(maps.Keys(d.Refused)) {
 		err := d.Refused[name]
-		if !call.MayBeLifted(err) {
-			return refused(crds.PipelineRunReasonCreateRunFailed, "error creating %s: %v", name, err)
-		}
-		if d.waitsFor == "" {
+		switch isPVC := d.createsClaim(name); {
+		case apierrors.IsAlreadyExists(err):
+			continue // only the task fails; see begin
+		case isPVC && !claimMayBeCreatedLater(err):
+			return refused(crds.PipelineRunReasonCouldntCreateWorkspacePVC, "Failed to create PVC for PipelineRun %s correctly: PVC creation error for %s: %v", d.key(), name, err)
+		case isPVC:
+			d.waitsForPVC = fmt.Sprintf("Waiting for PVC creation to succeed: PVC creation error, retryable for %s: %v", name, err)
+		case !call.MayBeLifted(err):
+			return createFailed(name, err)
+		case d.waitsFor == "":
 			d.waitsFor = fmt.Sprintf("%s was rejected and will be retried: %v", name, err)
-			d.retry = reconcile.Soonest(d.retry, d.soon())
 		}
+		d.retry = reconcile.Soonest(d.retry, d.soon())
 	}
 	return nil
+}
+
+func createFailed(name string, err error) *refusal {
+	return refused(crds.PipelineRunReasonCreateRunFailed, "error creating %s: %v", name, err)
+}
+
+// createsClaim reports whether the run creates a PVC of that name.
+func (d *decision) createsClaim(name string) bool {
+	return slices.ContainsFunc(d.claims(), func(a Action) bool {
+		create, ok := a.(CreateClaim)
+		return ok && create.Claim.Name == name
+	})
+}
+
+// claimMayBeCreatedLater reports whether a rejected PVC is retried. Tekton retries an
+// exhausted quota and a conflict. The other errors here are not about the PVC.
+func claimMayBeCreatedLater(err error) bool {
+	quota := strings.Contains(err.Error(), "exceeded quota") || strings.Contains(err.Error(), "status unknown for quota")
+	return apierrors.IsForbidden(err) && quota || apierrors.IsConflict(err) || apierrors.IsUnauthorized(err) || call.WebhookAway(err)
 }
 
 // soon is when to try again what was refused for now.

@@ -182,6 +182,10 @@ func (w *world) do(o *observation, action Action) error {
 		w.request = clone(a.Request)
 		w.request.CreationTimestamp = metav1.NewTime(w.now)
 	case CreateClaim:
+		if err := w.refuse[kindClaim]; err != nil {
+			o.Refused[a.Claim.Name] = err
+			return err
+		}
 		w.claims[a.Claim.Name] = true
 	case CreateTaskRun:
 		return w.create(o, crds.KindTaskRun, a.Run.ObjectMeta, func() { w.taskRuns[a.Run.Name] = clone(a.Run) })

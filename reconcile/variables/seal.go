@@ -3,6 +3,7 @@ package variables
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -12,6 +13,9 @@ import (
 
 	"millrace/crds"
 )
+
+// ErrTooManyLiterals means that Seal cannot fit the positions of results into an annotation.
+var ErrTooManyLiterals = errors.New("results are used in too many places")
 
 // LiteralsAnnotation records which text in a child run's spec came from results.
 // It describes that one object and must not be propagated to another.
@@ -48,7 +52,7 @@ func Seal[T any](meta *metav1.ObjectMeta, spec T) (T, error) {
 		return spec, fmt.Errorf("encode annotation %s: %w", LiteralsAnnotation, err)
 	}
 	if len(raw) > maxLiteralsBytes {
-		return spec, fmt.Errorf("results are used in too many places: their positions take %d bytes and the limit is %d; pass large data in a workspace", len(raw), maxLiteralsBytes)
+		return spec, fmt.Errorf("%w: their positions take %d bytes and the limit is %d; pass large data in a workspace", ErrTooManyLiterals, len(raw), maxLiteralsBytes)
 	}
 	metav1.SetMetaDataAnnotation(meta, LiteralsAnnotation, string(raw))
 	return spec, nil

@@ -102,8 +102,7 @@ func (s space) untilMade(name string) {
 	})
 }
 
-// A cancelled run stops its tasks and says so when they have stopped; with
-// CancelledRunFinally, what is in finally runs.
+// A cancelled run cancels its tasks. With CancelledRunFinally, finally runs.
 func TestCancelOfAPipeline(t *testing.T) {
 	s := newSpace(t)
 	for _, how := range []struct{ name, status, reason, last string }{
@@ -114,9 +113,7 @@ func TestCancelOfAPipeline(t *testing.T) {
 		s.until(how.name+"-first", "running its step", firstStepRuns)
 		s.must("patch", "pipelinerun", how.name, "--type=merge", "-p", `{"spec":{"status":"`+how.status+`"}}`)
 		s.untilPipelineRun(how.name, how.reason)
-		if first := s.get(how.name + "-first"); first.reason() != "TaskRunCancelled" {
-			t.Errorf("%s: the task that ran is %s", how.status, first)
-		}
+		s.untilReason(how.name+"-first", "TaskRunCancelled")
 		if how.last != "" && s.get(how.name+"-last").reason() != how.last {
 			t.Errorf("%s: finally is %s", how.status, s.get(how.name+"-last"))
 		}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
 	"millrace/internal/testing/simulation/apiserver"
@@ -145,12 +146,21 @@ func pipelinesEndLast(f *Facts, report report) Check {
 			report("%s had ended, and is written by %s", e.Key, e.Request)
 			return
 		}
-		for _, c := range f.PipelineRuns[after.UID].Children {
-			if after.IsDone() && !c.Over {
-				report("%s has ended before %s of its task %s", e.Key, c.Key, c.Task)
+		for uid, c := range f.PipelineRuns[after.UID].Children {
+			if after.IsDone() && !c.Over && (!after.IsFailed() || !f.stopping(uid)) {
+				report("%s has ended before %s of its task %s, and has not cancelled it", e.Key, c.Key, c.Task)
 			}
 		}
 	}}
+}
+
+// stopping reports whether a TaskRun or PipelineRun is cancelled or being deleted.
+func (f *Facts) stopping(uid types.UID) bool {
+	if p := f.PipelineRuns[uid]; p != nil {
+		return apiserver.As[crds.PipelineRun](p.Last).IsCancelled() || p.Last.GetDeletionTimestamp() != nil
+	}
+	last := f.Runs[uid].Last
+	return apiserver.As[crds.TaskRun](last).IsCancelled() || last.GetDeletionTimestamp() != nil
 }
 
 // samePipelineEnds is of I16: it tells of every TaskRun that was made and that anybody

@@ -14,3 +14,8 @@ kind: Moment
 at: 5s
 say: the list is too long
 end: {run-list: {reason: Succeeded, results: {os: [a, b, c]}}}
+---
+kind: Moment
+at: 6s
+say: the other task completes
+end: {run-other: {reason: Succeeded}}
