@@ -113,7 +113,7 @@ func (s supervisor) wait(pid int, signals <-chan os.Signal) (code int, stopped b
 // controller parses that line.
 func (s supervisor) report(code int) error {
 	line := fmt.Sprintf("stopped after the steps with exit code %d\n", code)
-	own, _ := readRegular(s.terminationPath, maxObject)                         // most commands write none
-	own = own[max(0, len(own)+len(line)-maxMessage):]                           // the kubelet keeps only the end of a longer file
-	return os.WriteFile(s.terminationPath, append([]byte(line), own...), 0o666) //nolint:gosec // the kubelet created the file with this mode
+	own, _ := readRegular(s.terminationPath, maxObject) // most commands write none
+	own = own[max(0, len(own)+len(line)-maxMessage):]   // the kubelet keeps only the end of a longer file
+	return os.WriteFile(s.terminationPath, append([]byte(line), own...), 0o666)
 }

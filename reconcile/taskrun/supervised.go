@@ -19,11 +19,15 @@ import (
 // superviseCommand is the entrypoint's subcommand.
 const superviseCommand = "sidecar"
 
-// stopSignals maps an image's STOPSIGNAL to its number on Linux. SIGRTMIN+3 is left out,
+// stopSignal returns the Linux number of an image's STOPSIGNAL. SIGRTMIN+3 is left out,
 // because it identifies images that run systemd.
-var stopSignals = map[string]int{
-	"": 15, "TERM": 15, "15": 15, "HUP": 1, "1": 1, "INT": 2, "2": 2, "QUIT": 3, "3": 3,
-	"KILL": 9, "9": 9, "USR1": 10, "10": 10, "USR2": 12, "12": 12, "WINCH": 28, "28": 28,
+func stopSignal(image Image) (number int, known bool) {
+	numbers := map[string]int{
+		"": 15, "TERM": 15, "15": 15, "HUP": 1, "1": 1, "INT": 2, "2": 2, "QUIT": 3, "3": 3,
+		"KILL": 9, "9": 9, "USR1": 10, "10": 10, "USR2": 12, "12": 12, "WINCH": 28, "28": 28,
+	}
+	number, known = numbers[strings.TrimPrefix(strings.ToUpper(image.StopSignal), "SIG")]
+	return number, known
 }
 
 // maySupervise reports whether a sidecar's image should be looked up. Only the kubelet can
@@ -39,7 +43,7 @@ func (b blueprint) maySupervise(s crds.Sidecar) bool {
 func (b blueprint) supervise(c *corev1.Container) {
 	answer := b.images[c.Image]
 	command := sidecarCommand(answer.Image, c.Args)
-	signal, known := stopSignals[strings.TrimPrefix(strings.ToUpper(answer.Image.StopSignal), "SIG")]
+	signal, known := stopSignal(answer.Image)
 	if answer.Err != nil || !known || len(command) == 0 || slices.Contains([]string{"init", "systemd"}, path.Base(command[0])) {
 		return
 	}

@@ -56,14 +56,18 @@ func nothingGoesOn(f *Facts, report report) Check {
 
 // littleWork is I6b: where nothing goes wrong, each attempt of a run is looked at
 // twenty times at most, resyncs included, and four times more for each restart of a
-// sidecar, which is as many news.
+// sidecar, which is as many news. Recording the final state of sidecars adds two.
 func littleWork(f *Facts, report report) Check {
-	const each, forRestart = 20, 4
+	const each, forRestart, forFinalState = 20, 4, 2
+	finalStates := 0.0
 	again := false // a process has been started again
 	restarts := map[types.UID]int32{}
 	return Check{
 		See: func(e apiserver.Exchange) {
 			again = again || program(e.Actor) && !strings.HasSuffix(e.Actor, ".1")
+			if before, after, ok := changes(e); ok && before.IsDone() && onlySidecarsStopped(before.Status, after.Status) {
+				finalStates++
+			}
 			if e.Resource == "pods" && e.After != nil {
 				for _, s := range apiserver.As[corev1.Pod](e.After).Status.InitContainerStatuses {
 					restarts[e.After.GetUID()] = max(restarts[e.After.GetUID()], s.RestartCount)
@@ -78,7 +82,7 @@ func littleWork(f *Facts, report report) Check {
 			for _, text := range f.Metrics {
 				done += sum(text, "controller_runtime_reconcile_total{")
 			}
-			most := 0.0
+			most := forFinalState * finalStates
 			for uid := range f.Runs {
 				most += each * float64(max(1, f.PodsMade[uid]))
 			}
