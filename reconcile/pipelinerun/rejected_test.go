@@ -116,10 +116,11 @@ pipelineSpec:
 		w.wantCondition("False CouldntCreateWorkspacePVC: Failed to create PVC for PipelineRun default/r correctly: PVC creation error for " + claim + ": " + err.Error())
 	}
 
-	quota := forbidden("exceeded quota: q")
-	w, claim := start(quota)
-	w.wantCondition("Unknown PipelineRunPending: Waiting for PVC creation to succeed: PVC creation error, retryable for " + claim + ": " + quota.Error())
-	clear(w.refuse)
-	w.reconcile()
-	w.wantCondition("Unknown Running: Tasks Completed: 0 (Failed: 0, Cancelled 0), Incomplete: 2, Skipped: 0")
+	for _, err := range []error{forbidden("exceeded quota: q"), forbidden(`User "millrace" cannot create resource "persistentvolumeclaims"`)} {
+		w, claim := start(err)
+		w.wantCondition("Unknown PipelineRunPending: Waiting for PVC creation to succeed: PVC creation error, retryable for " + claim + ": " + err.Error())
+		clear(w.refuse)
+		w.reconcile()
+		w.wantCondition("Unknown Running: Tasks Completed: 0 (Failed: 0, Cancelled 0), Incomplete: 2, Skipped: 0")
+	}
 }

@@ -226,10 +226,14 @@ func (d *decision) createsClaim(name string) bool {
 }
 
 // claimMayBeCreatedLater reports whether a rejected PVC is retried. Tekton retries an
-// exhausted quota and a conflict. The other errors here are not about the PVC.
+// exhausted quota and a conflict. The other errors are not about the PVC: a new quota,
+// the controller's own permissions, a terminating namespace or an unavailable webhook.
 func claimMayBeCreatedLater(err error) bool {
-	quota := strings.Contains(err.Error(), "exceeded quota") || strings.Contains(err.Error(), "status unknown for quota")
-	return apierrors.IsForbidden(err) && quota || apierrors.IsConflict(err) || apierrors.IsUnauthorized(err) || call.WebhookAway(err)
+	if apierrors.IsForbidden(err) {
+		return slices.ContainsFunc([]string{"exceeded quota", "status unknown for quota", "cannot create resource", "being terminated"},
+			func(phrase string) bool { return strings.Contains(err.Error(), phrase) })
+	}
+	return apierrors.IsConflict(err) || apierrors.IsUnauthorized(err) || call.WebhookAway(err)
 }
 
 // soon is when to try again what was refused for now.
