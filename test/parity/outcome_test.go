@@ -3,6 +3,7 @@
 package parity_test
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -10,9 +11,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 
 	"millrace/crds"
@@ -26,9 +29,10 @@ type run struct {
 
 	Spec   struct{ Params []json.RawMessage }
 	Status struct {
-		Conditions    []struct{ Status string }
+		Conditions    []struct{ Status, Reason string }
 		PodName       string
 		Steps         []crds.StepState
+		Sidecars      []struct{}
 		RetriesStatus []struct{}
 		SkippedTasks  []struct{ Name string }
 		Results       []struct {
@@ -60,6 +64,7 @@ type outcome struct {
 	t      *testing.T
 	pods   typedcorev1.PodInterface
 	runs   []run
+	want   map[string]any
 	values map[string]any
 	paths  map[string]string // by run name
 }
@@ -67,12 +72,24 @@ type outcome struct {
 func (o *outcome) add(r run, path string) {
 	o.paths[r.Name] = path
 	results := map[string]json.RawMessage{}
+	var order []string
 	for _, result := range r.Status.Results {
+		order = append(order, result.Name)
 		results[result.Name] = result.Value
 	}
 	o.values[path+" succeeded"], o.values[path+" results"] = r.succeeded(), results
+	if len(r.Status.Conditions) > 0 {
+		o.values[path+" reason"] = r.Status.Conditions[0].Reason
+	}
 	if r.Kind == crds.KindTaskRun {
 		o.values[path+" retries"] = len(r.Status.RetriesStatus)
+		if len(order) > 1 {
+			o.values[path+" result order"] = order
+		}
+		// The pod completes after its run, so wait only if the phase was recorded.
+		if key := path + " pod phase"; o.want[key] != nil && len(r.Status.Sidecars) > 0 && r.succeeded() == "True" {
+			o.values[key] = o.finalPhase(r.Status.PodName)
+		}
 		for _, step := range r.Status.Steps {
 			o.addStep(r.Status.PodName, step, path+"/"+step.Name)
 		}
@@ -93,7 +110,25 @@ func (o *outcome) add(r run, path string) {
 	o.values[path+" skipped"], o.values[path+" children"] = skipped, counts
 }
 
+// finalPhase waits for the pod to complete and returns its phase.
+func (o *outcome) finalPhase(name string) (phase corev1.PodPhase) {
+	if err := wait.PollUntilContextTimeout(o.t.Context(), 500*time.Millisecond, *timeout, true, func(ctx context.Context) (bool, error) {
+		pod, err := o.pods.Get(ctx, name, metav1.GetOptions{})
+		if err != nil {
+			return false, err
+		}
+		phase = pod.Status.Phase
+		return phase != corev1.PodPending && phase != corev1.PodRunning, nil
+	}); err != nil {
+		o.t.Errorf("pod %s did not complete: %v", name, err)
+	}
+	return phase
+}
+
 func (o *outcome) addStep(pod string, step crds.StepState, path string) {
+	if step.Container == "" { // the run had no pod
+		return
+	}
 	if step.TerminationReason == "Skipped" {
 		o.values[path+" skipped"] = true
 		return

@@ -1,13 +1,15 @@
 //go:build e2e
 
 // Package parity_test runs YAML files on the cluster of KUBECONFIG and compares the
-// outcome with the one recorded from Tekton in the folder's expected.json.
+// outcome with the one recorded from Tekton in the folder's expected.json. Only recorded keys are
+// compared. A file that contains "# lax:" is created without strict field validation.
 package parity_test
 
 import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"flag"
 	"fmt"
 	"maps"
@@ -62,7 +64,7 @@ func TestSameOutcomeAsTekton(t *testing.T) {
 		for _, file := range slices.Sorted(maps.Keys(expected)) {
 			t.Run(file, func(t *testing.T) {
 				t.Parallel()
-				got := runFile(t, client, filepath.Join(filepath.Dir(recording), file))
+				got := runFile(t, client, filepath.Join(filepath.Dir(recording), file), expected[file])
 				for key, want := range expected[file] {
 					if diff := cmp.Diff(want, got[key]); diff != "" {
 						t.Errorf("%s (-Tekton +Millrace):\n%s", key, diff)
@@ -74,7 +76,7 @@ func TestSameOutcomeAsTekton(t *testing.T) {
 }
 
 // runFile creates the file's objects in a new namespace and returns the outcome of its runs.
-func runFile(t *testing.T, client *kubernetes.Clientset, file string) map[string]any {
+func runFile(t *testing.T, client *kubernetes.Clientset, file string, want map[string]any) map[string]any {
 	t.Helper()
 	core := client.CoreV1()
 	// The recorded namespaces had 11 characters too, which matters where names are truncated.
@@ -89,14 +91,22 @@ func runFile(t *testing.T, client *kubernetes.Clientset, file string) map[string
 	text, err := os.ReadFile(file)
 	check(t, err)
 	text = defaultNamespace.ReplaceAll(imageDigest.ReplaceAll(text, []byte("$1")), []byte("namespace: "+ns.Name))
-	create := exec.CommandContext(t.Context(), "kubectl", "-n", ns.Name, "create", "-f", "-", "-o", "name")
+	validate := "--validate=strict"
+	if bytes.Contains(text, []byte("# lax:")) {
+		validate = "--validate=ignore"
+	}
+	create := exec.CommandContext(t.Context(), "kubectl", "-n", ns.Name, "create", validate, "-f", "-", "-o", "name")
 	create.Stdin = bytes.NewReader(text)
 	created, err := create.CombinedOutput()
+	if exit := new(exec.ExitError); errors.As(err, &exit) && want["created"] == false {
+		t.Logf("rejected: %s", created)
+		return map[string]any{"created": false}
+	}
 	if err != nil {
 		t.Fatalf("kubectl create: %v\n%s", err, created)
 	}
 
-	o := outcome{t: t, pods: core.Pods(ns.Name), values: map[string]any{"created": true}, paths: map[string]string{}}
+	o := outcome{t: t, pods: core.Pods(ns.Name), want: want, values: map[string]any{"created": true}, paths: map[string]string{}}
 	if err := wait.PollUntilContextTimeout(t.Context(), 500*time.Millisecond, *timeout, false, func(context.Context) (bool, error) {
 		o.runs = listRuns(t, client, ns.Name)
 		return !slices.ContainsFunc(o.runs, func(r run) bool { return r.succeeded() == "Unknown" }), nil
