@@ -9,6 +9,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"millrace/crds"
 )
 
 // WithoutEffect says of an object of V1, as JSON, which fields of its spec it has as
@@ -38,7 +40,7 @@ func WithoutEffect(raw []byte) (sentences []string) {
 
 // Removed returns an error for each field that an object of V1, as JSON, had as V1Beta1
 // and that is unsafe to ignore: without it a task would run unguarded, or with another
-// ServiceAccount.
+// ServiceAccount. It also rejects timeout beside timeouts, which conversion would overwrite.
 func Removed(raw []byte) field.ErrorList {
 	var object map[string]any
 	if !bytes.Contains(raw, []byte(AnnotationKept)) || json.Unmarshal(raw, &object) != nil {
@@ -50,6 +52,10 @@ func Removed(raw []byte) field.ErrorList {
 			if list, _ := c.Is[f.name].([]any); len(list) > 0 && len(c.At) > 0 && c.At[0] == "spec" {
 				errs = append(errs, field.Forbidden(field.NewPath(spell(c.At), f.name), fmt.Sprintf("unknown field %q: it was removed from v1beta1; use %s instead", f.name, f.successor)))
 			}
+		}
+		// Converting back always yields timeouts. It is absent from Was only if the original had it too.
+		if _, added := c.Was["timeouts"]; object["kind"] == crds.KindPipelineRun && spell(c.At) == "spec" && c.Is["timeout"] != nil && !added {
+			errs = append(errs, field.Forbidden(field.NewPath("spec", "timeout"), "must not be set together with timeouts: move it to timeouts.pipeline"))
 		}
 	}
 	return errs

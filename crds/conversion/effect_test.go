@@ -39,3 +39,30 @@ func TestFieldsWithoutEffectAreNamed(t *testing.T) {
 		t.Errorf("of no object: %q", got)
 	}
 }
+
+func TestTimeoutIsRejectedBesideTimeouts(t *testing.T) {
+	const rejected = "spec.timeout: Forbidden: must not be set together with timeouts: move it to timeouts.pipeline"
+	for spec, want := range map[string]string{
+		"{timeout: 1m, timeouts: {pipeline: 2m}}": rejected,
+		"{timeout: 1m, timeouts: {pipeline: 1m}}": rejected,
+		"{timeout: 1m, timeouts: {tasks: 30s}}":   rejected,
+		"{timeout: 1m}":                           "",
+		"{timeout: 1m, timeouts: null}":           "",
+		"{timeout: null, timeouts: {tasks: 30s}}": "",
+		"{timeouts: {pipeline: 2m}}":              "",
+	} {
+		object := read(t, "{kind: PipelineRun, metadata: {name: x}, spec: "+spec+"}")
+		object["apiVersion"] = V1Beta1
+		raw, err := json.Marshal(convert(t, object, V1))
+		if err != nil {
+			t.Fatal(err)
+		}
+		var got string
+		if err := Removed(raw).ToAggregate(); err != nil {
+			got = err.Error()
+		}
+		if got != want {
+			t.Errorf("%s: got %q, want %q", spec, got, want)
+		}
+	}
+}
