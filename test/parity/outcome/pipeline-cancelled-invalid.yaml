@@ -1,0 +1,7 @@
+# A cancelled PipelineRun refers to a Pipeline that does not exist.
+apiVersion: tekton.dev/v1
+kind: PipelineRun
+metadata: {name: r}
+spec:
+  status: Cancelled
+  pipelineRef: {name: absent}

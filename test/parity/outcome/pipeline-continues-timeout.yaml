@@ -1,0 +1,25 @@
+# A task with onError: continue times out.
+apiVersion: tekton.dev/v1
+kind: PipelineRun
+metadata: {name: r}
+spec:
+  pipelineSpec:
+    tasks:
+    - name: a
+      onError: continue
+      timeout: 5s
+      taskSpec:
+        steps:
+        - {name: s, image: busybox, script: 'sleep 300'}
+    - name: b
+      runAfter: [a]
+      taskSpec:
+        steps:
+        - {name: s, image: busybox, script: 'echo ok'}
+    finally:
+    - name: report
+      params: [{name: s, value: "$(tasks.a.status) $(tasks.a.reason) $(tasks.status)"}]
+      taskSpec:
+        params: [{name: s}]
+        steps:
+        - {name: s, image: busybox, script: 'echo "$(params.s)"'}

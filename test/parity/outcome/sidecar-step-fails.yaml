@@ -1,0 +1,9 @@
+# A step fails while a sidecar runs.
+apiVersion: tekton.dev/v1
+kind: TaskRun
+metadata: {name: r}
+spec:
+  taskSpec:
+    sidecars: [{name: side, image: busybox, command: [sleep, "300"]}]
+    steps:
+    - {name: s, image: busybox, script: 'exit 3'}

@@ -1,0 +1,15 @@
+# A TaskRun with retries omits a required param.
+apiVersion: tekton.dev/v1
+kind: Task
+metadata: {name: t}
+spec:
+  params: [{name: p, type: string}]
+  steps:
+  - {name: s, image: busybox, script: 'echo $(params.p)'}
+---
+apiVersion: tekton.dev/v1
+kind: TaskRun
+metadata: {name: r}
+spec:
+  retries: 2
+  taskRef: {name: t}
