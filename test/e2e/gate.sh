@@ -5,6 +5,7 @@
 #   ACCEPTANCE_DIR, ACCEPTANCE_LIST   more YAML to try, as make acceptance does
 #   ACCEPTANCE_CASES                  more verdicts to compare, as make acceptance-validation does
 #   PARITY_DIR                        a folder with an expected.json, as for make parity
+#   OUTCOMES_DIR                      another such folder, with runs that fail or stop
 #   FULL=1                            also the slower suites; make verify sets it
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -93,6 +94,7 @@ step "cluster (built once)" cluster
 step "image and install" install
 step "examples and bad input" examples
 [ -z "${PARITY_DIR:-}" ] || step "Tekton's examples, by value" make parity PARITY_DIR="$PARITY_DIR"
+[ -z "${OUTCOMES_DIR:-}" ] || step "failures and stops, by value" make parity PARITY_DIR="$OUTCOMES_DIR"
 [ -z "${FULL:-}" ] || step "test/parity, by value" make parity PARITY_DIR=
 step "verdicts of admission" verdicts
 slow='OverlaysAreApplied|Kill9RightAfterCreate|APipelineSurvivesKill9'
