@@ -27,8 +27,8 @@ func silenceIsNoticed(f *Facts, report report) Check {
 	}}
 }
 
-// waitsForOthers is of fault 17: what an administrator or time may change ends no
-// run.
+// waitsForOthers is of fault 17: an exhausted quota fails no run, and another rejection of its
+// pod fails it only with that rejection in the message.
 func waitsForOthers(_ *Facts, report report) Check {
 	passes := mayPass()
 	refused := map[types.NamespacedName]string{} // runs whose pod was refused last, by what
@@ -46,7 +46,7 @@ func waitsForOthers(_ *Facts, report report) Check {
 			refused[run] = e.Fault
 		}
 		before, after, ok := changes(e)
-		if !ok || refused[e.Key] == "" || before.IsDone() || !after.IsDone() {
+		if !ok || refused[e.Key] == "" || before.IsDone() || !after.IsDone() || failedForRejection(after.Succeeded()) {
 			return
 		}
 		switch crds.TaskRunReason(after.Succeeded().Reason) {
