@@ -124,3 +124,19 @@ pipelineSpec:
 		w.wantCondition("Unknown Running: Tasks Completed: 0 (Failed: 0, Cancelled 0), Incomplete: 2, Skipped: 0")
 	}
 }
+
+func TestFinallyTaskThatReadsPastTheEndOfAResultFailsTheRun(t *testing.T) {
+	for result, want := range map[string]string{
+		"l":     `False PipelineValidationFailed: Tasks Completed: 1 (Failed: 0, Cancelled 0), Skipped: 0, Failed Validation: 1 (task "f" refers to $(tasks.a.results.l[3]), which task "a" did not emit)`,
+		"other": "True Completed: Tasks Completed: 1 (Failed: 0, Cancelled 0), Skipped: 1",
+	} {
+		w := worldOf(t, `
+pipelineSpec:
+  tasks: [{name: a, taskSpec: {results: [{name: l, type: array}, {name: other, type: array}], steps: [{image: x}]}}]
+  finally: [{name: f, params: [{name: p, value: "$(tasks.a.results.l[3])"}], taskSpec: {params: [{name: p}], steps: [{image: x}]}}]`)
+		w.reconcile()
+		w.end("r-a", "Succeeded", crds.TaskRunResult{Name: result, Value: crds.NewArray("x")})
+		w.reconcile()
+		w.wantCondition(want)
+	}
+}

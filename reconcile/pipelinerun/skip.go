@@ -3,6 +3,7 @@ package pipelinerun
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"millrace/crds"
 	"millrace/crds/reference"
@@ -145,7 +146,8 @@ func (d *decision) skipAfter(t *task) crds.SkippingReason {
 func (d *decision) lacks(t *task, unknown []reference.Task) {
 	first := unknown[0]
 	from := d.task(first.Task)
-	expected := t.Final || t.ignores() || from != nil && from.state == skipped
+	pastEnd := first.Kind == reference.Result && !d.unwritten(first) && !first.Whole && strings.HasSuffix(first.Name, "]")
+	expected := t.Final && !pastEnd || t.ignores() || from != nil && from.state == skipped
 	if expected {
 		d.skip(t, crds.SkippingReasonMissingResults)
 		return
