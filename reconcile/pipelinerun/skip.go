@@ -19,7 +19,7 @@ func (d *decision) look(t *task) *refusal {
 	}
 	switch {
 	case t.recorded, t.rejected != nil, t.state == ineligible, t.state == skipped:
-		return nil
+		return nil //nolint:nilerr // a rejection fails the task, not the run
 	case len(t.runs) > 0: // made, and not written down
 		t.state = ready
 		if d.skipBefore(t) != "" || d.late || d.tasksLate && !t.Final { // and what is lacking is not made any more

@@ -78,10 +78,6 @@ func littleWork(f *Facts, report report) Check {
 			if again || len(f.Faults) > 0 {
 				return
 			}
-			done := 0.0
-			for _, text := range f.Metrics {
-				done += sum(text, "controller_runtime_reconcile_total{")
-			}
 			most := forFinalState * finalStates
 			for uid := range f.Runs {
 				most += each * float64(max(1, f.PodsMade[uid]))
@@ -94,11 +90,19 @@ func littleWork(f *Facts, report report) Check {
 			for _, n := range restarts {
 				most += forRestart * float64(n)
 			}
-			if done > most {
+			if done := reconciles(f); done > most {
 				report("%g reconciles of %d runs", done, len(f.Runs))
 			}
 		},
 	}
+}
+
+// reconciles returns the number of reconciles of all processes.
+func reconciles(f *Facts) (total float64) {
+	for _, text := range f.Metrics {
+		total += sum(text, "controller_runtime_reconcile_total{")
+	}
+	return total
 }
 
 // sum adds up the metrics whose names begin so.
