@@ -45,7 +45,7 @@ func TestFeatureFlagsThatChangeThePod(t *testing.T) {
 		return err == nil
 	})
 	r := s.untilReason("flags", "Succeeded")
-	if got := fmt.Sprint(r.Status.Results); got != "[{linked it's} {ran yes}]" {
+	if got := fmt.Sprint(r.Status.Results); got != "[{ran yes} {linked it's}]" { // as in Tekton, results from the log come first
 		t.Errorf("results: %s", got)
 	}
 	if got := s.must("get", "pod", r.Status.PodName, "-o", "jsonpath={.spec.initContainers[*].name}"); !strings.Contains(got, "sidecar-slow") {
