@@ -9,6 +9,7 @@ import (
 	"millrace/internal/config"
 	"millrace/internal/manager"
 	"millrace/internal/runs"
+	"millrace/internal/runs/coschedule"
 	"millrace/internal/trust"
 	"millrace/reconcile"
 	"millrace/reconcile/pipelinerun"
@@ -86,6 +87,7 @@ func (a *app) addTaskRunWorkers() {
 			ServiceAccount: indexer.Read[corev1.ServiceAccount](a.accounts.Indexer).Get,
 			LimitRanges:    indexer.Read[corev1.LimitRange](a.limitRanges.Indexer).List,
 			Pod:            indexer.Read[corev1.Pod](a.pods.Indexer).Get,
+			PreviousNode:   coschedule.PreviousNodes(a.pods.Indexer),
 			KnownPod:       a.pods.Known,
 			TaskRuns:       a.taskRuns.Indexer,
 			Pods:           a.pods.Indexer,

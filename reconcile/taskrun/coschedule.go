@@ -18,7 +18,14 @@ func (b blueprint) coschedule(pod *corev1.Pod) {
 	if metav1.GetControllerOf(b.run) == nil {
 		delete(pod.Annotations, coschedule.AnnotationAssistant)
 	}
-	coschedule.Apply(pod)
+	coschedule.Apply(pod, b.previousNode)
+}
+
+// observePreviousNode finds the node that the run's coscheduling group used last.
+func (r *Reconciler) observePreviousNode(o *observation) {
+	if group := o.Run.Labels[coschedule.LabelGroup]; group != "" && r.parts.Caches.PreviousNode != nil {
+		o.PreviousNode = r.parts.Caches.PreviousNode(o.Run.Namespace, group)
+	}
 }
 
 // unblockPod checks a pod that cannot join the node of its peers.

@@ -28,6 +28,8 @@ type observation struct {
 	// LimitRanges are those of the namespace; like Credentials they are looked for when
 	// there is no pod yet.
 	LimitRanges []corev1.LimitRange
+	// PreviousNode is the node that a new pod's coscheduling group used last, if any.
+	PreviousNode string
 	// Credentials are those that a new pod's steps get.
 	Credentials []credential
 	// NoSecret is why the secrets that say so could not be read, for now; nil as a rule.

@@ -69,6 +69,7 @@ func (r *Reconciler) observeInputs(ctx context.Context, key types.NamespacedName
 	if err := r.observeTektonClaims(ctx, o); err != nil {
 		return err
 	}
+	r.observePreviousNode(o)
 	var err error
 	if o.LimitRanges, err = r.parts.Caches.LimitRanges(key.Namespace); err != nil {
 		return fmt.Errorf("read LimitRanges: %w", err)

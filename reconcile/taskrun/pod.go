@@ -54,8 +54,9 @@ type blueprint struct {
 	mode   Mode
 	config Config
 
-	credentials []credential
-	limitRanges []corev1.LimitRange
+	credentials  []credential
+	previousNode string
+	limitRanges  []corev1.LimitRange
 }
 
 // A sketch is a pod of which it may not be known yet what its images run.

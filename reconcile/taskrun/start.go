@@ -134,7 +134,7 @@ func (d decision) create(why string, first []Action, status crds.TaskRunStatus) 
 	if d.NoSecret != nil {
 		return d.lacking(why, first, status, d.NoSecret)
 	}
-	b := blueprint{run: d.Run, spec: status.TaskSpec, images: d.Images, credentials: d.Credentials, limitRanges: d.LimitRanges, mode: d.Mode, config: d.config}
+	b := blueprint{run: d.Run, spec: status.TaskSpec, images: d.Images, credentials: d.Credentials, limitRanges: d.LimitRanges, previousNode: d.PreviousNode, mode: d.Mode, config: d.config}
 	if refused := b.checkSecurity(); refused != nil {
 		return d.refuseAfter(first, status, refused)
 	}

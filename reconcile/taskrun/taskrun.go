@@ -198,6 +198,8 @@ type Caches struct {
 	// LimitRanges are those of a namespace.
 	LimitRanges    func(namespace string) ([]corev1.LimitRange, error)
 	ServiceAccount func(types.NamespacedName) (corev1.ServiceAccount, bool, error)
+	// PreviousNode returns the node that a coscheduling group used last, or "". It may be nil.
+	PreviousNode func(namespace, group string) string
 
 	// TaskRuns and Pods are the caches that the functions read, for the gate.
 	TaskRuns reconcile.Cache

@@ -115,6 +115,22 @@ func TestNodesShareAPVC(t *testing.T) {
 	}
 }
 
+func TestNodesConsecutiveTasksStayOnTheirNode(t *testing.T) {
+	s := newNodeSpace(t, "workspaces")
+	const runs = 6 // more than there are nodes, so that each node has other groups
+	for i := range runs {
+		s.create(diskRun(fmt.Sprint("r", i), "a"+withDisk, "b, runAfter: [a]"+withDisk))
+	}
+	for i := range runs {
+		run := fmt.Sprint("r", i)
+		first := s.nodeOf(run + "-a")
+		s.finish(run + "-a")
+		if second := s.nodeOf(run + "-b"); second != first {
+			t.Errorf("%s moved from %s to %s", run, first, second)
+		}
+	}
+}
+
 func TestNodesWithoutCoscheduling(t *testing.T) {
 	if together, _ := newNodeSpace(t, "disabled").placeRuns(10); together == 10 {
 		t.Error("the pods stay together anyway, so the other tests show nothing")

@@ -4,8 +4,9 @@
 // scheduler places the first pod freely and counts it before it is bound, so pods
 // created at once still land together.
 //
-// A group holds its node only while one of its pods runs. The modes that keep a node for
-// a whole run therefore use Tekton's affinity assistant, a one-pod StatefulSet.
+// A group holds its node only while one of its pods runs; a later pod merely prefers that
+// node. The modes that keep a node for a whole run therefore use Tekton's affinity
+// assistant, a one-pod StatefulSet.
 package coschedule
 
 import (
@@ -35,8 +36,9 @@ const (
 // Group returns the value of LabelGroup for the pods of a run that mount claim.
 func Group(run types.UID, claim string) string { return hash(string(run) + "/" + claim) }
 
-// Apply adds the affinity that the pod's metadata asks for.
-func Apply(pod *corev1.Pod) {
+// Apply adds the affinity that the pod's metadata asks for. A pod in a group prefers
+// previousNode, or else a node without other groups.
+func Apply(pod *corev1.Pod, previousNode string) {
 	peers := peersOf(pod)
 	if peers == nil {
 		return
@@ -50,10 +52,14 @@ func Apply(pod *corev1.Pod) {
 			delete(pod.Labels, LabelGroup)
 			return
 		}
-		avoid(affinity, false, metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{
-			{Key: LabelGroup, Operator: metav1.LabelSelectorOpExists},
-			{Key: LabelGroup, Operator: metav1.LabelSelectorOpNotIn, Values: []string{group}},
-		}})
+		if previousNode != "" {
+			prefer(affinity, previousNode)
+		} else {
+			avoid(affinity, false, metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{
+				{Key: LabelGroup, Operator: metav1.LabelSelectorOpExists},
+				{Key: LabelGroup, Operator: metav1.LabelSelectorOpNotIn, Values: []string{group}},
+			}})
+		}
 	}
 	*required = append(*required, sameNode(metav1.LabelSelector{MatchLabels: peers}))
 	pod.Spec.Affinity = affinity

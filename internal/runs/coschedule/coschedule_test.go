@@ -26,7 +26,7 @@ func TestApply(t *testing.T) {
 	} {
 		pod := &corev1.Pod{Spec: corev1.PodSpec{Affinity: tc.affinity}}
 		pod.Labels, pod.Annotations = map[string]string{LabelGroup: tc.group}, map[string]string{AnnotationAssistant: tc.assistant}
-		Apply(pod)
+		Apply(pod, "")
 		var got []string
 		if pod.Spec.Affinity != nil {
 			for _, term := range pod.Spec.Affinity.PodAffinity.RequiredDuringSchedulingIgnoredDuringExecution {
@@ -48,5 +48,17 @@ func TestAssistantPrefersTheRunsPodTemplate(t *testing.T) {
 		len(pod.Affinity.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution))
 	if want := "map[pool:gpu] low ci disk 1\n"; got != want {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestGroupPrefersItsPreviousNode(t *testing.T) {
+	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{LabelGroup: "g"}}}
+	Apply(pod, "n1")
+	preferred := pod.Spec.Affinity.NodeAffinity.PreferredDuringSchedulingIgnoredDuringExecution
+	if got := fmt.Sprint(preferred); got != "[{100 {[] [{metadata.name In [n1]}]}}]" {
+		t.Errorf("preferred nodes: %s", got)
+	}
+	if pod.Spec.Affinity.PodAntiAffinity != nil {
+		t.Error("the pod avoids other groups, which would cancel the preference")
 	}
 }

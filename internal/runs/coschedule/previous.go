@@ -1,0 +1,45 @@
+package coschedule
+
+import (
+	"cmp"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"millrace/indexer"
+	"millrace/wire"
+)
+
+// PreviousNodes adds an index to the pod cache. It returns a function that finds the node
+// of a group's most recently updated pod, where the group's disk is probably still
+// attached. The function returns "" if no pod of the group has been scheduled.
+func PreviousNodes(pods *indexer.Indexer) func(namespace, group string) string {
+	byGroup := indexer.AddIndex(pods, "coschedule", indexer.Label(LabelGroup))
+	return func(namespace, group string) string {
+		members := byGroup.Objects(group)
+		slices.SortFunc(members, newestFirst)
+		for _, o := range members {
+			if pod, err := wire.Decode[corev1.Pod](o); err == nil && pod.Namespace == namespace && pod.Spec.NodeName != "" {
+				return pod.Spec.NodeName
+			}
+		}
+		return ""
+	}
+}
+
+// newestFirst orders objects by resourceVersion, which is a decimal number.
+func newestFirst(a, b *wire.Object) int {
+	x, y := a.ResourceVersion(), b.ResourceVersion()
+	return cmp.Or(cmp.Compare(len(y), len(x)), cmp.Compare(y, x))
+}
+
+// prefer asks the scheduler for node, unless the pod cannot run there.
+func prefer(affinity *corev1.Affinity, node string) {
+	if affinity.NodeAffinity == nil {
+		affinity.NodeAffinity = &corev1.NodeAffinity{}
+	}
+	preferred := &affinity.NodeAffinity.PreferredDuringSchedulingIgnoredDuringExecution
+	*preferred = append(*preferred, corev1.PreferredSchedulingTerm{Weight: 100, Preference: corev1.NodeSelectorTerm{
+		MatchFields: []corev1.NodeSelectorRequirement{{Key: "metadata.name", Operator: corev1.NodeSelectorOpIn, Values: []string{node}}},
+	}})
+}
