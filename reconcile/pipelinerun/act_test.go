@@ -878,10 +878,7 @@ func TestARunThatCannotGoOnStopsWhatNoCacheShows(t *testing.T) {
 	}
 }
 
-// A child is created, and the next one is rejected as invalid, which fails the run at once. The
-// first is cancelled before that is written, because after a crash the next process may
-// see the completed run and not the child.
-func TestAChildOfAMomentAgoIsStoppedBeforeItsRunEnds(t *testing.T) {
+func TestInvalidChildFailsTheRunAndLeavesItsSiblingRunning(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run}, spec: {pipelineSpec: {tasks: [{name: a, taskSpec: {steps: [{image: x}]}}, {name: b, taskSpec: {steps: [{image: x}]}}]}}}`)
 		c.faults[7] = badRequest // the creation of run-b
@@ -897,8 +894,8 @@ func TestAChildOfAMomentAgoIsStoppedBeforeItsRunEnds(t *testing.T) {
 		if reason := c.run().Succeeded().Reason; reason != string(crds.PipelineRunReasonCreateRunFailed) {
 			t.Fatalf("the run ends with %q:\n%s", reason, strings.Join(c.calls, "\n"))
 		}
-		if child := c.taskRun("run-a"); child.Spec.Status != crds.TaskRunSpecStatusCancelled {
-			t.Errorf("its child was not asked to stop by then:\n%s", strings.Join(c.calls, "\n"))
+		if child := c.taskRun("run-a"); child.Spec.Status != "" {
+			t.Errorf("run-a was cancelled:\n%s", strings.Join(c.calls, "\n"))
 		}
 	})
 }

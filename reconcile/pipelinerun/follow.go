@@ -72,10 +72,11 @@ func (d *decision) classify() *refusal {
 		d.stopping = slices.ContainsFunc(d.tasks, (*task).stops)
 		before := d.stopping
 		for _, t := range slices.Concat(d.order, d.tasks[len(d.order):]) {
+			look := d.look
 			if t.Final && !d.graphDone() {
-				continue
+				look = d.checkResultUse
 			}
-			if r := d.look(t); r != nil {
+			if r := look(t); r != nil {
 				return r
 			}
 		}

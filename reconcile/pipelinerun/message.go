@@ -171,12 +171,14 @@ func (d *decision) deleted() string {
 	return out.String()
 }
 
-// tasksTimedOut tells that the graph has not ended in its time. What has ended in
-// time stays so, however long finally takes.
+// tasksTimedOut reports whether timeouts.tasks expired before the run completed. As in
+// Tekton, that includes the time spent in finally. The condition remembers it, so a run
+// that completed in time does not fail because the controller noticed late.
 func (d *decision) tasksTimedOut() bool {
-	return d.tasksLate && slices.ContainsFunc(d.order, func(t *task) bool {
-		return t.state == outOfTime || !t.state.done() || t.state == skipped && t.reason == crds.SkippingReasonTasksTimedOut
-	})
+	return d.tasksLate && (d.Run.Succeeded().Reason == string(crds.PipelineRunReasonTimeoutRunningFinally) ||
+		slices.ContainsFunc(d.tasks, func(t *task) bool {
+			return !t.state.done() || !t.Final && t.state == outOfTime || t.state == skipped && t.reason == crds.SkippingReasonTasksTimedOut
+		}))
 }
 
 // why is the reason of a plan, in words.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -123,20 +124,15 @@ pipelineSpec:
 		w.reconcile()
 		w.wantCondition("Unknown Running: Tasks Completed: 0 (Failed: 0, Cancelled 0), Incomplete: 2, Skipped: 0")
 	}
-}
 
-func TestFinallyTaskThatReadsPastTheEndOfAResultFailsTheRun(t *testing.T) {
-	for result, want := range map[string]string{
-		"l":     `False PipelineValidationFailed: Tasks Completed: 1 (Failed: 0, Cancelled 0), Skipped: 0, Failed Validation: 1 (task "f" refers to $(tasks.a.results.l[3]), which task "a" did not emit)`,
-		"other": "True Completed: Tasks Completed: 1 (Failed: 0, Cancelled 0), Skipped: 1",
+	for err, want := range map[error]string{
+		forbidden("exceeded quota: q"): "PipelineRunPending",
+		forbidden(`User "millrace" cannot create resource "persistentvolumeclaims"`): "CouldntCreateWorkspacePVC",
 	} {
-		w := worldOf(t, `
-pipelineSpec:
-  tasks: [{name: a, taskSpec: {results: [{name: l, type: array}, {name: other, type: array}], steps: [{image: x}]}}]
-  finally: [{name: f, params: [{name: p, value: "$(tasks.a.results.l[3])"}], taskSpec: {params: [{name: p}], steps: [{image: x}]}}]`)
-		w.reconcile()
-		w.end("r-a", "Succeeded", crds.TaskRunResult{Name: result, Value: crds.NewArray("x")})
-		w.reconcile()
-		w.wantCondition(want)
+		w, _ := start(err)
+		w.now = w.now.Add(claimGrace + time.Second)
+		if w.reconcile(); w.run.Succeeded().Reason != want {
+			t.Errorf("%v: after the grace period the reason is %s, want %s", err, w.run.Succeeded().Reason, want)
+		}
 	}
 }

@@ -3,7 +3,6 @@ package pipelinerun
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"millrace/crds"
 	"millrace/crds/reference"
@@ -28,6 +27,9 @@ func (d *decision) look(t *task) *refusal {
 		return nil
 	}
 	t.state, t.reason, t.shown = waiting, "", nil
+	if r := d.checkResultUse(t); r != nil {
+		return r
+	}
 	early := d.skipBefore(t)
 	if !d.needsOne(t, func(n *task) bool { return !n.state.done() || n.state != ineligible && n.stops() }) {
 		r := d.lookInTurn(t)
@@ -146,8 +148,7 @@ func (d *decision) skipAfter(t *task) crds.SkippingReason {
 func (d *decision) lacks(t *task, unknown []reference.Task) {
 	first := unknown[0]
 	from := d.task(first.Task)
-	pastEnd := first.Kind == reference.Result && !d.unwritten(first) && !first.Whole && strings.HasSuffix(first.Name, "]")
-	expected := t.Final && !pastEnd || t.ignores() || from != nil && from.state == skipped
+	expected := t.Final || t.ignores() || from != nil && from.state == skipped
 	if expected {
 		d.skip(t, crds.SkippingReasonMissingResults)
 		return

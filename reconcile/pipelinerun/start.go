@@ -69,6 +69,7 @@ func (d *decision) start() Plan {
 	if p, must := d.join(&next); must {
 		return p
 	}
+	maps.Copy(begun.Status.Annotations, next.mistypedResults())
 	p := next.follow()
 	p.Why = "the run has not started"
 	p.Actions = slices.Concat(next.pins(), []Action{PatchStatus{begun.Status}}, p.Actions)

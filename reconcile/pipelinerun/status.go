@@ -60,7 +60,9 @@ func (d *decision) ended(status crds.PipelineRunStatus, condition crds.Condition
 	status.Annotations = maps.Clone(status.Annotations)
 	delete(status.Annotations, annotationSubstituted)
 	delete(status.Annotations, annotationPipeline)
-	maps.DeleteFunc(status.Annotations, func(key, _ string) bool { return strings.HasPrefix(key, annotationRejected) })
+	maps.DeleteFunc(status.Annotations, func(key, _ string) bool {
+		return strings.HasPrefix(key, annotationRejected) || strings.HasPrefix(key, annotationMistyped)
+	})
 	if d.graph != nil { // Tekton's order; until now references were only appended, which keeps patches small
 		status.ChildReferences = slices.SortedFunc(slices.Values(status.ChildReferences), func(a, b crds.ChildStatusReference) int {
 			i, _ := d.graph.Find(a.PipelineTaskName)

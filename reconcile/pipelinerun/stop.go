@@ -118,7 +118,7 @@ func (d *decision) windDown(reason crds.PipelineRunReason, message, told string)
 // unsought are kinds of children of which the server has to be asked before a run ends
 // that was cut short. A task that was not to begin any more may have begun: a process
 // that ran before this one had it begin, and neither wrote that down nor is it in a cache
-// that is behind; or the cache could not read it (seed 1051). Where nothing cuts a run
+// that is behind; or the cache could not read it. Where nothing cuts a run
 // short, each task is begun, or passed over for a reason that does not change.
 func (d *decision) unsought() []string {
 	cut := d.Run.IsCancelled() || d.askedToEnd() || d.late || d.tasksLate || d.finallyLate || d.stopping
@@ -146,8 +146,8 @@ func (d *decision) unseen() (kinds []string) {
 	return kinds
 }
 
-// fail ends a run that cannot go on, and stops what it has begun; before that the server
-// is asked for what no cache shows, since nobody looks for it again.
+// fail completes a run that cannot continue. It first lists the children from the API
+// server, because no later reconcile looks for uncached ones.
 func (d *decision) fail(r *refusal) Plan {
 	if kinds := d.unseen(); len(kinds) > 0 {
 		return Plan{Why: "the run is failing and may have uncached children", Kinds: kinds}
@@ -160,9 +160,22 @@ func (d *decision) fail(r *refusal) Plan {
 	status.ChildReferences = d.references(status)
 	p := d.write("the run fails: "+string(r.reason), d.ended(status, r.condition()))
 	d.retry = 0 // of a refusal that does not matter any more
-	p.Actions = append(d.stopAll(cancelledByUser), p.Actions...)
+	if !d.leavesChildrenRunning(r.reason) {
+		p.Actions = append(d.stopAll(cancelledByUser), p.Actions...)
+	}
 	p.Requeue = d.retry
 	return p
+}
+
+// leavesChildrenRunning reports whether a run that fails for this reason lets its running
+// children complete, as Tekton does.
+func (d *decision) leavesChildrenRunning(reason crds.PipelineRunReason) bool {
+	switch reason {
+	case crds.PipelineRunReasonCELEvaluationFailed, crds.PipelineRunReasonCreateRunFailed, crds.PipelineRunReasonFailedValidation:
+		return d.Unreadable == nil
+	default:
+		return false
+	}
 }
 
 // refuse ends a run that cannot be run.
@@ -183,7 +196,10 @@ func (d *decision) tooLarge() Plan {
 // tidy is all that is left to do for a run that is done: to stop what it has begun,
 // if the controller died between the two.
 func (d *decision) tidy() Plan {
-	p := Plan{Why: "the run is done", Actions: d.stopAll(cancelledByUser)}
+	p := Plan{Why: "the run is done"}
+	if !d.leavesChildrenRunning(crds.PipelineRunReason(d.Run.Succeeded().Reason)) {
+		p.Actions = d.stopAll(cancelledByUser)
+	}
 	p.Requeue = d.retry
 	if len(p.Actions) > 0 {
 		p.Why = "the run is done and its children are not"
@@ -199,7 +215,7 @@ func (d *decision) answers() *refusal {
 		switch isPVC := d.createsClaim(name); {
 		case apierrors.IsAlreadyExists(err):
 			continue // only the task fails; see begin
-		case isPVC && !claimMayBeCreatedLater(err):
+		case isPVC && !d.retriesClaim(err):
 			return refused(crds.PipelineRunReasonCouldntCreateWorkspacePVC, "Failed to create PVC for PipelineRun %s correctly: PVC creation error for %s: %v", d.key(), name, err)
 		case isPVC:
 			d.waitsForPVC = fmt.Sprintf("Waiting for PVC creation to succeed: PVC creation error, retryable for %s: %v", name, err)
@@ -225,15 +241,20 @@ func (d *decision) createsClaim(name string) bool {
 	})
 }
 
-// claimMayBeCreatedLater reports whether a rejected PVC is retried. Tekton retries an
-// exhausted quota and a conflict. The other errors are not about the PVC: a new quota,
-// the controller's own permissions, a terminating namespace or an unavailable webhook.
-func claimMayBeCreatedLater(err error) bool {
-	if apierrors.IsForbidden(err) {
-		return slices.ContainsFunc([]string{"exceeded quota", "status unknown for quota", "cannot create resource", "being terminated"},
-			func(phrase string) bool { return strings.Contains(err.Error(), phrase) })
+// claimGrace is how long after the start of a run a PVC is retried if the cause of its
+// rejection may be about to pass.
+const claimGrace = 5 * time.Second
+
+// retriesClaim reports whether a rejected PVC is retried. As in Tekton, an exhausted quota
+// and a conflict are. A new quota, the controller's own permissions and an unavailable
+// webhook get a grace period.
+func (d *decision) retriesClaim(err error) bool {
+	forbidden := func(phrase string) bool { return apierrors.IsForbidden(err) && strings.Contains(err.Error(), phrase) }
+	if forbidden("exceeded quota") || forbidden("being terminated") || apierrors.IsConflict(err) {
+		return true
 	}
-	return apierrors.IsConflict(err) || apierrors.IsUnauthorized(err) || call.WebhookAway(err)
+	mayPass := forbidden("status unknown for quota") || forbidden("cannot create resource") || apierrors.IsUnauthorized(err) || call.WebhookAway(err)
+	return mayPass && !d.reached(since(d.Run.Status.StartTime, claimGrace))
 }
 
 // soon is when to try again what was refused for now.

@@ -64,9 +64,6 @@ func (d *decision) deadlines(status crds.PipelineRunStatus) (pipeline, tasks, fi
 // wake is how long until the next deadline that a plan must see; 0 for never.
 func (d *decision) wake(status crds.PipelineRunStatus) time.Duration {
 	pipeline, tasks, finally := d.deadlines(status)
-	if d.graphDone() {
-		tasks = time.Time{}
-	}
 	var wait time.Duration
 	for _, deadline := range []time.Time{pipeline, tasks, finally} {
 		if !deadline.IsZero() && d.now.Before(deadline) {

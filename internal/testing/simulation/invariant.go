@@ -30,7 +30,7 @@ func Invariants() []Invariant {
 		{"I2", "every accepted run completes soon after the faults stop", together(nothingLost, noPipelineLost)},
 		{"I3", "a pod seen to start is never recreated, nor is its PVC; pipeline tasks run once, in dependency order", together(nothingTwice, oneClaim, eachTaskOnceInItsTurn)},
 		{"I4", "a status never regresses", together(monotone, pipelinesGoForward)},
-		{"I5", "a completed run gets no writes or new children; a PipelineRun completes after its tasks have completed or been cancelled", together(completedIsOver, pipelinesEndLast)},
+		{"I5", "a completed run gets no writes or new children; a PipelineRun completes after its tasks have completed or been cancelled, unless it is invalid", together(completedIsOver, pipelinesEndLast)},
 		{"I6", "an idle controller writes nothing", quiescence},
 		{"I7", "caches converge to the server's state, and queues drain", cachesAreTrue},
 		{"I8", "only the leader writes, using UID or resourceVersion preconditions", writesInsist},

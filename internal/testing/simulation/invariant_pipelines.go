@@ -146,12 +146,23 @@ func pipelinesEndLast(f *Facts, report report) Check {
 			report("%s had ended, and is written by %s", e.Key, e.Request)
 			return
 		}
+		if failedValidation(after) {
+			return
+		}
 		for uid, c := range f.PipelineRuns[after.UID].Children {
 			if after.IsDone() && !c.Over && (!after.IsFailed() || !f.stopping(uid)) {
 				report("%s has ended before %s of its task %s, and has not cancelled it", e.Key, c.Key, c.Task)
 			}
 		}
 	}}
+}
+
+// failedValidation reports whether a run failed in a way that leaves its children running,
+// as on Tekton.
+func failedValidation(run *crds.PipelineRun) bool {
+	return slices.Contains([]crds.PipelineRunReason{
+		crds.PipelineRunReasonFailedValidation, crds.PipelineRunReasonCELEvaluationFailed, crds.PipelineRunReasonCreateRunFailed,
+	}, crds.PipelineRunReason(run.Succeeded().Reason))
 }
 
 // stopping reports whether a TaskRun or PipelineRun is cancelled or being deleted.

@@ -56,7 +56,7 @@ func nothingGoesOn(f *Facts, report report) Check {
 
 // littleWork is I6b: where nothing goes wrong, each attempt of a run is looked at
 // twenty times at most, resyncs included, and four times more for each restart of a
-// sidecar, which is as many news. Recording the final state of sidecars adds two.
+// sidecar, which causes four watch events. Recording the final state of sidecars adds two.
 func littleWork(f *Facts, report report) Check {
 	const each, forRestart, forFinalState = 20, 4, 2
 	finalStates := 0.0

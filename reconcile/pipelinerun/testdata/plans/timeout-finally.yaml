@@ -13,7 +13,7 @@ end: {run-a: {reason: Succeeded}}
 ---
 kind: Moment
 at: 100s
-say: the time of the tasks would be over, but they have ended
+say: timeouts.tasks expires during finally
 ---
 kind: Moment
 at: 110s

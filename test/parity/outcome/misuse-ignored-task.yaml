@@ -1,0 +1,24 @@
+# A bad index fails the run despite onError: continue.
+apiVersion: tekton.dev/v1
+kind: PipelineRun
+metadata: {name: r}
+spec:
+  pipelineSpec:
+    tasks:
+    - name: a
+      taskSpec:
+        results: [{name: r, type: array}]
+        steps:
+        - {name: s, image: busybox, script: 'printf ''["x"]'' > $(results.r.path)'}
+    - name: b
+      onError: continue
+      params: [{name: p, value: "$(tasks.a.results.r[1])"}]
+      taskSpec:
+        params: [{name: p}]
+        steps:
+        - {name: s, image: busybox, script: 'echo $(params.p)'}
+    finally:
+    - name: f
+      taskSpec:
+        steps:
+        - {name: s, image: busybox, script: 'echo finally'}
