@@ -100,7 +100,8 @@ func (d decision) byPod() Plan {
 	case leaving:
 		return d.awaitName()
 	default:
-		return d.refuse(&refusal{crds.TaskRunReasonPodCreationFailed, fmt.Sprintf(
+		// It may be this run's pod without its owner reference, and a retry would run beside it.
+		return d.refuseWithoutRetry(&refusal{crds.TaskRunReasonPodCreationFailed, fmt.Sprintf(
 			"failed to create task run pod %q: there is a pod %q that does not belong to this run; delete it or choose another name for the run", d.Run.Name, d.Pod.Name)})
 	}
 }

@@ -59,7 +59,7 @@ var table = map[string][]string{
 	"internal/resolver":          {"internal/resolver/egress", "internal/resolver/git", "internal/resolver/registry", "internal/testing/remotes", "internal/yamlread", "reconcile/resolution", "crds"},
 	"internal/testing/remotes":   {},
 	// Optional features of runs.
-	"internal/runs/coschedule":  {"reconcile/call", "crds/defaulting", "crds"},
+	"internal/runs/coschedule":  {"reconcile/call", "indexer", "wire", "crds/defaulting", "crds"},
 	"internal/runs/concurrency": {"reconcile", "reconcile/call", "reconcile/variables", "crds/validation", "crds", "indexer", "fifo", "wire"},
 	"internal/runs/runcopy":     {"internal/runs/concurrency"},
 	"internal/cli/rerun":        {"internal/cli/terminal", "internal/runs/runcopy", "reconcile/call", "crds"},
