@@ -55,7 +55,6 @@ type Sidecar struct {
 	Script string `json:"script,omitempty"`
 	// Workspaces that only the steps and sidecars that name them can see.
 	Workspaces []WorkspaceUsage `json:"workspaces,omitempty"`
-	// Always, which holds for every sidecar: it is started before the steps,
-	// restarted when it ends, and stopped by the kubelet after them.
+	// Always, or unset. It has no effect without enable-kubernetes-sidecar.
 	RestartPolicy *corev1.ContainerRestartPolicy `json:"restartPolicy,omitempty"`
 }

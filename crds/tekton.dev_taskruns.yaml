@@ -3281,9 +3281,8 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         restartPolicy:
-                          description: 'Always, which holds for every sidecar: it
-                            is started before the steps, restarted when it ends, and
-                            stopped by the kubelet after them.'
+                          description: Always, or unset. It has no effect without
+                            enable-kubernetes-sidecar.
                           type: string
                         script:
                           description: A text to run instead of a command; its first

@@ -96,7 +96,7 @@ func TestAHugeResult(t *testing.T) {
 	p := newPod(t)
 	c := p.sh("truncate -s 1G "+p.path("results", "r"), "-results", "r")
 	c.wants(exitFailed).says(tektonsWords).tells("3/TooLarge", `"r" has 1073741824 bytes (a step can report 4096 bytes, JSON included)`)
-	equal(t, "posted", c.posted(), "out.err")
+	equal(t, "posted", c.posted(), "out")
 	if rss := c.ProcessState.SysUsage().(*syscall.Rusage).Maxrss; rss > 64<<10 && !raceEnabled {
 		t.Errorf("took %d KiB of memory", rss)
 	}
@@ -110,7 +110,7 @@ func TestResultsThatDoNotFitTogether(t *testing.T) {
 	}
 	c := p.sh(fill("a", "3000")+fill("b", "2000"), "-results", "a,b", "-on_error", "continue")
 	c.wants(exitFailed).says(tektonsWords).tells("3/TooLarge", `"a" has 3000 bytes, "b" has 2000 bytes (a step can report 4096 bytes, JSON included)`)
-	equal(t, "posted", c.posted(), "out.err")
+	equal(t, "posted", c.posted(), "out")
 }
 
 // 4096 bytes are allowed, the 4097th is not.

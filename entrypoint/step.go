@@ -111,10 +111,14 @@ func (s step) prepare() error {
 func (s step) record(end ending) int {
 	goesOn := end.passed || end.own() && (end.code == 0 || s.continueOnError)
 	err := s.writeMessage(end)
-	if err == nil && (end.own() || end.passed) && s.metadataDir != "" {
-		err = writeOver(filepath.Join(s.metadataDir, "exitCode"), strconv.Itoa(end.code))
+	// As in Tekton, oversized results fail this step but do not skip the next one.
+	_, tooLarge := errors.AsType[*messageTooLargeError](err)
+	recorded := err == nil || tooLarge
+	if recorded && (end.own() || end.passed) && s.metadataDir != "" {
+		codeErr := writeOver(filepath.Join(s.metadataDir, "exitCode"), strconv.Itoa(end.code))
+		recorded, err = codeErr == nil, errors.Join(err, codeErr)
 	}
-	if postErr := s.post(goesOn && err == nil || s.debugContinues(end)); postErr != nil {
+	if postErr := s.post(goesOn && recorded || s.debugContinues(end)); postErr != nil {
 		err = errors.Join(err, fmt.Errorf("telling the next step: %w", postErr))
 		// Where nothing can be written at all, the next step would wait for ever: the
 		// controller learns of it by the message, and ends the pod.

@@ -99,6 +99,7 @@ func (v *Values) TaskRuns(c *taskrun.Config) {
 	c.PodTemplate = v.PodTemplate
 	c.ContainerResources = v.ContainerResources
 	c.WorkspaceBinding = v.WorkspaceBinding
+	c.SinglePVC = v.Coschedule == coschedule.Workspaces
 }
 
 // PipelineRuns fills in what they say about PipelineRuns.

@@ -2,6 +2,7 @@ package taskrun
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -39,6 +40,16 @@ func refuseAll(errs field.ErrorList) *refusal {
 // checkTask finds what is wrong with a task whose variables have been replaced.
 func checkTask(run *crds.TaskRun, spec *crds.TaskSpec, o validation.Options) *refusal {
 	return refuseInTask(run, validation.ResolvedTask(spec, whereTask(run), o))
+}
+
+// causedByValues reports whether substitution introduced every error of the resolved task.
+// Tekton finds such errors only when it builds the pod.
+func causedByValues(run *crds.TaskRun, written, resolved *crds.TaskSpec, o validation.Options) bool {
+	before := map[string]bool{}
+	for _, err := range validation.ResolvedTask(written, whereTask(run), o) {
+		before[err.Error()] = true
+	}
+	return !slices.ContainsFunc(validation.ResolvedTask(resolved, whereTask(run), o), func(err *field.Error) bool { return before[err.Error()] })
 }
 
 // refuseInTask is refuseAll for errors in a run's task. It names a referenced Task.

@@ -43,6 +43,27 @@ func bindTemplates(run types.UID, bindings []crds.WorkspaceBinding, c Config) []
 	return bound
 }
 
+// checkSinglePVC rejects a run that binds several PVCs. As in Tekton, it compares the
+// names before substitution, and counts each template as one PVC.
+func checkSinglePVC(run *crds.TaskRun, spec *crds.TaskSpec, c Config) *refusal {
+	if !c.SinglePVC {
+		return nil
+	}
+	pvcs := map[string]bool{}
+	for _, b := range bindUnbound(spec.Workspaces, run.Spec.Workspaces, c) {
+		switch {
+		case b.PersistentVolumeClaim != nil:
+			pvcs[b.PersistentVolumeClaim.ClaimName] = true
+		case b.VolumeClaimTemplate != nil:
+			pvcs[b.Name] = true
+		}
+	}
+	if len(pvcs) < 2 {
+		return nil
+	}
+	return invalid(`more than one PersistentVolumeClaim is bound: bind one PVC with a subPath per workspace, or set coschedule to "pipelineruns" or "disabled" in the feature-flags ConfigMap`)
+}
+
 // claims are the claims that the pod needs and that nobody else makes.
 func (w workspaces) claims(run *crds.TaskRun) []*corev1.PersistentVolumeClaim {
 	var claims []*corev1.PersistentVolumeClaim

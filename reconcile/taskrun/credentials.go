@@ -65,7 +65,7 @@ func (r *Reconciler) observeCredentials(ctx context.Context, o *observation) err
 		case apierrors.IsNotFound(err):
 			r.warn(o.Run, "FailedToRetrieveSecret", fmt.Sprintf("ServiceAccount %q lists Secret %q, which does not exist: create it, or remove the entry", account.Name, name))
 		case apierrors.IsForbidden(err):
-			o.NoSecret = fmt.Errorf("waiting for RBAC permission to get the Secrets that ServiceAccount %q lists: %w", account.Name, err)
+			o.NoSecret = fmt.Errorf("the controller needs RBAC permission to get the Secrets that ServiceAccount %q lists: %w", account.Name, err)
 			return nil
 		case err != nil:
 			return fmt.Errorf("get Secret: %w", err)

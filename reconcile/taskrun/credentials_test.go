@@ -81,6 +81,21 @@ func TestForbiddenSecretIsTold(t *testing.T) {
 	}
 }
 
+func TestForbiddenSecretFailsTheRunAfterTheGrace(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t, "metadata: {name: run}\nspec: {serviceAccountName: builder, taskSpec: {steps: [{name: a, image: x, script: x}]}}")
+		c.server.accounts = map[string]*corev1.ServiceAccount{"builder": {ObjectMeta: metav1.ObjectMeta{Name: "builder"}, Secrets: []corev1.ObjectReference{{Name: "git"}}}}
+		c.server.faults[0] = forbidden
+		c.reconcile()
+		time.Sleep(rejectionGrace)
+		c.server.faults[len(c.server.calls)+1] = forbidden // the call after the read of the run
+		c.reconcile()
+		if got := c.server.run.Succeeded(); got.Reason != "PodCreationFailed" || !strings.Contains(got.Message, "RBAC permission") {
+			t.Errorf("%+v", got)
+		}
+	})
+}
+
 // Likewise the secret with which what an image runs is looked up.
 func TestForbiddenPullSecretIsTold(t *testing.T) {
 	c := newCluster(t, "metadata: {name: run}\nspec: {podTemplate: {imagePullSecrets: [{name: pull}]}, taskSpec: {steps: [{name: a, image: private}]}}")

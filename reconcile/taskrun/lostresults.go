@@ -21,7 +21,7 @@ func resultFailure(pod *corev1.Pod) *refusal {
 		}
 		switch r := readReport(status.State.Terminated.Message); {
 		case r.tooLarge != "":
-			return &refusal{crds.TaskRunReasonResultLargerThanAllowedLimit, fmt.Sprintf("%q wrote a result that is too large: %s; %s", status.Name, r.tooLarge, largeResultAdvice)}
+			return &refusal{crds.TaskRunReasonStepFailed, fmt.Sprintf("%q wrote a result that is too large: %s; %s", status.Name, r.tooLarge, largeResultAdvice)}
 		case r.resultError != "":
 			return &refusal{crds.TaskRunReasonStepFailed, exitMessage(status) + ": " + r.resultError}
 		}

@@ -31,7 +31,7 @@ func (e *claimError) Error() string {
 func (e *claimError) Unwrap() error { return e.err }
 
 // refusedPod plans for a pod or PVC that the API server rejected. As in Tekton, the
-// attempt waits for an exhausted quota and fails for other rejections of the object.
+// attempt waits if the pod exceeds a quota, and fails for other rejections.
 func (d decision) refusedPod(status crds.TaskRunStatus) Plan {
 	err := d.Refused
 	_, isClaim := errors.AsType[*claimError](err)
@@ -40,11 +40,11 @@ func (d decision) refusedPod(status crds.TaskRunStatus) Plan {
 		p := d.write("the quota is being updated", d.set(status, ongoing(crds.TaskRunReasonPending, "tried to create pod, but it failed with ResourceQuotaConflictError")))
 		p.Requeue = time.Second
 		return p
-	case isQuotaExceeded(err):
+	case isQuotaExceeded(err) && !isClaim:
 		return d.awaitQuota(status, err)
-	case isControllerDenied(err):
+	case apierrors.IsUnauthorized(err): // with that token, Tekton cannot store a failure either
 		return d.retryRejected("pod", status, d.soon())
-	case mayPassSoon(err) && status.StartTime != nil && d.now.Sub(status.StartTime.Time) < rejectionGrace:
+	case mayPassSoon(err) && d.inGrace(status):
 		return d.retryRejected("pod", status, time.Second)
 	case isClaim:
 		return d.refuse(&refusal{crds.TaskRunReasonCouldntCreateWorkspacePVC, fmt.Sprintf("failed to create PVC for TaskRun %s/%s workspaces correctly: %v", d.Run.Namespace, d.Run.Name, err)})
@@ -70,20 +70,18 @@ func (d decision) retryRejected(kind string, status crds.TaskRunStatus, after ti
 	return p
 }
 
-// isControllerDenied reports whether the controller's own token or RBAC permission is at
-// fault. That affects every run, and none of them can correct it.
-func isControllerDenied(err error) bool {
-	return apierrors.IsUnauthorized(err) || apierrors.IsForbidden(err) && strings.Contains(err.Error(), "cannot create resource")
+func (d decision) inGrace(status crds.TaskRunStatus) bool {
+	return status.StartTime != nil && d.now.Sub(status.StartTime.Time) < rejectionGrace
 }
 
 // mayPassSoon reports whether a rejection is for something that is not there yet: a
-// ServiceAccount, PriorityClass or RuntimeClass, the status of a new quota, or a webhook's
-// server.
+// ServiceAccount, PriorityClass or RuntimeClass, the status of a new quota, the
+// controller's RBAC permission, or a webhook's server.
 func mayPassSoon(err error) bool {
 	if !apierrors.IsForbidden(err) {
 		return call.WebhookAway(err) || apierrors.IsNotFound(err) || apierrors.IsConflict(err)
 	}
-	return slices.ContainsFunc([]string{"not found", "was found", "status unknown for quota"},
+	return slices.ContainsFunc([]string{"not found", "was found", "status unknown for quota", "cannot create resource"},
 		func(phrase string) bool { return strings.Contains(err.Error(), phrase) })
 }
 

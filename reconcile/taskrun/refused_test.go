@@ -27,8 +27,10 @@ func TestLastingRejectionFailsTheRun(t *testing.T) {
 		{false, statusError(403, "Forbidden", `violates PodSecurity "restricted:latest"`), "PodAdmissionFailed after 0s"},
 		{true, statusError(422, "Invalid", "spec.accessModes: Required value"), "CouldntCreateWorkspacePVC after 0s"},
 		{false, statusError(403, "Forbidden", "exceeded quota: q"), "ExceededResourceQuota after 1m0s"},
-		{true, statusError(403, "Forbidden", "exceeded quota: q"), "ExceededResourceQuota after 1m0s"},
-		{false, statusError(403, "Forbidden", `User "u" cannot create resource "pods"`), "Pending after 1m0s"},
+		{true, statusError(403, "Forbidden", "exceeded quota: q"), "CouldntCreateWorkspacePVC after 0s"},
+		{false, statusError(403, "Forbidden", `User "u" cannot create resource "pods"`), "PodCreationFailed after 5s"},
+		{true, statusError(403, "Forbidden", `User "u" cannot create resource "persistentvolumeclaims"`), "CouldntCreateWorkspacePVC after 5s"},
+		{false, statusError(401, "Unauthorized", "Unauthorized"), "Pending after 1m0s"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			c := newCluster(t, "{metadata: {name: run}, spec: {workspaces: [{name: w, volumeClaimTemplate: {spec: {}}}], taskSpec: {steps: [{image: x, script: echo}]}}}")

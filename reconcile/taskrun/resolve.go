@@ -1,6 +1,7 @@
 package taskrun
 
 import (
+	"errors"
 	"fmt"
 
 	"millrace/crds"
@@ -51,11 +52,17 @@ func resolve(run *crds.TaskRun, task *crds.Task, actions map[string]actionAnswer
 	if refused := checkEnums(spec.Params, run.Spec.Params, c); refused != nil {
 		return nil, refused
 	}
+	if refused := checkSinglePVC(run, spec, c); refused != nil {
+		return nil, refused
+	}
 	resolved, refused := substitute(run, task, actions, c)
 	if refused != nil {
 		return nil, refused
 	}
 	if refused := checkTask(run, resolved, c.options()); refused != nil {
+		if causedByValues(run, spec, resolved, c.options()) {
+			refused = &refusal{crds.TaskRunReasonPodCreationFailed, creationFailed(run, errors.New(refused.message))}
+		}
 		return resolved, refused
 	}
 	_, refused = forAttempt(run, resolved)

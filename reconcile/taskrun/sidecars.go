@@ -41,7 +41,7 @@ func (b blueprint) sidecars(w workspaces) (native, regular []corev1.Container) {
 		if b.config.noReadyMarker {
 			c.StartupProbe = startupProbe(sidecar)
 		}
-		if b.config.NativeSidecars || restarts(sidecar) {
+		if b.config.NativeSidecars { // as in Tekton, restartPolicy alone has no effect
 			c.RestartPolicy = new(corev1.ContainerRestartPolicyAlways)
 			native = append(native, c)
 		} else {

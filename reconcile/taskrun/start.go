@@ -131,6 +131,9 @@ func (d decision) create(why string, first []Action, status crds.TaskRunStatus) 
 	if wait := d.NotBefore.Sub(d.now); wait > 0 {
 		return Plan{Why: "the pod was refused a moment ago", Requeue: reconcile.Soonest(d.untilTimeout(status), wait)}
 	}
+	if d.NoSecret != nil && !d.inGrace(status) {
+		return d.refuseAfter(first, status, &refusal{crds.TaskRunReasonPodCreationFailed, creationFailed(d.Run, d.NoSecret)})
+	}
 	if d.NoSecret != nil {
 		return d.lacking(why, first, status, d.NoSecret)
 	}

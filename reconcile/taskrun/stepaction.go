@@ -40,12 +40,19 @@ func actionNames(spec *crds.TaskSpec) []string {
 	return names
 }
 
+// An actionError is a misuse of a StepAction, with the reason that Tekton fails the run with.
+type actionError struct {
+	error
+
+	reason crds.TaskRunReason
+}
+
 // inline copies what a StepAction runs into a step. given are the step's params, in
 // which the task's params have been replaced.
 func (s substitution) inline(step crds.Step, action crds.StepActionSpec, given crds.Params) (crds.Step, error) {
 	err := checkAction(action, given)
 	if err != nil {
-		return step, err
+		return step, actionError{err, crds.TaskRunReasonFailedResolution}
 	}
 	if s.Params, err = s.actionParams(action, given); err != nil {
 		return step, err
@@ -55,7 +62,7 @@ func (s substitution) inline(step crds.Step, action crds.StepActionSpec, given c
 		return step, err
 	}
 	if err := checkActionReferences(s.Params.Faults); err != nil {
-		return step, err
+		return step, actionError{err, crds.TaskRunReasonPodCreationFailed}
 	}
 	step.Ref, step.Params = nil, nil
 	step.Image, step.Command, step.Args, step.Script = body.Image, body.Command, body.Args, body.Script
@@ -82,6 +89,7 @@ func bodyOf(spec crds.StepActionSpec) crds.Step {
 // of the params that a step passes to it.
 func checkAction(action crds.StepActionSpec, given crds.Params) error {
 	extra := variables.Values(nil, given)
+	unknown := unknownInDefaults(action.Params, extra)
 	var missing []string
 	for _, spec := range action.Params {
 		if _, ok := extra[spec.Name]; !ok && spec.Default == nil {
@@ -98,9 +106,31 @@ func checkAction(action crds.StepActionSpec, given crds.Params) error {
 		return fmt.Errorf("non-existent params in Step: %v", missing)
 	case len(extra) > 0:
 		return fmt.Errorf("extra params passed by Step to StepAction: %v", slices.Sorted(maps.Keys(extra)))
+	case len(unknown) > 0:
+		return fmt.Errorf("a default references non-existent parameters %v: declare them in the StepAction, or pass the value from the step", unknown)
 	default:
 		return nil
 	}
+}
+
+// unknownInDefaults returns the undeclared params that the defaults in effect refer to.
+func unknownInDefaults(specs crds.ParamSpecs, given map[string]crds.ParamValue) []string {
+	declared := map[string]bool{}
+	for _, spec := range specs {
+		declared[spec.Name] = true
+	}
+	var unknown []string
+	for _, spec := range specs {
+		if _, overridden := given[spec.Name]; overridden || spec.Default == nil {
+			continue
+		}
+		for _, name := range paramReferences(spec.Default.StringVal) {
+			if v, ok := reference.Of("params", name); ok && !declared[v.Name] && !declared[v.Name+v.Rest] {
+				unknown = append(unknown, name)
+			}
+		}
+	}
+	return unknown
 }
 
 // actionParams returns the params that a StepAction sees: its own, and those of the
@@ -110,19 +140,23 @@ func (s substitution) actionParams(action crds.StepActionSpec, given crds.Params
 	v.Budget, v.Faults = s.Params.Budget, &variables.Faults{}
 	own, err := variables.Resolve(action.Params, given, v.Budget)
 	if err != nil {
-		return v, err
+		return v, actionError{err, crds.TaskRunReasonFailedResolution}
 	}
 	inherited := maps.Clone(s.values)
 	maps.DeleteFunc(inherited, func(name string, _ crds.ParamValue) bool { _, ok := own[name]; return ok })
 	v.SetParams(inherited)
 	var wrong []string
+	reason := crds.TaskRunReasonPodCreationFailed
 	for _, spec := range action.Params {
 		if !setActionParam(v, spec, own[spec.Name]) {
 			wrong = append(wrong, spec.Name)
+			if spec.Default != nil { // Tekton notices that the value and the default conflict
+				reason = crds.TaskRunReasonFailedResolution
+			}
 		}
 	}
 	if len(wrong) > 0 {
-		return v, fmt.Errorf("param types don't match the user-specified type: %v", wrong)
+		return v, actionError{fmt.Errorf("param types don't match the user-specified type: %v", wrong), reason}
 	}
 	return v, nil
 }

@@ -1,6 +1,7 @@
 package taskrun
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -111,7 +112,11 @@ func (s substitution) apply(spec, out *crds.TaskSpec) *refusal {
 	out.Steps = slices.Clone(spec.Steps)
 	for i, step := range spec.Steps {
 		if out.Steps[i], err = s.step(step, i); err != nil {
-			return invalid("step %q: %v", stepName(step, i), err)
+			refused := invalid("step %q: %v", stepName(step, i), err)
+			if misuse, ok := errors.AsType[actionError](err); ok {
+				refused.reason = misuse.reason
+			}
+			return refused
 		}
 	}
 	return s.faults()

@@ -34,7 +34,7 @@ func stopSignal(image Image) (number int, known bool) {
 // run a preStop hook, and an image that is never pulled may differ from the registry's.
 func (b blueprint) maySupervise(s crds.Sidecar) bool {
 	kubeletStops := s.Lifecycle != nil && (s.Lifecycle.PreStop != nil || s.Lifecycle.StopSignal != nil)
-	return s.Script == "" && len(s.Command) == 0 && !b.config.NativeSidecars && !restarts(s) &&
+	return s.Script == "" && len(s.Command) == 0 && !b.config.NativeSidecars &&
 		!kubeletStops && s.ImagePullPolicy != corev1.PullNever
 }
 

@@ -88,6 +88,8 @@ type Config struct {
 	// WorkspaceBinding is for workspaces that a task needs and a run does not bind;
 	// its name is not used. Default: such a run fails.
 	WorkspaceBinding *crds.WorkspaceBinding
+	// SinglePVC fails a run that binds more than one PVC: coschedule: workspaces.
+	SinglePVC bool
 	// ParamEnum has runs held to the enum lists of parameters. Default: a task that has
 	// one is refused.
 	ParamEnum bool

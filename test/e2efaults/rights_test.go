@@ -19,7 +19,7 @@ import (
 func rights() []scenario {
 	return []scenario{
 		{name: "rbac-patch-taskruns-status-taken-and-given-back", numbers: []int{22}, try: withoutRight("taskruns/status", "patch")},
-		{name: "rbac-create-pods-taken-and-given-back", numbers: []int{22}, try: withoutRight("pods", "create")},
+		{name: "rbac-create-pods-taken-and-given-back", numbers: []int{22}, try: withoutCreatingPods},
 		{name: "rbac-watch-taskruns-taken-and-given-back", numbers: []int{22}, try: withoutRight("taskruns", "list", "watch")},
 		{name: "rbac-watch-pods-taken-and-given-back", numbers: []int{22}, try: withoutRight("pods", "list", "watch")},
 		{name: "rbac-delete-pods-taken-and-given-back", numbers: []int{22}, try: withoutDeletingPods},
@@ -112,6 +112,17 @@ func (s *stage) answered(from time.Time, code int) {
 			}
 		}
 		return false
+	})
+}
+
+// withoutCreatingPods checks that a run fails, as on Tekton, and that later runs succeed.
+func withoutCreatingPods(s *stage) {
+	s.start()
+	giveBack := s.take("pods", "create")
+	s.pass(2 * time.Second) // the server's authorizer hears of it by a watch
+	s.rejectedPod(403, "cannot create resource", func() {
+		giveBack()
+		s.pass(2 * time.Second)
 	})
 }
 

@@ -243,6 +243,6 @@ func Kinds() []string {
 // failedForRejection reports whether an attempt has failed for an injected rejection of
 // its pod or PVC. An exhausted quota is not among them, because a run must wait for it.
 func failedForRejection(c crds.Condition) bool {
-	final := []string{limitRange().Error(), webhookSaysNo().Error(), webhookAway().Error(), noServiceAccount().Error(), "because it is being terminated"}
+	final := []string{limitRange().Error(), webhookSaysNo().Error(), webhookAway().Error(), noServiceAccount().Error(), "because it is being terminated", "cannot create resource"}
 	return strings.HasPrefix(c.Message, "failed to create ") && slices.ContainsFunc(final, func(text string) bool { return strings.Contains(c.Message, text) })
 }

@@ -205,7 +205,10 @@ func Workloads() []Workload {
 			w.cancels(first+12*time.Second, "blue", "a")
 		}},
 		{Name: "sidecars", Users: one(withSidecar)},
-		{Name: "a sidecar that never comes up", Users: one(sidecarThatNeverComes)},
+		{Name: "a sidecar that never comes up", Users: func(w *World) {
+			w.flags(map[string]string{"enable-kubernetes-sidecar": "true"})
+			one(sidecarThatNeverComes)(w)
+		}},
 		{Name: "a sidecar that does not stop", Users: one(stubbornSidecar)},
 		{Name: "a claim of its own", Users: func(w *World) {
 			w.fullQuota()

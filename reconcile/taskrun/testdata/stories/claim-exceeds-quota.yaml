@@ -1,4 +1,4 @@
-# A claim that the quota does not allow now is waited for, as a pod is.
+# A PVC that exceeds a quota fails the run, as in Tekton.
 apiVersion: tekton.dev/v1
 kind: TaskRun
 metadata: {name: no-claim}
@@ -17,8 +17,3 @@ say: the quota is used up, and pod and claim have to be made again
 gone: true
 claimsGone: true
 refuseClaims: {code: 403, reason: Forbidden, message: 'persistentvolumeclaims "pvc-x" is forbidden: exceeded quota: q, requested: requests.storage=1Gi, used: requests.storage=1Gi, limited: requests.storage=1Gi'}
----
-kind: Moment
-at: 60s
-say: there is room
-refuseClaims: {}
