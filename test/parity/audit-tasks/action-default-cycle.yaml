@@ -1,0 +1,13 @@
+# The defaults of a StepAction form a cycle.
+apiVersion: tekton.dev/v1beta1
+kind: StepAction
+metadata: {name: a}
+spec: {params: [{name: p, default: $(params.q)}, {name: q, default: $(params.p)}], image: busybox, command: [echo, $(params.p)]}
+---
+apiVersion: tekton.dev/v1
+kind: TaskRun
+metadata: {name: r}
+spec:
+  taskSpec:
+    steps:
+    - {name: s, ref: {name: a}}

@@ -1,0 +1,13 @@
+# A StepAction's default refers to an unknown param.
+apiVersion: tekton.dev/v1beta1
+kind: StepAction
+metadata: {name: a}
+spec: {params: [{name: p, default: $(params.q)}], image: busybox, command: [echo, $(params.p)]}
+---
+apiVersion: tekton.dev/v1
+kind: TaskRun
+metadata: {name: r}
+spec:
+  taskSpec:
+    steps:
+    - {name: s, ref: {name: a}}
