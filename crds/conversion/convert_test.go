@@ -213,9 +213,21 @@ taskSpec: {steps: [{name: z, image: i}, {name: b, image: i, ports: [{containerPo
 	}
 }
 
-// A cluster that Tekton converted in comes with Tekton's annotations. This one is as
-// its code writes it: gzip, in base64.
-func TestWhatTektonKeptIsPutBack(t *testing.T) {
+// The annotations were recorded from Tekton.
+func TestTektonAnnotationsAreJSON(t *testing.T) {
+	v1 := `{apiVersion: tekton.dev/v1, kind: TaskRun, spec: {}, status: {podName: p}, metadata: {name: x, annotations: {
+		tekton.dev/v1beta1ResourcesResult: '[{"key":"k","value":"v"}]'}}}`
+	beta := "{apiVersion: tekton.dev/v1beta1, kind: TaskRun, metadata: {name: x}, spec: {}, status: {podName: p, resourcesResult: [{key: k, value: v}]}}"
+	if diff := cmp.Diff(read(t, beta), convert(t, read(t, v1), V1Beta1)); diff != "" {
+		t.Errorf("to v1beta1: %s", diff)
+	}
+	if diff := cmp.Diff(read(t, v1), convert(t, read(t, beta), V1)); diff != "" {
+		t.Errorf("to v1: %s", diff)
+	}
+}
+
+// Earlier releases compressed every annotation.
+func TestCompressedAnnotationIsRestored(t *testing.T) {
 	events := []any{map[string]any{"target": "http://sink", "status": map[string]any{"retryCount": int64(1)}}}
 	text, err := pack(events)
 	if err != nil {
@@ -226,8 +238,11 @@ func TestWhatTektonKeptIsPutBack(t *testing.T) {
 	back := convert(t, object, V1Beta1)
 	want := read(t, "{apiVersion: tekton.dev/v1beta1, kind: TaskRun, metadata: {name: x}, spec: {}, status: {podName: p}}")
 	want["status"].(map[string]any)["cloudEvents"] = events
-	if diff := cmp.Diff(want, back); diff != "" {
+	if diff := cmp.Diff(want["status"], back["status"]); diff != "" {
 		t.Error(diff)
+	}
+	if diff := cmp.Diff(want["status"], convert(t, convert(t, back, V1), V1Beta1)["status"]); diff != "" {
+		t.Errorf("after an update through v1beta1: %s", diff)
 	}
 }
 

@@ -11,8 +11,8 @@ import (
 	"millrace/crds"
 )
 
-// A field of v1beta1 for which Tekton's own conversion has an annotation. It is
-// written and read here as there, so that a cluster may come from Tekton, or go back.
+// A tektonField is a v1beta1 field that has an annotation of its own. Those that Tekton's
+// conversion has too are written as there, so that a cluster may come from Tekton, or go back.
 type tektonField struct{ parent, field, annotation string }
 
 func tektonFields(kind any) []tektonField {
@@ -42,7 +42,7 @@ func toTekton(object map[string]any) {
 		if !ok {
 			continue
 		}
-		if text, err := pack(value); err == nil {
+		if text, err := encodeField(value); err == nil {
 			setAnnotation(object, f.annotation, text)
 			delete(parent, f.field)
 		}
@@ -70,7 +70,19 @@ func fromTekton(object map[string]any) {
 	}
 }
 
-// pack writes a value as Tekton does: JSON, gzip, base64.
+// maxUncompressed leaves room for other annotations, which share a limit of 256 KiB.
+const maxUncompressed = 32 << 10
+
+// encodeField returns JSON, which is what Tekton reads, unless that would be too large.
+func encodeField(value any) (string, error) {
+	text, err := json.Marshal(value)
+	if len(text) > maxUncompressed {
+		return pack(value)
+	}
+	return string(text), err
+}
+
+// pack encodes a value as JSON, gzip and base64.
 func pack(value any) (string, error) {
 	text, err := json.Marshal(value)
 	if err != nil {
@@ -95,7 +107,11 @@ func pack(value any) (string, error) {
 // in each of the objects of a page.
 const unpackLimit = 1 << 20
 
+// unpack decodes JSON or the output of pack, which earlier releases used for every field.
 func unpack(text string) (value any, err error) {
+	if json.Unmarshal([]byte(text), &value) == nil {
+		return value, nil
+	}
 	packed, err := base64.StdEncoding.DecodeString(text)
 	if err != nil {
 		return nil, err

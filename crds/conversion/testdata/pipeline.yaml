@@ -29,7 +29,7 @@ kind: Pipeline
 metadata:
   annotations:
     tekton.dev/v1beta1Kept: '{"kind":"Pipeline","fields":[{"at":["spec","tasks",{"name":"build"},"taskRef"],"was":{"params":[{"name":"bundle","value":"registry/tasks:1"},{"name":"name","value":"build"},{"name":"kind","value":"Task"}],"resolver":"bundles"},"is":{"bundle":"registry/tasks:1","name":"build"}},{"at":["spec","tasks",{"name":"build"}],"is":{"resources":{"inputs":[{"name":"source","resource":"source"}]}}},{"at":["spec","tasks",{"name":"inline"},"taskSpec","steps",{"name":"s"}],"is":{"livenessProbe":{"exec":{"command":["ls"]}}}},{"at":["spec","tasks",{"name":"fetched"},"taskRef"],"was":{"params":[{"name":"url","value":"https://x"}]},"is":{"resource":[{"name":"url","value":"https://x"}]}}]}'
-    tekton.dev/v1beta1Resources: H4sIAAAAAAAA/4quVspLzE1VslIqzi8tSk5V0lEqqSwA8dMzS5RqYwEBAAD//16e5kAgAAAA
+    tekton.dev/v1beta1Resources: '[{"name":"source","type":"git"}]'
   name: deliver
 spec:
   finally:

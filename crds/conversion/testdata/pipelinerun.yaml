@@ -28,9 +28,9 @@ kind: PipelineRun
 metadata:
   annotations:
     tekton.dev/v1beta1Kept: '{"kind":"PipelineRun","fields":[{"at":["spec","pipelineRef"],"was":{"params":[{"name":"bundle","value":"registry/pipelines:1"},{"name":"name","value":"deliver"},{"name":"kind","value":"Pipeline"}],"resolver":"bundles"},"is":{"bundle":"registry/pipelines:1","name":"deliver"}},{"at":["spec"],"was":{"timeouts":{"pipeline":"1h"}},"is":{"timeout":"1h"}},{"at":["status","pipelineSpec"],"is":{"resources":[{"name":"source","type":"git"}]}}]}'
-    tekton.dev/v1beta1Resources: H4sIAAAAAAAA/4quVspLzE1VslIqzi8tSk5V0lEqSoUwg1LTlKzg0umZJUq1tbGAAAAA//94hXV5MAAAAA==
-    tekton.dev/v1beta1Runs: H4sIAAAAAAAA/6quBQQAAP//Q7+mowIAAAA=
-    tekton.dev/v1beta1TaskRuns: H4sIAAAAAAAA/yzKsQoCMQyH8Xf5zz1QQYc+hIO4iUOkQcPFs5j0lpJ3F63r9/s6Cqus/J62062JFuSOKpVVFj6TzUd6MjKGJZiTN/tNr/K3igQnm09sTd2QLx3LoCJ3NkfCStq+wR602x/yBnGNiE8AAAD//xMP0+t+AAAA
+    tekton.dev/v1beta1Resources: '[{"name":"source","resourceRef":{"name":"git"}}]'
+    tekton.dev/v1beta1Runs: '{}'
+    tekton.dev/v1beta1TaskRuns: '{"deliver-1-build":{"pipelineTaskName":"build","status":{"podName":"p","taskResults":[{"name":"digest","value":"sha256:0"}]}}}'
   labels:
     a: b
   name: deliver-1

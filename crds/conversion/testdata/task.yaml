@@ -31,7 +31,7 @@ metadata:
   annotations:
     example.com/owner: team-a
     tekton.dev/v1beta1Kept: '{"kind":"Task","fields":[{"at":["spec","stepTemplate"],"is":{"name":"unused"}},{"at":["spec","steps",{"name":"compile"}],"is":{"ports":[{"containerPort":8080}],"tty":true}}]}'
-    tekton.dev/v1beta1Resources: H4sIAAAAAAAA/6pWyswrKC0pVrKKrlbKS8xNVbJSKs4vLUpOVdJRKqksAPHTM0uUamNrAQEAAP//DyY4TCsAAAA=
+    tekton.dev/v1beta1Resources: '{"inputs":[{"name":"source","type":"git"}]}'
   name: build
 spec:
   params:

@@ -26,9 +26,9 @@ apiVersion: tekton.dev/v1
 kind: TaskRun
 metadata:
   annotations:
-    tekton.dev/v1beta1CloudEvents: H4sIAAAAAAAA/wTAMQoCMRCF4bv8dWCxndYjWIpF0GEN4kQybwsJuft+90mq6khs8uzxamo9MG4eovD1zLo7BoXhGv9rP0LYZRVUx+7CeEs/27Zs8WE9zgAAAP//qb4FY1QAAAA=
+    tekton.dev/v1beta1CloudEvents: '[{"status":{"condition":"Sent","message":"","retryCount":1},"target":"http://sink"}]'
     tekton.dev/v1beta1Kept: '{"kind":"TaskRun","fields":[{"at":["spec","debug"],"is":{"breakpoint":["onFailure"]}},{"at":["spec","taskRef"],"was":{"params":[{"name":"bundle","value":"registry/tasks:1"},{"name":"name","value":"build"},{"name":"kind","value":"Task"}],"resolver":"bundles"},"is":{"bundle":"registry/tasks:1","name":"build"}},{"at":["status","provenance"],"is":{"configSource":{"uri":"git+https://x"}}},{"at":["status","taskSpec","steps",{"name":"compile"}],"is":{"stdin":true}}]}'
-    tekton.dev/v1beta1ResourcesResult: H4sIAAAAAAAA/4quVspOrVSyUkrJTE8tLlHSUSpKLc4vLUpODUpNU7KqVspLzE1VslLKzE1MT1Wq1VEqS8wpBQkUZyQamZpZGSjVxgICAAD//0opuAxEAAAA
+    tekton.dev/v1beta1ResourcesResult: '[{"key":"digest","resourceRef":{"name":"image"},"value":"sha256:0"}]'
   name: build-1
 spec:
   debug: {}
