@@ -229,14 +229,14 @@ func TestWhatNeedsNoDecisionPasses(t *testing.T) {
 
 func TestAnUpdateMayKeepWhatWasWrong(t *testing.T) {
 	h := NewHandler(Config{})
-	changed := strings.Replace(bad, `"spec":{`, `"spec":{"serviceAccountName":"robot",`, 1)
+	changed := strings.Replace(bad, `"spec":{`, `"spec":{"status":"TaskRunCancelled",`, 1)
 	r := ask(t, h, PathValidate, review{operation: admissionv1.Update, object: changed, old: bad})
 	if !r.Allowed || len(r.Warnings) < 2 || !strings.HasPrefix(r.Warnings[0], "already invalid before this update: spec.taskSpec.steps[0].name") {
 		t.Errorf("got %+v", r)
 	}
 	worse := strings.Replace(changed, `"busybox"`, `""`, 1)
-	if r = ask(t, h, PathValidate, review{operation: admissionv1.Update, object: worse, old: bad}); r.Allowed || len(r.Result.Details.Causes) != 1 {
-		t.Errorf("with one more thing wrong: %+v", r)
+	if r = ask(t, h, PathValidate, review{operation: admissionv1.Update, object: worse, old: bad}); r.Allowed || len(r.Result.Details.Causes) != 2 {
+		t.Errorf("with a missing image, in a field that cannot change: %+v", r)
 	}
 }
 

@@ -6,9 +6,9 @@ import (
 	"millrace/crds"
 )
 
-// PipelineRunUpdate tells what may not be changed any more: managedBy never; once the run
-// has started, all but status; once it has ended, that, too. Metadata may always be
-// changed. The specs are compared as if both had their defaults; see TaskRunUpdate.
+// PipelineRunUpdate rejects changes to the spec, except to status before the run completes.
+// Metadata may always be changed. The specs are compared as if both had their defaults;
+// see TaskRunUpdate.
 func PipelineRunUpdate(now, old *crds.PipelineRun, o Options) field.ErrorList {
 	r := &report{Options: o}
 	r.frozen(changed(now, old, func(run *crds.PipelineRun) crds.PipelineRunSpec { return run.Spec }, o.Defaults.PipelineRun), life{

@@ -6,10 +6,9 @@ import (
 	"millrace/crds"
 )
 
-// TaskRunUpdate tells what may not be changed any more: managedBy never; once the run has
-// started, all but status and statusMessage; once it has ended, those, too. Metadata may
-// always be changed. The specs are compared as if both had their defaults, so a client
-// that knows none of them, or fewer, changes nothing by leaving them out.
+// TaskRunUpdate rejects changes to the spec, except to status and statusMessage before the run
+// completes. Metadata may always be changed. The specs are compared as if both had their
+// defaults, so a client that knows none of them, or fewer, changes nothing by leaving them out.
 func TaskRunUpdate(now, old *crds.TaskRun, o Options) field.ErrorList {
 	r := &report{Options: o}
 	r.frozen(changed(now, old, func(run *crds.TaskRun) crds.TaskRunSpec { return run.Spec }, o.Defaults.TaskRun), life{

@@ -13,13 +13,13 @@ import (
 // A life is how far a run has come, and what may still be changed of it.
 type life struct {
 	started, ended bool
-	free           []string // fields of spec that may be changed once it has started
+	free           []string // fields of spec that may be changed until it completes
 	waits          bool     // it is told to wait, and was not before
 	cancel         string   // what status says to end it
 }
 
-// frozen refuses changes of what may not be changed any more. managedBy never may; what
-// has not started may otherwise.
+// frozen rejects changes to a run's spec, except to the free fields of a run that has not
+// completed. As in Tekton, this also applies before the run starts.
 func (r *report) frozen(changed []string, of life) {
 	at := field.NewPath("spec")
 	for _, name := range changed {
@@ -30,6 +30,8 @@ func (r *report) frozen(changed []string, of life) {
 			r.forbidden(at, "the run has completed and cannot be changed: create a new run")
 		case of.started && !slices.Contains(of.free, name):
 			r.forbidden(at, "the run has started and only %s can be changed: create a new run", strings.Join(of.free, " and "))
+		case !slices.Contains(of.free, name):
+			r.forbidden(at, "only %s can be changed, even before the run starts: create a new run", strings.Join(of.free, " and "))
 		}
 	}
 	if of.started && !of.ended && of.waits {
