@@ -22,6 +22,7 @@ func normalizeRequest[T any](a asked) (now, old normalized) {
 	o := fields.Options{V1Beta1: a.beta, Strict: a.strict}
 	if a.update {
 		old = normalize[T](a.old, o)
+		o.ExistingRemoved = old.Removed
 		if o.Existing = old.Unknown; len(old.Unknown) > 0 {
 			old = normalize[T](a.old, o) // keep the same fields in both objects
 		}

@@ -119,6 +119,26 @@ func TestUpdateKeepsUnknownFieldsThatPredateIt(t *testing.T) {
 	}
 }
 
+func TestUpdateKeepsRemovedFieldsThatPredateIt(t *testing.T) {
+	for _, c := range []struct{ version, kind, spec, edit string }{
+		{"v1beta1", "TaskRun", `"taskRef":{"name":"t","bundle":"registry.test/b"},"resources":{"inputs":[{"name":"src"}]}`, `"status":"TaskRunCancelled"`},
+		{"v1beta1", "Task", `"resources":{"inputs":[{"name":"src"}]},"steps":[{"image":"i"}]`, `"description":"new"`},
+		{"v1", "Task", `"workspaces":[{"name":"w"}],"steps":[{"image":"i","workspaces":[{"name":"w","mountpath":"/w"}]}]`, `"description":"new"`},
+	} {
+		object := func(spec string) string {
+			return fmt.Sprintf(`{"apiVersion":"tekton.dev/%s","kind":%q,"metadata":{"name":"x"},"spec":{%s}}`, c.version, c.kind, spec)
+		}
+		old, err := convertOne([]byte(object(c.spec)), crds.APIVersion)
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := admitReview(t, object(c.spec+","+c.edit), review{operation: "UPDATE", old: string(old), fieldValidation: metav1.FieldValidationStrict})
+		if !strings.HasPrefix(got, "warned") || !strings.Contains(got, c.edit) {
+			t.Errorf("%s: got %s, want a warning and %s", c.spec, got, c.edit)
+		}
+	}
+}
+
 func TestScenarios(t *testing.T) {
 	for _, c := range []struct{ file, verdict, want string }{
 		{"cpu-fraction", "stored", `"cpu":"100m"`},

@@ -25,6 +25,8 @@ type Options struct {
 	// Existing is Report.Unknown of the object before an update. These fields stay in the
 	// object and cause only a warning.
 	Existing map[string]bool
+	// ExistingRemoved is Report.Removed of the object before an update. These fields are accepted.
+	ExistingRemoved map[string]bool
 	// Limit is the maximum length of each list in the Report; 0 means 50.
 	Limit int
 }
@@ -35,7 +37,9 @@ type Report struct {
 	Changed bool
 	// Unknown has the path of each unknown field, whatever happened to it.
 	Unknown map[string]bool
-	// Rejected has the unknown fields that make the object invalid.
+	// Removed has the path of each v1beta1 field that a new object must not have.
+	Removed map[string]bool
+	// Rejected has the unknown and removed fields that make the object invalid.
 	Rejected field.ErrorList
 	// Warnings have the form "FIELD: TEXT".
 	Warnings []string
@@ -90,7 +94,7 @@ func (c *checker) value(value any, t reflect.Type, at *field.Path, z zone) any {
 	return value
 }
 
-// workspaceUsage decodes itself only to ignore case, which it does in every zone.
+// workspaceUsage decodes itself only to ignore case in stored objects.
 const workspaceUsage = "WorkspaceUsage"
 
 // opaque reports whether a type has its own JSON format. A stored WorkspaceUsage counts as
@@ -104,13 +108,16 @@ func (c *checker) object(members map[string]any, t reflect.Type, at *field.Path,
 	var miscased bool
 	names := slices.Sorted(maps.Keys(members))
 	for _, name := range names {
-		canonical := s.find(name, z == embedded || t.Name() == workspaceUsage)
+		canonical := s.find(name, z == embedded)
 		switch m := s.members[canonical]; {
 		case canonical == "":
 			c.unknown(members, name, t, at.Child(name), z)
 		case members[name] == nil:
 			delete(members, name)
 			c.Changed = true
+		case m.removed != "":
+			c.removed(members[name], m, at.Child(name))
+			miscased = miscased || name != canonical
 		default:
 			members[name] = c.value(members[name], m.goType, at.Child(name), max(z, m.zone))
 			miscased = miscased || name != canonical

@@ -51,6 +51,7 @@ type member struct {
 	goType   reflect.Type
 	zone     zone
 	required bool
+	removed  string // for a v1beta1 field that Tekton rejects, the error
 }
 
 // A shape lists the JSON fields of a struct, inlined ones included.
@@ -74,7 +75,7 @@ func shapeOf(t reflect.Type, beta bool) shape {
 	members := map[string]member{}
 	for f := range t.Fields() {
 		if name, options, _ := strings.Cut(f.Tag.Get("json"), ","); name != "" {
-			members[name] = member{f.Type, zoneOf(t.Name() + "." + name), isRequired(t.Name()+"."+name, options)}
+			members[name] = member{goType: f.Type, zone: zoneOf(t.Name() + "." + name), required: isRequired(t.Name()+"."+name, options)}
 		} else if f.Anonymous {
 			maps.Copy(members, shapeOf(f.Type, beta).members)
 		}

@@ -13,7 +13,7 @@ const maxUnknown = 1000
 
 // unknown drops, rejects or keeps a field that the struct type t does not have.
 func (c *checker) unknown(members map[string]any, name string, t reflect.Type, at *field.Path, z zone) {
-	if signedByTkn(t, name, members[name]) {
+	if SignedByTkn(t.Name(), name, members[name]) {
 		return // kept, because the signature covers it
 	}
 	if len(c.Unknown) == maxUnknown {
@@ -40,10 +40,10 @@ func (c *checker) unknown(members map[string]any, name string, t reflect.Type, a
 	c.Changed = true
 }
 
-// signedByTkn reports whether a field is one of the empty v1beta1 fields that "tkn task sign"
-// and "tkn pipeline sign" write into a v1 file.
-func signedByTkn(t reflect.Type, name string, value any) bool {
-	switch t.Name() + "." + name {
+// SignedByTkn reports whether a field is one of the empty v1beta1 fields that "tkn task sign"
+// and "tkn pipeline sign" write into a v1 file. typeName is the Go type that has the field.
+func SignedByTkn(typeName, name string, value any) bool {
+	switch typeName + "." + name {
 	case "Step.resources", "StepTemplate.resources", "Sidecar.resources":
 		resources, ok := value.(map[string]any)
 		return ok && len(resources) == 0

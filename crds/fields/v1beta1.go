@@ -5,6 +5,7 @@ import (
 	"reflect"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
 // toV1Beta1 turns the members of a v1 type into those of v1beta1, which has no Go types.
@@ -19,9 +20,12 @@ func toV1Beta1(typeName string, members map[string]member) {
 			members[name] = member{goType: reflect.TypeFor[any]()}
 		}
 	}
+	removeResources := func() {
+		members["resources"] = member{removed: "PipelineResources were removed: use workspaces and params"}
+	}
 	switch typeName {
 	case "TaskSpec", "PipelineSpec", "PipelineTask":
-		add("resources")
+		removeResources()
 	case "Step", "StepTemplate":
 		rename("computeResources", "resources")
 		add("ports", "livenessProbe", "readinessProbe", "startupProbe", "lifecycle",
@@ -32,13 +36,11 @@ func toV1Beta1(typeName string, members map[string]member) {
 	case "Sidecar", "TaskRunStepSpec", "TaskRunSidecarSpec":
 		rename("computeResources", "resources")
 	case "TaskRunSpec":
-		add("resources")
+		removeResources()
 		rename("stepSpecs", "stepOverrides")
 		rename("sidecarSpecs", "sidecarOverrides")
-	case "TaskRunDebug":
-		add("breakpoint")
 	case "PipelineRunSpec":
-		add("resources")
+		removeResources()
 		maps.Copy(members, shapeOf(members["taskRunTemplate"].goType, true).members)
 		delete(members, "taskRunTemplate")
 		members["timeout"] = member{goType: reflect.TypeFor[metav1.Duration]()}
@@ -48,8 +50,23 @@ func toV1Beta1(typeName string, members map[string]member) {
 		rename("stepSpecs", "stepOverrides")
 		rename("sidecarSpecs", "sidecarOverrides")
 	case "TaskRef", "PipelineRef":
-		add("bundle")
+		members["bundle"] = member{removed: "bundle was removed: use resolver: bundles with the params bundle, name and kind"}
 	case "ResolverRef":
 		members["resource"] = members["params"]
+	}
+}
+
+// removed rejects a v1beta1 field that Tekton rejects, unless it predates an update. Like
+// Tekton, it accepts an empty string or list.
+func (c *checker) removed(value any, m member, at *field.Path) {
+	if list, isList := value.([]any); value == "" || isList && len(list) == 0 {
+		return
+	}
+	if c.Removed == nil {
+		c.Removed = map[string]bool{}
+	}
+	c.Removed[at.String()] = true
+	if !c.ExistingRemoved[at.String()] {
+		c.add(&c.Rejected, field.Forbidden(at, m.removed))
 	}
 }

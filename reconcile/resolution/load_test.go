@@ -35,6 +35,10 @@ func TestRemoteDocumentsAreDecodedStrictly(t *testing.T) {
 		{"v1", "{name: a, taskSpec: {steps: [{name: s}]}}", "validation failed for referenced object p: spec.tasks[0].taskSpec.steps[0].image"},
 		{"v1beta1", "{name: a, resources: {inputs: [{name: a, resource: b}]}, " + task + "}", "validation failed for referenced object: spec.tasks[0].resources"},
 		{"v1beta1", "{name: a, taskSpec: {steps: [{image: x, resources: {}, computeResources: {}}]}}", "spec.tasks[0].taskSpec.steps[0].computeResources"},
+		{"v1beta1", "{name: a, taskRef: {name: t, bundle: registry.test/b}}", "validation failed for referenced object: spec.tasks[0].taskRef.bundle"},
+		{"v1", "{name: a, taskSpec: {workspaces: [{name: w}], steps: [{image: x, workspaces: [{name: w, mountpath: /w}]}]}}", `steps[0].workspaces[0]: unknown field "mountpath"`},
+		{"v1", "{name: a, taskSpec: {steps: [{image: x, env: [{name: PORT, value: 80}]}]}}", "steps[0].env[0].value"},
+		{"v1", "{name: a, taskSpec: {params: [{name: p, default: 5}], results: null, steps: [{image: x}]}}", "<nil>"},
 		// What Go clients and tkn's sign commands write.
 		{"v1", `{name: a, taskSpec: {spec: null, metadata: {}, stepTemplate: {name: "", resources: {}}, sidecars: [{name: s, image: x, resources: {}}], steps: [{name: "", image: x, resources: {}}]}}`, "<nil>"},
 		{"v1beta1", "{name: a, taskSpec: {steps: [{image: x, tty: true, resources: {limits: {cpu: 0.5}}}]}}", "<nil>"},

@@ -4,12 +4,15 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
+	"slices"
 
 	kjson "k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
 	"millrace/crds/conversion"
+	"millrace/crds/fields"
 )
 
 // toCurrentVersion returns a document in the version of the Go types.
@@ -21,14 +24,20 @@ func toCurrentVersion(raw []byte, kind, version string) ([]byte, error) {
 	if err := kjson.Unmarshal(raw, &tree); err != nil {
 		return nil, err
 	}
-	if version == crds.Version {
-		visitSpec(tree["spec"], field.NewPath("spec"), dropSigningLeftovers)
-		return json.Marshal(tree)
-	}
 	var rejected error
-	visitSpec(tree["spec"], field.NewPath("spec"), func(p part) { rejected = cmp.Or(rejected, checkConvertible(p)) })
+	visitSpec(tree["spec"], field.NewPath("spec"), func(p part) {
+		if rejected = cmp.Or(rejected, checkWorkspaces(p)); version != crds.Version {
+			rejected = cmp.Or(rejected, checkConvertible(p))
+		}
+	})
 	if rejected != nil {
 		return nil, rejected
+	}
+	if version == crds.Version {
+		visitSpec(tree["spec"], field.NewPath("spec"), func(p part) {
+			maps.DeleteFunc(p.fields, func(name string, value any) bool { return fields.SignedByTkn(p.container, name, value) })
+		})
+		return json.Marshal(tree)
 	}
 	if tree["metadata"] == nil {
 		tree["metadata"] = map[string]any{}
@@ -40,33 +49,46 @@ func toCurrentVersion(raw []byte, kind, version string) ([]byte, error) {
 	return json.Marshal(converted)
 }
 
-// dropSigningLeftovers removes the empty v1beta1 fields that tkn adds when it signs a v1 document.
-func dropSigningLeftovers(p part) {
-	if resources, ok := p.fields["resources"].(map[string]any); ok && len(resources) == 0 && p.isContainer {
-		delete(p.fields, "resources")
+// checkWorkspaces rejects unknown fields in a container's workspaces. The strict decoder misses
+// them, because crds.WorkspaceUsage decodes itself.
+func checkWorkspaces(p part) error {
+	if p.container == "" {
+		return nil
 	}
-	if p.isContainer && p.fields["name"] == "" { // a stepTemplate has no name in v1
-		delete(p.fields, "name")
+	entries, _ := p.fields["workspaces"].([]any)
+	for i, entry := range entries {
+		members, _ := entry.(map[string]any)
+		for _, name := range slices.Sorted(maps.Keys(members)) {
+			if name != "name" && name != "mountPath" {
+				return fmt.Errorf("%s: unknown field %.63q: use name and mountPath", p.path.Child("workspaces").Index(i), name)
+			}
+		}
 	}
+	return nil
 }
 
 // checkConvertible rejects the v1beta1 fields that Tekton rejects and that conversion could drop.
 func checkConvertible(p part) error {
+	list, isList := p.fields["resources"].([]any)
 	switch {
-	case p.isContainer && p.fields["computeResources"] != nil:
+	case p.container != "" && p.fields["computeResources"] != nil:
 		return fmt.Errorf("%s: unknown field: use resources in v1beta1", p.path.Child("computeResources"))
-	case !p.isContainer && p.fields["resources"] != nil:
+	case p.container == "" && p.fields["resources"] != nil && (!isList || len(list) > 0):
 		return fmt.Errorf("%w: %s: PipelineResources were removed: use workspaces and params", ErrInvalid, p.path.Child("resources"))
-	default:
-		return nil
 	}
+	for _, name := range []string{"taskRef", "pipelineRef"} {
+		if ref, _ := p.fields[name].(map[string]any); ref["bundle"] != nil && ref["bundle"] != "" {
+			return fmt.Errorf("%w: %s: bundle was removed: use resolver: bundles with the params bundle, name and kind", ErrInvalid, p.path.Child(name, "bundle"))
+		}
+	}
+	return nil
 }
 
 // A part is a spec, a pipeline task, or a container: a step, sidecar or stepTemplate.
 type part struct {
-	fields      map[string]any
-	path        *field.Path
-	isContainer bool
+	fields    map[string]any
+	path      *field.Path
+	container string // Step, Sidecar, StepTemplate or empty
 }
 
 // visitSpec calls visit for the JSON of a Task's or Pipeline's spec, and for each part in it.
@@ -75,18 +97,18 @@ func visitSpec(value any, path *field.Path, visit func(part)) {
 	if !ok {
 		return
 	}
-	visit(part{spec, path, false})
+	visit(part{spec, path, ""})
 	if template, ok := spec["stepTemplate"].(map[string]any); ok {
-		visit(part{template, path.Child("stepTemplate"), true})
+		visit(part{template, path.Child("stepTemplate"), "StepTemplate"})
 	}
 	for _, list := range []string{"steps", "sidecars", "tasks", "finally"} {
 		items, _ := spec[list].([]any)
 		for i, item := range items {
-			fields, _ := item.(map[string]any)
+			members, _ := item.(map[string]any)
 			at := path.Child(list).Index(i)
-			visit(part{fields, at, list == "steps" || list == "sidecars"})
-			visitSpec(fields["taskSpec"], at.Child("taskSpec"), visit)
-			visitSpec(fields["pipelineSpec"], at.Child("pipelineSpec"), visit)
+			visit(part{members, at, map[string]string{"steps": "Step", "sidecars": "Sidecar"}[list]})
+			visitSpec(members["taskSpec"], at.Child("taskSpec"), visit)
+			visitSpec(members["pipelineSpec"], at.Child("pipelineSpec"), visit)
 		}
 	}
 }

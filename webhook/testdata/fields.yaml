@@ -50,7 +50,7 @@
 - {kind: PipelineRun, beta: true, verdicts: rejected rejected, tekton: warned rejected, want: 'use taskRunSpecs instead', spec: {pipelineRef: {name: p}, serviceAccountNames: [{taskName: a, serviceAccountName: s}]}}
 - {kind: PipelineRun, verdicts: rejected rejected, tekton: warned rejected, want: 'did you mean "timeouts"?', spec: {pipelineRef: {name: p}, timeout: 1m}}
 - {kind: TaskRun, verdicts: rejected rejected, tekton: warned rejected, want: 'did you mean "nodeSelector"?', spec: {taskRef: {name: t}, podTemplate: {nodeselector: {a: b}}}}
-- {kind: Task, verdicts: stored stored, tekton: warned rejected, want: '"mountPath":"/w"', spec: {workspaces: [{name: w}], steps: [{image: i, workspaces: [{name: w, mountpath: /w}]}]}}
+- {kind: Task, verdicts: rejected rejected, tekton: warned rejected, want: 'did you mean "mountPath"?', spec: {workspaces: [{name: w}], steps: [{image: i, workspaces: [{name: w, mountpath: /w}]}]}}
 
 # What Go clients and tkn write.
 - {kind: Pipeline, verdicts: stored stored, want: '"steps":[{', spec: {tasks: [{name: a, taskSpec: {spec: null, metadata: {}, steps: [{name: "", image: i, computeResources: {}}]}}]}}
@@ -58,3 +58,14 @@
 - {kind: TaskRun, verdicts: stored stored, want: '"generateName":"x-"', spec: {taskRef: {name: t}, workspaces: [{name: w, volumeClaimTemplate: {metadata: {generateName: x-, creationTimestamp: null, ownerReferences: [{apiVersion: v1, kind: Pod, name: p, uid: u}]}, status: {}}}]}}
 - {kind: Task, verdicts: stored stored, tekton: warned rejected, want: '"resources":{}', spec: {stepTemplate: {name: "", resources: {}}, steps: [{name: "", image: i, resources: {}}], sidecars: [{name: s, image: i, resources: {}}]}}
 - {kind: Pipeline, verdicts: stored stored, tekton: rejected rejected, want: '"resources":{}', spec: {tasks: [{name: a, taskSpec: {spec: null, metadata: {}, steps: [{name: "", image: i, resources: {}}]}}]}}
+
+# v1beta1 fields that Tekton rejects.
+- {kind: TaskRun, beta: true, verdicts: rejected rejected, want: 'spec.taskRef.bundle: Forbidden: bundle was removed', spec: {taskRef: {name: t, bundle: registry.test/b}}}
+- {kind: PipelineRun, beta: true, verdicts: rejected rejected, want: 'spec.pipelineRef.bundle', spec: {pipelineRef: {name: p, bundle: registry.test/b}}}
+- {kind: Pipeline, beta: true, verdicts: rejected rejected, want: 'spec.tasks[0].taskRef.bundle', spec: {tasks: [{name: a, taskRef: {name: t, bundle: registry.test/b}}]}}
+- {kind: Task, beta: true, verdicts: rejected rejected, want: 'spec.resources: Forbidden: PipelineResources were removed', spec: {resources: {}, steps: [{image: i}]}}
+- {kind: TaskRun, beta: true, verdicts: rejected rejected, want: 'spec.taskSpec.resources', spec: {taskSpec: {resources: {inputs: [{name: src, type: git}]}, steps: [{image: i}]}}}
+- {kind: Pipeline, beta: true, verdicts: rejected rejected, want: 'spec.tasks[0].resources', spec: {tasks: [{name: a, resources: {inputs: [{name: a, resource: b}]}, taskRef: {name: t}}]}}
+- {kind: PipelineRun, beta: true, verdicts: warned warned, tekton: stored stored, want: 'has no effect', spec: {resources: [], pipelineRef: {name: p}}}
+- {kind: TaskRun, beta: true, verdicts: warned warned, tekton: stored stored, want: 'has no effect', spec: {taskRef: {name: t, bundle: ""}}}
+- {kind: TaskRun, beta: true, verdicts: rejected rejected, tekton: warned rejected, want: 'did you mean "breakpoints"?', spec: {taskRef: {name: t}, debug: {breakpoint: [onFailure]}}}
