@@ -65,6 +65,11 @@ func (a *app) enqueueNextInGroup(cache *manager.Informer, c controller) func(ind
 	}, a.Metrics.Concurrency)
 }
 
+// isExternalResolver reports whether references to a resolver become ResolutionRequests.
+func (a *app) isExternalResolver(name string) bool {
+	return resolution.IsCustom(name) || a.Config.MayResolve(name)
+}
+
 // addTaskRunWorkers connects the TaskRun reconciler. It reads from the caches, which
 // decode on read, and writes to the API server.
 func (a *app) addTaskRunWorkers() {
@@ -73,7 +78,7 @@ func (a *app) addTaskRunWorkers() {
 		EntrypointImage: a.API.EntrypointImage,
 		Mode:            a.API.EntrypointMode,
 		ManagedBy:       a.Config.ManagedBy,
-		Resolver:        a.Config.MayResolve,
+		Resolver:        a.isExternalResolver,
 		Namespace:       a.Config.WatchNamespace,
 		Release:         config.Commit(version),
 	}
@@ -110,7 +115,7 @@ func (a *app) addTaskRunWorkers() {
 // children from their facets and decodes a child only for its results.
 func (a *app) addPipelineRunWorkers() {
 	c := a.pipelineRunController
-	cfg := pipelinerun.Config{ManagedBy: a.Config.ManagedBy, Resolver: a.Config.MayResolve, Namespace: a.Config.WatchNamespace}
+	cfg := pipelinerun.Config{ManagedBy: a.Config.ManagedBy, Resolver: a.isExternalResolver, Namespace: a.Config.WatchNamespace}
 	cfg.Release = config.Commit(version)
 	cfg.Coschedule.Image = a.API.EntrypointImage
 	client := pipelinerun.NewAPIClient(a.API.Tekton, a.API.TektonBeta, a.API.CoreV1)

@@ -25,8 +25,8 @@ type Options struct {
 	// ForbiddenEnv are variables that no pod template may set: default-forbidden-env.
 	// Default: none.
 	ForbiddenEnv []string
-	// Resolver tells whether a resolver of that name may be asked; one that may not is
-	// warned about. Default: any may.
+	// Resolver reports whether a resolver is known to be installed. Any other causes a
+	// warning. Default: all are known.
 	Resolver func(name string) bool
 	// CheckResolver returns why a known resolver is disabled, for a warning. Optional.
 	CheckResolver func(name string) error

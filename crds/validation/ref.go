@@ -27,7 +27,7 @@ func (r *report) ref(name string, from crds.ResolverRef, at *field.Path) {
 	case from.Resolver == "":
 		r.refName(name, at.Child("name"))
 	case from.Resolver != crds.ResolverCluster && r.Resolver != nil && !r.Resolver(from.Resolver):
-		r.warn(at.Child("resolver"), "the run will fail: resolver %q is not enabled: add it to --resolvers, or apply the object to the cluster and refer to it by name", from.Resolver)
+		r.warn(at.Child("resolver"), "resolver %q is not built in, so the run needs an external controller for it: check the spelling, or add it to --resolvers to silence this warning", from.Resolver)
 	case r.CheckResolver != nil:
 		if err := r.CheckResolver(from.Resolver); err != nil {
 			r.warn(at.Child("resolver"), "the run will fail: %v", err)

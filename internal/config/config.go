@@ -125,7 +125,7 @@ func (c Config) ResolversNamespace() string {
 	return c.Namespace
 }
 
-// MayResolve reports whether a resolver is delegated to an external controller.
+// MayResolve reports whether --resolvers names a resolver.
 func (c Config) MayResolve(resolver string) bool { return slices.Contains(c.Resolvers, resolver) }
 
 // Commit is the seven digits, and the word dirty, at the end of what git

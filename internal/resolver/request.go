@@ -46,8 +46,14 @@ func (s *Service) newRequest(ctx context.Context, q resolution.Query) (*request,
 	r.settings, err = s.settings(ctx, map[string]string{
 		"git": "git-resolver-config", "bundles": "bundleresolver-config", "http": "http-resolver-config", "hub": "hubresolver-config",
 	}[r.resolver])
-	if err == nil && r.resolver == "git" {
+	if err != nil {
+		return nil, err
+	}
+	switch r.resolver {
+	case "git":
 		r.settings, err = r.settings.profile(cmp.Or(r.params["configKey"], "default"))
+	case "bundles", "hub":
+		err = resolution.CheckDefaultKind(q.Ref, q.Kind, r.settings.get("default-kind"), r.settings.name)
 	}
 	return r, err
 }

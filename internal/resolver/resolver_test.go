@@ -172,6 +172,13 @@ func TestSettings(t *testing.T) {
 	f.configure("cluster-resolver-config", "default-namespace=a allowed-namespaces=a,b blocked-namespaces=*")
 	p, err := f.clusterPolicy(t.Context())
 	equal(t, "cluster policy", fmt.Sprintln(p.Disabled != nil, p.DefaultNamespace, p.Allowed, p.Blocked, err), "true a [a b] [*] <nil>\n")
+	f.configure("cluster-resolver-config", "default-namespace= default-kind=task")
+	p, err = f.clusterPolicy(t.Context())
+	equal(t, "Tekton's cluster policy", fmt.Sprintln(p.RequireNamespace, p.DefaultKind, err), "true task <nil>\n")
+	f.configure("bundleresolver-config", "default-kind=pipeline")
+	f.fails(bundleRef, `default-kind in bundleresolver-config is "pipeline": set kind to task`)
+	f.configure("hubresolver-config", "default-kind=pipeline")
+	f.fails("hub name=build version=1", `default-kind in hubresolver-config is "pipeline": set kind to task`)
 	equal(t, "requests", f.requests.Load(), 0)
 }
 

@@ -118,9 +118,12 @@ func (s *Service) readClusterPolicy(ctx context.Context) (resolution.ClusterPoli
 		return resolution.ClusterPolicy{}, err
 	}
 	own, err := s.settings(ctx, "cluster-resolver-config")
+	_, hasDefault := own.data["default-namespace"]
 	return resolution.ClusterPolicy{
 		Disabled:         checkEnabled(flags, resolution.ClusterResolver),
+		DefaultKind:      own.get("default-kind"),
 		DefaultNamespace: own.get("default-namespace"),
+		RequireNamespace: hasDefault,
 		Allowed:          own.list("allowed-namespaces"),
 		Blocked:          own.list("blocked-namespaces"),
 	}, err

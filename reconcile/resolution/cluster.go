@@ -1,6 +1,7 @@
 package resolution
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
@@ -30,9 +31,9 @@ func Cluster(ref crds.ResolverRef, kind, namespace string) (types.NamespacedName
 		case "name":
 			key.Name = value.StringVal
 		case "namespace":
-			key.Namespace = value.StringVal
+			key.Namespace = cmp.Or(value.StringVal, namespace)
 		case "kind":
-			if !strings.EqualFold(value.StringVal, kind) {
+			if value.StringVal != "" && !strings.EqualFold(value.StringVal, kind) {
 				return key, fmt.Errorf("cluster resolver: param kind must be %s, not %q", kind, value.StringVal)
 			}
 		}

@@ -30,7 +30,7 @@ func TestClusterReferences(t *testing.T) {
 		{params("kind", "Task", "name", "build", "unknown", "x"), "own/build"},
 		{params("kind", "pipeline", "name", "build"), `cluster resolver: param kind must be Task, not "pipeline"`},
 		{params("namespace", "shared"), "missing required cluster resolver params"},
-		{params("name", "x", "namespace", ""), "missing required cluster resolver params"},
+		{params("name", "x", "namespace", "", "kind", ""), "own/x"},
 		{array, `param "name" must be a string`},
 	} {
 		key, err := resolution.Cluster(c.ref, crds.KindTask, "own")

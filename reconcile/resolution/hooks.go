@@ -1,9 +1,11 @@
 package resolution
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -36,6 +38,12 @@ func IsRemote(resolver string) bool {
 	return slices.Contains([]string{"git", "bundles", "http", "hub"}, resolver)
 }
 
+// IsCustom reports whether resolver is not built in, so that only an external controller can
+// answer for it.
+func IsCustom(resolver string) bool {
+	return resolver != "" && resolver != ClusterResolver && !IsRemote(resolver)
+}
+
 // A Query asks for the document that a run refers to.
 type Query struct {
 	Run     metav1.Object
@@ -61,8 +69,30 @@ type Verdict struct {
 // ClusterPolicy restricts the cluster resolver. The zero value allows everything.
 type ClusterPolicy struct {
 	Disabled         error  // why the resolver is off
-	DefaultNamespace string // default: the run's
+	DefaultKind      string // default: the kind that the reference needs
+	DefaultNamespace string // default: the run's, unless RequireNamespace is set
+	RequireNamespace bool
 	Allowed, Blocked []string
+}
+
+// key returns the object that ref refers to, with the policy's defaults for omitted params.
+func (p ClusterPolicy) key(ref crds.ResolverRef, kind, runNamespace string) (types.NamespacedName, error) {
+	namespace := p.DefaultNamespace
+	if namespace == "" && !p.RequireNamespace && !slices.ContainsFunc(ref.Params, func(p crds.Param) bool { return p.Name == "namespace" }) {
+		namespace = runNamespace
+	}
+	key, err := Cluster(ref, kind, namespace)
+	return key, cmp.Or(err, CheckDefaultKind(ref, kind, p.DefaultKind, "cluster-resolver-config"))
+}
+
+// CheckDefaultKind returns an error if ref omits the param kind, and the default-kind of the
+// resolver's ConfigMap is set to another kind than the reference needs.
+func CheckDefaultKind(ref crds.ResolverRef, kind, defaultKind, configMap string) error {
+	given := slices.ContainsFunc(ref.Params, func(p crds.Param) bool { return p.Name == "kind" && p.Value.StringVal != "" })
+	if given || defaultKind == "" || strings.EqualFold(defaultKind, kind) {
+		return nil
+	}
+	return fmt.Errorf("param kind is missing and default-kind in %s is %.63q: set kind to %s", configMap, defaultKind, strings.ToLower(kind))
 }
 
 func (p ClusterPolicy) check(key types.NamespacedName) error {

@@ -112,8 +112,10 @@ func getDocument[T any](ctx context.Context, s *Scope, kind string, ref Referenc
 }
 
 func (s *Scope) query(kind string, ref crds.ResolverRef) Query {
-	return Query{Run: s.Run, Kind: kind, Ref: ref, Timeout: cmp.Or(s.Timeout, time.Minute)}
+	return Query{Run: s.Run, Kind: kind, Ref: ref, Timeout: s.timeout()}
 }
+
+func (s *Scope) timeout() time.Duration { return cmp.Or(s.Timeout, time.Minute) }
 
 func (s *Scope) verify(ctx context.Context, doc Document) (Verdict, error) {
 	if s.Verify == nil || doc.Kind == crds.KindStepAction { // Tekton does not verify StepActions

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/validate/content"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -108,6 +109,9 @@ type Finder[T any] func(context.Context, types.NamespacedName) (object *T, none,
 // fromRequest reads the run's ResolutionRequest from the API server.
 func (s *Scope) fromRequest(ctx context.Context, ref crds.ResolverRef) ([]byte, Outcome, error) {
 	wanted := Request(s.Run.GetNamespace(), s.Run.GetName(), s.Owner, ref)
+	if len(content.IsDNS1123Subdomain(wanted.Name))+len(content.IsLabelValue(ref.Resolver)) > 0 {
+		return nil, Outcome{Err: fmt.Errorf("invalid resolver name %.63q: use up to 63 lower-case letters, digits, dots and hyphens", ref.Resolver)}, nil
+	}
 	request, err := s.GetRequest(ctx, types.NamespacedName{Namespace: wanted.Namespace, Name: wanted.Name})
 	if apierrors.IsNotFound(err) || err == nil && !metav1.IsControlledBy(request, s.Run) { // an earlier run may have had this name
 		return nil, Outcome{Pending: true, Create: wanted}, nil
@@ -115,7 +119,7 @@ func (s *Scope) fromRequest(ctx context.Context, ref crds.ResolverRef) ([]byte, 
 	if err != nil {
 		return nil, Outcome{}, fmt.Errorf("get ResolutionRequest: %w", err)
 	}
-	data, err := answer(request, s.Now, max(Patience, s.Timeout))
+	data, err := answer(request, s.Now, s.timeout())
 	if errors.Is(err, ErrPending) {
 		return nil, Outcome{Pending: true}, nil
 	}
@@ -129,7 +133,7 @@ func fromCluster[T any](ctx context.Context, s *Scope, kind string, ref crds.Res
 			return nil, out, err
 		}
 	}
-	key, invalid := Cluster(ref, kind, cmp.Or(policy.DefaultNamespace, s.Run.GetNamespace()))
+	key, invalid := policy.key(ref, kind, s.Run.GetNamespace())
 	var object *T
 	if out.Err = cmp.Or(invalid, policy.check(key), Within(s.Watched, key)); out.Err == nil {
 		object, out, err = fromName(ctx, s, key, find)

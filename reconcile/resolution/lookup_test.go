@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -89,6 +90,54 @@ func TestClusterPolicy(t *testing.T) {
 	}
 }
 
+func TestClusterDefaults(t *testing.T) {
+	const missing = "missing required cluster resolver params"
+	tekton := resolution.ClusterPolicy{DefaultKind: "task", RequireNamespace: true}
+	for _, c := range []struct {
+		policy resolution.ClusterPolicy
+		ref    crds.ResolverRef
+		want   string
+	}{
+		{resolution.ClusterPolicy{}, params("name", "p"), "team/p"},
+		{resolution.ClusterPolicy{}, params("name", "p", "namespace", ""), missing},
+		{tekton, params("name", "p", "kind", "pipeline", "namespace", "shared"), "shared/p"},
+		{tekton, params("name", "p", "kind", "pipeline"), missing},
+		{tekton, params("name", "p", "namespace", "shared"), `default-kind in cluster-resolver-config is "task": set kind to pipeline`},
+		{resolution.ClusterPolicy{DefaultKind: "pipeline", DefaultNamespace: "shared", RequireNamespace: true}, params("name", "p", "kind", "", "namespace", ""), "shared/p"},
+	} {
+		s := scopeWith("")
+		s.ClusterPolicy = func(context.Context) (resolution.ClusterPolicy, error) { return c.policy, nil }
+		found, out, err := resolution.Lookup(t.Context(), s, crds.KindPipeline, c.ref, func(_ context.Context, key types.NamespacedName) (_ *crds.Pipeline, none, err error) {
+			return &crds.Pipeline{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}}, nil, nil
+		})
+		got := fmt.Sprint(out.Err, err)
+		if found != nil {
+			got = found.Namespace + "/" + found.Name
+		}
+		if !strings.Contains(got, c.want) {
+			t.Errorf("%+v, %v: got %s, want %s", c.policy, c.ref.Params, got, c.want)
+		}
+	}
+}
+
+func TestUnansweredRequestFailsAtTheResolutionTimeout(t *testing.T) {
+	request := answered("", "", "")
+	request.OwnerReferences[0].Controller = new(true)
+	s := scopeWith("")
+	s.External = resolution.IsCustom
+	s.GetRequest = func(context.Context, types.NamespacedName) (*crds.ResolutionRequest, error) { return request, nil }
+	for configured, limit := range map[time.Duration]time.Duration{0: time.Minute, 10 * time.Second: 10 * time.Second, time.Hour: time.Hour} {
+		s.Timeout, s.Now = configured, request.CreationTimestamp.Add(limit-time.Second)
+		if _, out := lookup(t, s, "vault"); !out.Pending {
+			t.Errorf("before %s: got %+v, want a pending outcome", limit, out)
+		}
+		s.Now = s.Now.Add(time.Second)
+		if _, out := lookup(t, s, "vault"); !strings.Contains(fmt.Sprint(out.Err), "not resolved within "+limit.String()) {
+			t.Errorf("after %s: got %+v", limit, out)
+		}
+	}
+}
+
 func TestBadDocumentsAreRejectedWithoutQuotes(t *testing.T) {
 	for document, want := range map[string]string{
 		"canary":                         "not return a Kubernetes object",
@@ -104,6 +153,16 @@ func TestBadDocumentsAreRejectedWithoutQuotes(t *testing.T) {
 	}
 }
 
+func TestInvalidResolverNameFailsAtOnce(t *testing.T) {
+	s := scopeWith(betaTask)
+	s.External = resolution.IsCustom
+	for _, name := range []string{"Git", "my_resolver", "a/b", "$(params.resolver)"} {
+		if _, out := lookup(t, s, name); !strings.Contains(fmt.Sprint(out.Err), "invalid resolver name") {
+			t.Errorf("%s: got %+v", name, out)
+		}
+	}
+}
+
 // GHSA-cv4x-93xx-wgfj.
 func TestLongResolverName(t *testing.T) {
 	for _, length := range []int{31, 63, 1000} {
@@ -112,7 +171,7 @@ func TestLongResolverName(t *testing.T) {
 			t.Errorf("unlisted, %d characters: %v", length, out.Err)
 		}
 		s.External = func(string) bool { return true }
-		if task, out := lookup(t, s, name); task == nil {
+		if task, out := lookup(t, s, name); (task == nil) != (length > 63) {
 			t.Errorf("listed, %d characters: %v", length, out.Err)
 		}
 	}

@@ -15,8 +15,7 @@ import (
 	"millrace/crds"
 )
 
-// Patience is how long a request may take. Resolvers end their own after a minute, by
-// default; where none is installed nobody does.
+// Patience is how long [Read] waits for an answer. [Load] uses Scope.Timeout instead.
 const Patience = 2 * time.Minute
 
 // RequestPath is the place of a request on the API server; that of all of a namespace

@@ -113,7 +113,7 @@ func (c *checker) checkResolver(s subject, ref map[string]any) {
 		return
 	}
 	if !resolution.IsRemote(resolver) {
-		c.report.add(s.severity, s.name, fmt.Sprintf("resolver %q is not built in", resolver), "keep its controller running, and pass --resolvers="+resolver+" to Millrace and preflight")
+		c.report.add(Warning, s.name, fmt.Sprintf("resolver %q is not built in", resolver), "keep its controller running; to silence this warning, pass --resolvers="+resolver+" to Millrace and preflight")
 		return
 	}
 	params := map[string]string{}
