@@ -175,6 +175,9 @@ func (d *decision) checkRemote() (pending []resolution.Outcome, r *refusal) {
 
 // awaitResolver waits for lookups and creates the ResolutionRequests that they need.
 func (d *decision) awaitResolver(reason crds.PipelineRunReason, what string, pending ...resolution.Outcome) Plan {
+	if !d.Run.HasStarted() && resolution.Overdue(pending, limitsOf(d.Run, d.config).pipeline, d.now) {
+		return d.refuse(refused(crds.PipelineRunReasonTimedOut, "%s", timedOut(d.Run, d.config)))
+	}
 	why := "a resolver fetches the " + what
 	if quiet := resolution.QuietAll(pending, d.now); quiet > 0 {
 		return Plan{Why: why, Requeue: quiet}

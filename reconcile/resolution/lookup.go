@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -55,6 +56,8 @@ type Outcome struct {
 	Create *crds.ResolutionRequest
 	// Started is set while a built-in resolver is fetching.
 	Started time.Time
+	// Requested is set while a ResolutionRequest has no answer.
+	Requested time.Time
 	// Poll is set while a new run waits for a missing object. It is the time until the next read.
 	Poll time.Duration
 	// Obstacle is the error that a pending lookup is retrying, for the run's condition.
@@ -102,6 +105,15 @@ func QuietAll(pending []Outcome, now time.Time) time.Duration {
 	return shortest
 }
 
+// Overdue reports whether a resolver has kept a run waiting for the run's whole timeout. Such a
+// run has no start time yet, because it may still have to queue. A timeout of 0 never expires.
+func Overdue(pending []Outcome, timeout time.Duration, now time.Time) bool {
+	return timeout > 0 && slices.ContainsFunc(pending, func(out Outcome) bool {
+		since := cmp.Or(out.Requested, out.Started)
+		return !since.IsZero() && now.Sub(since) >= timeout
+	})
+}
+
 // Finder reads an object from the cluster. It returns the object, a permanent reason
 // why there is none, or a transient error.
 type Finder[T any] func(context.Context, types.NamespacedName) (object *T, none, err error)
@@ -121,7 +133,7 @@ func (s *Scope) fromRequest(ctx context.Context, ref crds.ResolverRef) ([]byte, 
 	}
 	data, err := answer(request, s.Now, s.timeout())
 	if errors.Is(err, ErrPending) {
-		return nil, Outcome{Pending: true}, nil
+		return nil, Outcome{Pending: true, Requested: request.CreationTimestamp.Time}, nil
 	}
 	return data, Outcome{Source: sourceOf(request.Status), Err: err}, nil
 }

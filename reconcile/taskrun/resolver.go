@@ -3,6 +3,7 @@ package taskrun
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
@@ -125,6 +126,9 @@ func (d decision) pendingActions() []resolution.Outcome {
 func (d decision) awaitResolver(reason crds.TaskRunReason, what string, pending ...resolution.Outcome) Plan {
 	if d.Refused != nil {
 		return d.refusedRequest()
+	}
+	if limit := timeout(d.Run, d.config); resolution.Overdue(pending, limit, d.now) {
+		return d.end(crds.TaskRunReasonTimedOut, fmt.Sprintf("TaskRun %q failed to finish within %q", d.Run.Name, limit))
 	}
 	p := Plan{Why: "a resolver fetches the " + what, Requeue: resolution.QuietAll(pending, d.now)}
 	if p.Requeue == 0 {
