@@ -49,7 +49,7 @@ var table = map[string][]string{
 	// 4
 	"reconcile/call":           {"reconcile", "crds"},
 	"reconcile/frozen":         {},
-	"reconcile/resolution":     {"internal/yamlread", "reconcile/variables", "crds/validation", "crds/conversion", "crds/defaulting", "crds"},
+	"reconcile/resolution":     {"internal/yamlread", "reconcile/variables", "crds/validation", "crds/conversion", "crds/defaulting", "crds/fields", "crds"},
 	"reconcile/variables":      {"internal/testing/intime", "crds/defaulting", "crds/expression", "crds/reference", "crds"},
 	"reconcile/internal/shell": {"reconcile", "reconcile/call", "crds"},
 	// The built-in resolvers.
