@@ -17,6 +17,10 @@ import (
 // annotationAssistants, in the status, lists the run's affinity assistants.
 const annotationAssistants = "millrace.dev/affinity-assistants"
 
+// annotationOnePVC, in the status, marks a run whose tasks must not combine PVCs. A run
+// that an earlier release started lacks it, and may.
+const annotationOnePVC = "millrace.dev/one-pvc-per-task"
+
 func assistantsOf(run *crds.PipelineRun) []string {
 	return strings.FieldsFunc(run.Status.Annotations[annotationAssistants], func(r rune) bool { return r == ',' })
 }
@@ -56,6 +60,10 @@ func (d *decision) place(child *metav1.ObjectMeta, workspaces []crds.WorkspacePi
 		}
 	}
 	claims := d.claimsOf(workspaces)
+	delete(child.Annotations, coschedule.AnnotationSeveralPVCs)
+	if len(claims) > 1 && d.Run.Status.Annotations[annotationOnePVC] == "" {
+		child.Annotations[coschedule.AnnotationSeveralPVCs] = "true"
+	}
 	_, uid := origin(d.Run) // reruns of one source share its PVCs
 	switch inherited := d.Run.Labels[coschedule.LabelGroup]; {
 	case len(claims) == 0, d.config.Coschedule.Mode == coschedule.Disabled, child.Annotations[coschedule.AnnotationAssistant] != "":

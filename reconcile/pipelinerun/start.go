@@ -70,6 +70,9 @@ func (d *decision) start() Plan {
 		return p
 	}
 	maps.Copy(begun.Status.Annotations, next.mistypedResults())
+	if next.combinesClaims() {
+		begun.Status.Annotations[annotationOnePVC] = "true"
+	}
 	p := next.follow()
 	p.Why = "the run has not started"
 	p.Actions = slices.Concat(next.pins(), []Action{PatchStatus{begun.Status}}, p.Actions)

@@ -46,7 +46,7 @@ func bindTemplates(run types.UID, bindings []crds.WorkspaceBinding, c Config) []
 // checkSinglePVC rejects a run that binds several PVCs. As in Tekton, it compares the
 // names before substitution, and counts each template as one PVC.
 func checkSinglePVC(run *crds.TaskRun, spec *crds.TaskSpec, c Config) *refusal {
-	if !c.SinglePVC {
+	if !c.SinglePVC || run.Annotations[coschedule.AnnotationSeveralPVCs] != "" {
 		return nil
 	}
 	pvcs := map[string]bool{}

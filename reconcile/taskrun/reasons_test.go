@@ -6,7 +6,16 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
+	"millrace/internal/runs/coschedule"
 )
+
+func TestChildOfAnEarlierReleaseMayBindSeveralPVCs(t *testing.T) {
+	run := parseRun(t, "workspaces: [{name: v, volumeClaimTemplate: {}}, {name: w, volumeClaimTemplate: {}}]\ntaskSpec: {}")
+	run.Annotations = map[string]string{coschedule.AnnotationSeveralPVCs: "true"}
+	if refused := checkSinglePVC(run, run.Spec.TaskSpec, Config{SinglePVC: true}); refused != nil {
+		t.Errorf("rejected: %v", refused)
+	}
+}
 
 // The wanted reasons are Tekton's.
 func TestInvalidRunGetsTektonsReason(t *testing.T) {

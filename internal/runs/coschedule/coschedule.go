@@ -33,6 +33,10 @@ const (
 	AnnotationAssistant = "pipeline.tekton.dev/affinity-assistant"
 )
 
+// AnnotationSeveralPVCs lets a child TaskRun bind several PVCs in the mode Workspaces. Its
+// PipelineRun was started by a release that allowed this.
+const AnnotationSeveralPVCs = "millrace.dev/several-pvcs"
+
 // Group returns the value of LabelGroup for the pods of a run that mount claim.
 func Group(run types.UID, claim string) string { return hash(string(run) + "/" + claim) }
 
