@@ -10,6 +10,7 @@ import (
 	"millrace/crds"
 	"millrace/crds/defaulting"
 	"millrace/internal/testing/verdicts"
+	"millrace/reconcile/resolution"
 )
 
 // What admission refuses ends when it comes here all the same, before anything is made;
@@ -33,6 +34,7 @@ func TestAdmissionAndTheRunAgree(t *testing.T) {
 func playVerdict(t *testing.T, text string, verdict verdicts.Verdict) {
 	t.Helper()
 	run, config := runOf(t, text)
+	config.Resolver = resolution.IsCustom
 	w := newWorld(t, run)
 	w.config = config
 	w.pipeline = &crds.Pipeline{Spec: crds.PipelineSpec{Tasks: []crds.PipelineTask{{Name: "a", TaskRef: &crds.TaskRef{Name: "t"}}}}}

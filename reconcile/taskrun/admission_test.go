@@ -9,6 +9,7 @@ import (
 	"millrace/crds"
 	"millrace/crds/defaulting"
 	"millrace/internal/testing/verdicts"
+	"millrace/reconcile/resolution"
 )
 
 // What admission refuses ends when it comes here all the same; what it warns of, that the
@@ -26,6 +27,7 @@ func TestAdmissionAndTheRunAgree(t *testing.T) {
 func playVerdict(t *testing.T, text string, verdict verdicts.Verdict) {
 	t.Helper()
 	run, task, config := runOf(t, text)
+	config.Resolver = resolution.IsCustom
 	_, refused := source(run, config)
 	if refused == nil {
 		_, refused = resolve(run, task, someActions(), config)
