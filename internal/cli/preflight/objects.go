@@ -85,7 +85,7 @@ func (c *checker) checkUsage(object *unstructured.Unstructured) subject {
 			c.checkResolver(s, fields)
 		case "sidecars":
 			if !c.nativeSidecars {
-				c.report.add(Warning, s.name, "a pod whose sidecars Millrace stops ends as Failed, even if its run succeeds", "exclude TaskRun pods from alerts on failed pods, or set enable-kubernetes-sidecar")
+				c.report.add(Warning, s.name, "a pod with an injected sidecar, or a running sidecar that has a command or script, ends as Failed, even if its run succeeds", "exclude TaskRun pods from alerts on failed pods, or set enable-kubernetes-sidecar")
 			}
 		}
 	})

@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"net/http"
 	"strings"
 	"time"
 
@@ -179,7 +180,9 @@ func retriesWait(_ *Facts, report report) Check {
 	refused := map[what][]time.Time{}
 	return Check{See: func(e apiserver.Exchange) {
 		others := e.Verb == "list" || e.Verb == "watch" || e.Resource == "leases" || e.Resource == "events"
-		if !program(e.Actor) || others || e.Code < 400 {
+		// Runs share a ServiceAccount. Each one's retries are counted when it creates its pod.
+		shared := e.Resource == "serviceaccounts" && e.Code == http.StatusNotFound
+		if !program(e.Actor) || others || shared || e.Code < 400 {
 			return
 		}
 		w := what{e.Actor, e.Verb, e.Resource, e.Subresource, e.Key}
