@@ -258,6 +258,8 @@ func TestWhatWasFoundStaysFixed(t *testing.T) {
 		`seed=20788 workload="a StepAction and its results" stale=pods:3:4`,
 		// A run whose pod lost its owner must not start a retry beside that pod.
 		`seed=20893012 workload="storm" chaos=1 only="pod loses its owner: at about 12m30s" only="user run: red/run-19"`,
+		// A pod must not be recreated if the watch shows its start and deletion during the reconcile.
+		`seed=6352222 workload="storm" chaos=1`,
 		// A conflict on the patch that stops sidecars must not count as success.
 		`seed=45 workload="storm" chaos=1 only="conflict: millrace-0.1 patch pods/blue/run-21-pod #2" only="user run: blue/run-21"`,
 		// A step killed by the timeout must not be reported as StepFailed.

@@ -180,6 +180,10 @@ func (r *Reconciler) patchStatus(ctx context.Context, key types.NamespacedName, 
 // refuses pods is asked before the server looks whether there is one of that name:
 // a pod that is refused may be there, and not in the cache, its labels damaged.
 func (r *Reconciler) createPod(ctx context.Context, key types.NamespacedName, o *observation, pod *corev1.Pod) (again bool, err error) {
+	// During this reconcile's earlier requests, the watch may have shown that a deleted pod had started.
+	if r.memory.exchange(key, o); o.Witnessed {
+		return true, nil
+	}
 	created, err := r.parts.Client.CreatePod(ctx, pod)
 	switch {
 	case err == nil:
