@@ -241,8 +241,12 @@ func Kinds() []string {
 }
 
 // failedForRejection reports whether an attempt has failed for an injected rejection of
-// its pod or PVC. An exhausted quota is not among them, because a run must wait for it.
+// its pod or PVC. An exhausted quota counts only for a PVC, because a run must wait
+// for room for its pod.
 func failedForRejection(c crds.Condition) bool {
 	final := []string{limitRange().Error(), webhookSaysNo().Error(), webhookAway().Error(), noServiceAccount().Error(), "because it is being terminated", "cannot create resource"}
+	if c.Reason == string(crds.TaskRunReasonCouldntCreateWorkspacePVC) {
+		final = append(final, "exceeded quota")
+	}
 	return strings.HasPrefix(c.Message, "failed to create ") && slices.ContainsFunc(final, func(text string) bool { return strings.Contains(c.Message, text) })
 }
