@@ -1,6 +1,10 @@
 package planted
 
-import "millrace/internal/testing/simulation"
+import (
+	"slices"
+
+	"millrace/internal/testing/simulation"
+)
 
 // Faults are all there are.
 func Faults() []Fault {
@@ -416,7 +420,7 @@ func Faults() []Fault {
 	f.mu.Lock()
 `,
 		},
-	}, append(ofFeatures(), ofCleanup()...)...)
+	}, slices.Concat(ofFeatures(), ofReruns(), ofCleanup())...)
 }
 
 // plans are those of all faults, each once.

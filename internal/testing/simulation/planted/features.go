@@ -1,6 +1,6 @@
 package planted
 
-// ofFeatures are faults in concurrency groups and reruns.
+// ofFeatures are faults in concurrency groups.
 func ofFeatures() []Fault {
 	return []Fault{
 		{
@@ -17,11 +17,6 @@ func ofFeatures() []Fault {
 			Name: "head-not-enqueued", Says: "a free slot does not enqueue the next run", Caught: "I18",
 			In: "internal/runs/concurrency", Plans: quiet("concurrency group"),
 			Old: `q.head(); head != nil`, New: `q.head(); head != nil && !planted("head-not-enqueued")`,
-		},
-		{
-			Name: "matrix-not-reused", Says: "a rerun repeats succeeded matrix combinations", Caught: "I19",
-			In: "reconcile/pipelinerun", Plans: quiet("rerun"),
-			Old: `|| t.reused != nil {`, New: `|| t.reused != nil || t.Matrix != nil && planted("matrix-not-reused") {`,
 		},
 	}
 }
