@@ -51,8 +51,9 @@ func (b Batcher) delayParent(c indexer.Change) bool {
 		return false
 	}
 	parent := types.NamespacedName{Namespace: c.Key.Namespace, Name: owner.Name}
-	delay := b.remainingDelay(parent)
-	if delay <= 0 && b.TaskRuns.Len() == 0 {
+	x := b.PipelineRuns.Explain(parent)
+	delay := remainingDelay(x)
+	if x.State == workqueue.BackingOff || delay <= 0 && b.TaskRuns.Len() == 0 { // AddAfter does not end a backoff
 		return false
 	}
 	siblings := b.Unfinished(owner.UID)
@@ -62,13 +63,24 @@ func (b Batcher) delayParent(c indexer.Change) bool {
 	if delay <= 0 || len(siblings) == 0 {
 		return false
 	}
-	b.PipelineRuns.AddAfter(parent, delay, workqueue.Cause{Source: crds.ResourceTaskRuns, Event: "update", Name: c.Key.Name})
+	cause := workqueue.Cause{Source: crds.ResourceTaskRuns, Event: "update", Name: c.Key.Name}
+	b.PipelineRuns.AddAfter(parent, delay, cause)
+	if !x.ProcessingSince.IsZero() {
+		time.AfterFunc(delay, func() { b.endBackoff(parent, x.ProcessingSince, cause) })
+	}
 	return true
 }
 
+// endBackoff enqueues the parent if the reconcile that began at started, before the child
+// succeeded, has failed or still can. Its backoff replaces the delay.
+func (b Batcher) endBackoff(parent types.NamespacedName, started time.Time, cause workqueue.Cause) {
+	if x := b.PipelineRuns.Explain(parent); x.State == workqueue.BackingOff || x.ProcessingSince.Equal(started) {
+		b.PipelineRuns.AddUrgent(parent, cause)
+	}
+}
+
 // remainingDelay is positive if an earlier child has delayed the parent.
-func (b Batcher) remainingDelay(parent types.NamespacedName) time.Duration {
-	x := b.PipelineRuns.Explain(parent)
+func remainingDelay(x workqueue.Explanation) time.Duration {
 	if x.State != workqueue.Waiting || len(x.Causes) == 0 || x.Causes[len(x.Causes)-1].Source != crds.ResourceTaskRuns {
 		return 0
 	}

@@ -69,3 +69,50 @@ func TestAParentIsDelayedOnlyWhileASiblingWaitsForAWorker(t *testing.T) {
 		})
 	}
 }
+
+func TestBackoffDoesNotExtendTheDelayOfAParent(t *testing.T) {
+	parent, sibling := types.NamespacedName{Namespace: "ci", Name: "parent"}, types.NamespacedName{Namespace: "ci", Name: "sibling"}
+	for name, c := range map[string]struct {
+		failsAfter, want time.Duration // from the child's success
+	}{
+		"already in backoff":              {0, 0},
+		"reconcile fails during delay":    {time.Second, maxBatchDelay},
+		"reconcile fails after the delay": {30 * time.Second, 30 * time.Second},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			b := Batcher{
+				TaskRuns:     workqueue.New(workqueue.Config[types.NamespacedName]{}),
+				PipelineRuns: workqueue.New(workqueue.Config[types.NamespacedName]{}),
+				Succeeded:    wire.NewFacet("status.conditions[type=Succeeded].status"),
+				Unfinished:   func(types.UID) []types.NamespacedName { return []types.NamespacedName{sibling} },
+			}
+			get := func() {
+				if _, _, err := b.PipelineRuns.Get(t.Context()); err != nil {
+					t.Fatal(err)
+				}
+			}
+			fail := func() {
+				b.PipelineRuns.AddRateLimitedWithin(parent, 5*time.Minute, time.Hour, workqueue.Cause{})
+				b.PipelineRuns.Done(parent)
+			}
+			b.TaskRuns.Add(sibling, workqueue.Cause{})
+			time.Sleep(time.Minute)
+			b.PipelineRuns.Add(parent, workqueue.Cause{})
+			get()
+			if c.failsAfter == 0 {
+				fail()
+			}
+			start := time.Now()
+			b.Wrap(func(indexer.Change) { b.PipelineRuns.AddUrgent(parent, workqueue.Cause{}) })(indexer.Change{
+				Key: types.NamespacedName{Namespace: "ci", Name: "child"}, Old: childWithStatus(t, b.Succeeded, "Unknown"), New: childWithStatus(t, b.Succeeded, "True"),
+			})
+			if c.failsAfter > 0 {
+				time.Sleep(c.failsAfter)
+				fail()
+			}
+			if get(); time.Since(start) != c.want {
+				t.Errorf("%s: got the parent after %v, want %v", name, time.Since(start), c.want)
+			}
+		})
+	}
+}
