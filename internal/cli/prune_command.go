@@ -43,6 +43,9 @@ func pruneCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			for _, ignored := range plan.Ignored {
+				c.PrintErrln("millrace: warning:", onOneLine(ignored.String()))
+			}
 			if err := printPlan(c.OutOrStdout(), format, plan); err != nil || len(plan.Problems) == 0 {
 				return err
 			}

@@ -10,15 +10,15 @@ func Nearest(written string, names []string) string {
 		if len(written)-len(name) >= least {
 			continue
 		}
-		if d := distance(strings.ToLower(written), strings.ToLower(name)); d < least {
+		if d := Distance(strings.ToLower(written), strings.ToLower(name)); d < least {
 			best, least = name, d
 		}
 	}
 	return best
 }
 
-// distance is the Levenshtein distance in bytes.
-func distance(a, b string) int {
+// Distance is the Levenshtein distance in bytes.
+func Distance(a, b string) int {
 	above := make([]int, len(b)+1)
 	for j := range above {
 		above[j] = j

@@ -4,10 +4,14 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/validation"
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 
 	"millrace/crds"
@@ -32,7 +36,7 @@ func (c Cluster) policy(ctx context.Context) (*policy, error) {
 		return nil, fmt.Errorf("read ConfigMap %s/%s: %w", c.SystemNamespace, globalConfigMap, err)
 	}
 	p := newPolicy(global)
-	if !p.usesNamespaceConfigMaps() {
+	if p.global == nil {
 		return p, nil
 	}
 	options := metav1.ListOptions{FieldSelector: "metadata.name=" + namespaceConfigMap}
@@ -88,6 +92,51 @@ func (c Cluster) addPage(ctx context.Context, p *planner, resource, token string
 		return err
 	})
 	return page.Continue, err
+}
+
+// descendantsKnown reports whether seen has the current version of each descendant of a
+// PipelineRun. The preconditions of a deletion do not cover the runs that go with it.
+func (c Cluster) descendantsKnown(ctx context.Context, namespace, name string, uid types.UID, seen memo) (bool, error) {
+	if len(validation.IsValidLabelValue(name)) > 0 {
+		return true, nil // no child can have the label
+	}
+	for _, resource := range []string{crds.ResourceTaskRuns, crds.ResourcePipelineRuns} {
+		raw, err := c.Client.RESTClient().Get().AbsPath(tektonPath).Namespace(namespace).Resource(resource).Param("labelSelector", labelParent+"="+name).
+			SetHeader("Accept", "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json").MaxRetries(0).Do(ctx).Raw()
+		var list metav1.PartialObjectMetadataList
+		if err == nil {
+			err = json.Unmarshal(raw, &list)
+		}
+		if err != nil {
+			return false, fmt.Errorf("list its %s: %w", resource, err)
+		}
+		for _, child := range list.Items {
+			if i := slices.IndexFunc(child.OwnerReferences, func(o metav1.OwnerReference) bool { return o.Kind == crds.KindPipelineRun }); i < 0 || child.OwnerReferences[i].UID != uid {
+				continue
+			}
+			known := seen[child.UID].version == child.ResourceVersion
+			if known && resource == crds.ResourcePipelineRuns {
+				known, err = c.descendantsKnown(ctx, namespace, child.Name, child.UID, seen)
+			}
+			if !known {
+				return false, err
+			}
+		}
+	}
+	return true, nil
+}
+
+// announce creates the Event about an ignored setting. It does not use the recorder, which
+// drops Events, because deletions depend on this one.
+func (c Cluster) announce(ctx context.Context, ignored Problem) error {
+	now := metav1.Now()
+	_, err := c.Client.Events(ignored.Object.Namespace).Create(ctx, &corev1.Event{
+		ObjectMeta:     metav1.ObjectMeta{Name: fmt.Sprintf("cleanup.%x", now.UnixNano())},
+		InvolvedObject: ignored.Object, Type: corev1.EventTypeWarning, Reason: "IgnoredSetting",
+		Message:        fmt.Sprintf("%.900s; runs that it might keep can be deleted from %s", ignored.Message, now.Add(noticePeriod).UTC().Format(time.RFC3339)),
+		FirstTimestamp: now, LastTimestamp: now, Count: 1, Source: corev1.EventSource{Component: "millrace"}, ReportingController: "millrace",
+	}, metav1.CreateOptions{})
+	return err
 }
 
 // delete fails with a conflict if the run has changed or was recreated since it was selected.

@@ -53,7 +53,7 @@ func configMap(namespace, name, key, text string) *corev1.ConfigMap {
 
 func policyOf(global, namespace string) *policy {
 	p := newPolicy(configMap("system", globalConfigMap, globalKey, global))
-	if namespace != "" && p.usesNamespaceConfigMaps() {
+	if namespace != "" && p.global != nil {
 		p.addNamespace(configMap("ci", namespaceConfigMap, namespaceKey, namespace))
 	}
 	return p
@@ -109,6 +109,11 @@ func TestPlan(t *testing.T) {
 		{name: "ceiling", global: byNamespace + ", historyLimit: 0", namespace: "failedHistoryLimit: 5", problem: "ns-config.failedHistoryLimit: 5 exceeds"},
 		{name: "default ceiling", global: byNamespace, namespace: "ttlSecondsAfterFinished: 2592001", problem: "limit of 2592000"},
 		{name: "sum", global: byNamespace, namespace: "taskRuns: [{selector: [{}], historyLimit: 60}, {selector: [{}], historyLimit: 60}]", problem: "add up to 120"},
+		{name: "a group's TTL", global: byNamespace + ", ttlSecondsAfterFinished: 60", namespace: "pipelineRuns: [{selector: [{matchLabels: {env: dev}}], ttlSecondsAfterFinished: 61}]", problem: "pipelineRuns[0].ttlSecondsAfterFinished: 61 exceeds"},
+		{name: "a named group's history", global: byNamespace + ", historyLimit: 1", namespace: "pipelineRuns: [{name: build, failedHistoryLimit: 2}]", problem: "pipelineRuns[0].failedHistoryLimit: 2 exceeds"},
+		{name: "a group of an entry", global: "historyLimit: 1, namespaces: {ci: {taskRuns: [{name: build, historyLimit: 2}]}}", problem: "ci.taskRuns[0].historyLimit: 2 exceeds"},
+		{name: "historyLimit over a specific ceiling", global: byNamespace + ", failedHistoryLimit: 1", namespace: "historyLimit: 2", problem: "ns-config.historyLimit: 2 exceeds the cluster's limit of 1"},
+		{name: "sum of mixed fields", global: byNamespace, namespace: "taskRuns: [{selector: [{}], historyLimit: 60}, {selector: [{}], failedHistoryLimit: 60}]", problem: "add up to 120"},
 		{name: "empty group", global: byNamespace, namespace: "historyLimit: 0, taskRuns: [{historyLimit: 1}]", problem: "ns-config.taskRuns[0]"},
 		{name: "aliases", global: byNamespace + ", historyLimit: 0", namespace: "taskRuns: [&a " + strings.Repeat("x", 200_000) + strings.Repeat(", *a", 1000) + "]", problem: "expands to more than 4 MiB"},
 		{name: "bad annotation", global: "historyLimit: 0", runs: []fixture{{"a", 1, "", annotated("ttlSecondsAfterFinished: 7d")}}, problem: `ttlSecondsAfterFinished: "7d"`},
@@ -155,9 +160,10 @@ func compressed(tb testing.TB, n int) *indexer.Indexer {
 }
 
 // keepTen plans with one group that keeps ten runs, and returns how many runs it opened.
-func keepTen(tb testing.TB, cache *indexer.Indexer, group string) (peeks int) {
+func keepTen(tb testing.TB, cache *indexer.Indexer, seen *memo, group string) (peeks int) {
 	tb.Helper()
 	p, n := newPlanner(policyOf("enforcedConfigLevel: namespace", "taskRuns: [{historyLimit: 10, "+group+"}]"), now), 0
+	p.previous, *seen = *seen, p.memo
 	for key := range cache.Keys() {
 		run, _ := cache.Glance(key)
 		if _, packed := run.Size(); !packed {
@@ -175,22 +181,31 @@ func keepTen(tb testing.TB, cache *indexer.Indexer, group string) (peeks int) {
 const byName, bySelector = "name: build", "selector: [{matchLabels: {tekton.dev/task: build}}]"
 
 func TestPlanningLeavesRunsCompressed(t *testing.T) {
-	cache := compressed(t, 600)
+	cache, seen := compressed(t, 600), new(memo)
+	if first := keepTen(t, cache, seen, byName); first != 600 {
+		t.Errorf("the first pass opened %d runs, want 600", first)
+	}
 	for range 4 { // three reads would leave a run uncompressed
-		if names, selectors := keepTen(t, cache, byName), keepTen(t, cache, bySelector); names != 0 || selectors != 600 {
+		if names, selectors := keepTen(t, cache, seen, byName), keepTen(t, cache, seen, bySelector); names != 0 || selectors != 600 {
 			t.Errorf("opened %d runs for a name and %d for a selector, want 0 and 600", names, selectors)
 		}
 	}
 }
 
 func BenchmarkPlan50000(b *testing.B) {
-	cache := compressed(b, 50_000)
+	cache, seen := compressed(b, 50_000), new(memo)
+	b.Run("first", func(b *testing.B) {
+		for b.Loop() {
+			keepTen(b, cache, new(memo), byName)
+		}
+	})
+	keepTen(b, cache, seen, byName)
 	for _, group := range []string{byName, bySelector} {
 		b.Run(strings.Split(group, ":")[0], func(b *testing.B) {
 			b.ReportAllocs()
 			peeks := 0
 			for b.Loop() {
-				peeks = keepTen(b, cache, group)
+				peeks = keepTen(b, cache, seen, group)
 			}
 			b.ReportMetric(float64(peeks), "decompressed/op")
 		})

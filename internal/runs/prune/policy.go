@@ -3,8 +3,10 @@ package prune
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -18,7 +20,7 @@ const (
 	annotationPrefix                 = "pruner.tekton.dev/"
 )
 
-// A Problem is an invalid setting. The runs that the setting would govern are kept.
+// A Problem is a setting that is invalid or ignored.
 type Problem struct {
 	Object  corev1.ObjectReference `json:"object"`
 	Message string                 `json:"message"`
@@ -33,27 +35,49 @@ type policy struct {
 	global     *globalSpec               // nil if missing or invalid
 	namespaces map[string]*namespaceSpec // an invalid ConfigMap has a nil entry
 	problems   []Problem
+	ignored    map[string][]Problem // by the namespace of the affected runs
 }
 
 func newPolicy(global *corev1.ConfigMap) *policy {
+	p := &policy{namespaces: map[string]*namespaceSpec{}, ignored: map[string][]Problem{}}
 	spec, err := parseGlobal(global.Data)
-	p := &policy{global: spec, namespaces: map[string]*namespaceSpec{}}
-	p.report(global, err)
+	if p.accept(global, globalKey, err) {
+		p.global = spec
+		p.findIgnoredEntries(global)
+	}
 	return p
 }
 
 func (p *policy) addNamespace(c *corev1.ConfigMap) {
-	if p.level(c.Namespace) == levelNamespace {
-		spec, err := parseNamespace(c.Data, &p.global.limits)
+	if level := p.level(c.Namespace); level != levelNamespace {
+		p.ignore(c, c.Namespace, needsLevel(namespaceKey, level, levelNamespace))
+		return
+	}
+	p.namespaces[c.Namespace] = nil
+	spec, err := parseNamespace(c.Data, &p.global.limits)
+	if p.accept(c, namespaceKey, err) {
 		p.namespaces[c.Namespace] = spec
-		p.report(c, err)
+		p.findIgnoredLevels(c, c.Namespace, namespaceKey, spec)
 	}
 }
 
-func (p *policy) report(c *corev1.ConfigMap, err error) {
-	if err != nil {
-		p.problems = append(p.problems, Problem{corev1.ObjectReference{APIVersion: "v1", Kind: "ConfigMap", Namespace: c.Namespace, Name: c.Name, UID: c.UID}, err.Error()})
+// accept records a problem unless the policy under key was parsed and the ConfigMap has no
+// other setting.
+func (p *policy) accept(c *corev1.ConfigMap, key string, err error) bool {
+	for _, other := range slices.Concat(slices.Sorted(maps.Keys(c.Data)), slices.Sorted(maps.Keys(c.BinaryData))) {
+		if other != key && !strings.HasPrefix(other, "_") {
+			err = fmt.Errorf("the key %s is unknown: put the whole policy under %s, and start the key of a comment with _", other, key)
+			break
+		}
 	}
+	if err = cmp.Or(err, checkKeys(c.Labels, c.Annotations, nil)); err != nil {
+		p.problems = append(p.problems, Problem{configMapReference(c), err.Error()})
+	}
+	return err == nil
+}
+
+func configMapReference(c *corev1.ConfigMap) corev1.ObjectReference {
+	return corev1.ObjectReference{APIVersion: "v1", Kind: "ConfigMap", Namespace: c.Namespace, Name: c.Name, UID: c.UID}
 }
 
 func (p *policy) level(namespace string) string {
@@ -61,18 +85,6 @@ func (p *policy) level(namespace string) string {
 		return n.Level
 	}
 	return cmp.Or(p.global.Level, levelResource)
-}
-
-func (p *policy) usesNamespaceConfigMaps() bool {
-	if p.global == nil {
-		return false
-	}
-	for _, n := range p.global.Namespaces {
-		if n.Level == levelNamespace {
-			return true
-		}
-	}
-	return p.global.Level == levelNamespace
 }
 
 // A source is a place that sets limits for a run.
@@ -102,7 +114,7 @@ func find(sources []source, s setting) (rule, bool) {
 	return rule{}, false
 }
 
-// sources returns the limits that apply to a run, most specific first.
+// sources returns the limits that apply to a run, most specific first. An exempt run has none.
 func (p *policy) sources(r *run) ([]source, error) {
 	namespace := r.object.Key().Namespace
 	level, inline := p.level(namespace), p.global.Namespaces[namespace]
@@ -112,41 +124,45 @@ func (p *policy) sources(r *run) ([]source, error) {
 		fallback = source{&inline.limits, globalKey + ".namespaces." + namespace}
 	}
 	var sources []source
+	var err error
 	switch own, hasOwn := p.namespaces[namespace]; {
 	case hasOwn && own == nil:
 		return nil, nil
 	case hasOwn:
-		sources = append(own.match(r, namespaceKey), source{&own.limits, namespaceKey})
+		sources, err = own.match(r, namespaceKey)
+		sources = append(sources, source{&own.limits, namespaceKey})
 	case level == levelResource:
-		annotated, err := r.annotations()
-		if err != nil || annotated.TTL != nil && *annotated.TTL == -1 {
-			return nil, err
-		}
-		if annotated != (limits{}) {
-			sources = []source{{new(annotated), "the annotations of runs of " + strconv.Quote(r.definition())}}
+		if r.marks.exempt() {
+			return nil, nil
 		}
 		if inline != nil {
-			sources = append(sources, inline.match(r, fallback.path)...)
+			sources, err = inline.match(r, fallback.path)
+		}
+		if r.marks.limits != (limits{}) {
+			sources = slices.Insert(sources, 0, source{&r.marks.limits, "the annotations of runs of " + strconv.Quote(r.definition())})
 		}
 	}
-	return append(sources, fallback), nil
+	return append(sources, fallback), err
 }
 
 // match returns the run's group, if any. A name takes precedence over all selectors.
-func (n *namespaceSpec) match(r *run, path string) []source {
+func (n *namespaceSpec) match(r *run, path string) ([]source, error) {
 	groups, list := n.PipelineRuns, "pipelineRuns"
 	if r.resource == crds.ResourceTaskRuns {
 		groups, list = n.TaskRuns, "taskRuns"
 	}
+	if r.marks.nameLabel != "" && r.marks.name == "" && slices.ContainsFunc(groups, func(g group) bool { return g.Name != "" }) {
+		return nil, fmt.Errorf("annotation %s%s: the run has no label %.100q, so its group is unknown: add the label, or remove the annotation", annotationPrefix, nameLabelKey, r.marks.nameLabel)
+	}
 	for i := range groups {
 		if g := &groups[i]; g.Name != "" && g.Name == r.definition() {
-			return []source{{&g.limits, fmt.Sprintf("%s.%s[%d]", path, list, i)}}
+			return []source{{&g.limits, fmt.Sprintf("%s.%s[%d]", path, list, i)}}, nil
 		}
 	}
 	for i := range groups {
 		if j := slices.IndexFunc(groups[i].Selector, r.matches); j >= 0 {
-			return []source{{&groups[i].limits, fmt.Sprintf("%s.%s[%d].selector[%d]", path, list, i, j)}}
+			return []source{{&groups[i].limits, fmt.Sprintf("%s.%s[%d].selector[%d]", path, list, i, j)}}, nil
 		}
 	}
-	return nil
+	return nil, nil
 }

@@ -4,28 +4,37 @@
 //	                        ├──▶ planner ──▶ Plan ──▶ rate limit ──▶ DELETE
 //	caches ──────▶ facets ──┘
 //
-// Each pass starts from nothing, so there is no state to recover after a failover.
+// There is no state to recover after a failover: the new leader reports ignored settings
+// again, and starts their notice periods again.
 package prune
 
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 	"time"
 
 	"golang.org/x/time/rate"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/klog/v2"
 
+	"millrace/crds"
 	"millrace/indexer"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
 )
 
-// recheckAfter is how long a pass deletes before it reads the policy again.
-const recheckAfter = 5 * time.Second
+const (
+	// recheckAfter is how long a pass deletes before it reads the policy and the caches again.
+	recheckAfter = 5 * time.Second
+	// maxAnnouncements limits the IgnoredSetting Events of a pass, which delay its deletions.
+	maxAnnouncements = 100
+)
 
 // Trace receives the pruner's results.
 type Trace struct {
@@ -43,7 +52,9 @@ type Pruner struct {
 	Recorder call.Recorder
 	Trace    Trace
 
-	reported map[Problem]bool
+	memo      memo
+	reported  map[Problem]bool
+	announced map[Problem]time.Time // when the Event about an ignored setting was created
 }
 
 // Run waits for the caches and prunes until ctx ends.
@@ -75,7 +86,12 @@ func (p *Pruner) pass(ctx context.Context, limiter *rate.Limiter) (first error) 
 	checked := time.Now()
 	plan := p.plan(policy, checked)
 	p.report(ctx, plan.Problems)
+	first = p.announce(ctx, limiter, plan.Ignored)
+	selected := p.due(plan)
 	for _, d := range plan.Deletions {
+		if selected[d.uid] != d.version {
+			continue
+		}
 		if err := limiter.Wait(ctx); err != nil {
 			return err
 		}
@@ -83,9 +99,15 @@ func (p *Pruner) pass(ctx context.Context, limiter *rate.Limiter) (first error) 
 			if current, err := p.Cluster.policy(ctx); err != nil || !reflect.DeepEqual(current, policy) {
 				return cmp.Or(first, err)
 			}
-			checked = time.Now()
+			// A rerun may have been created, or a child annotated.
+			selected = p.due(p.plan(policy, time.Now()))
+			if checked = time.Now(); selected[d.uid] != d.version {
+				continue
+			}
 		}
-		switch err := p.Cluster.delete(ctx, d); {
+		switch err := p.delete(ctx, d); {
+		case errors.Is(err, errCacheBehind):
+			klog.FromContext(ctx).Info("Postponed a deletion", "run", klog.KRef(d.Namespace, d.Name), "reason", err.Error())
 		case err == nil:
 			klog.FromContext(ctx).Info("Deleted a finished run", "resource", d.Resource, "run", klog.KRef(d.Namespace, d.Name), "reason", d.Reason)
 			p.Trace.Deleted(d.Resource)
@@ -100,8 +122,63 @@ func (p *Pruner) pass(ctx context.Context, limiter *rate.Limiter) (first error) 
 	return first
 }
 
+var errCacheBehind = errors.New("the cache lacks the current version of a child run")
+
+func (p *Pruner) delete(ctx context.Context, d *Deletion) error {
+	if d.Resource == crds.ResourcePipelineRuns {
+		if known, err := p.Cluster.descendantsKnown(ctx, d.Namespace, d.Name, d.uid, p.memo); !known {
+			return cmp.Or(err, errCacheBehind)
+		}
+	}
+	return p.Cluster.delete(ctx, d)
+}
+
+// due returns the resourceVersion of each selected run whose notice periods have ended.
+func (p *Pruner) due(plan Plan) map[types.UID]string {
+	versions := map[types.UID]string{}
+	for _, d := range plan.Deletions {
+		if !slices.ContainsFunc(d.notices, p.inNoticePeriod) {
+			versions[d.uid] = d.version
+		}
+	}
+	return versions
+}
+
+func (p *Pruner) inNoticePeriod(ignored Problem) bool {
+	at, ok := p.announced[ignored]
+	return !ok || time.Since(at) < noticePeriod
+}
+
+// announce creates one Event for each ignored setting. A failed Event is retried in the next pass.
+func (p *Pruner) announce(ctx context.Context, limiter *rate.Limiter, ignored []Problem) (first error) {
+	previous, left := p.announced, maxAnnouncements
+	p.announced = map[Problem]time.Time{}
+	for _, problem := range ignored {
+		if at, ok := previous[problem]; ok {
+			p.announced[problem] = at
+			continue
+		}
+		if left == 0 || limiter.Wait(ctx) != nil {
+			continue
+		}
+		err := p.Cluster.announce(ctx, problem)
+		if err == nil {
+			klog.FromContext(ctx).Info("Warning: ignored cleanup setting", "problem", problem.String())
+			p.announced[problem] = time.Now()
+			left--
+			continue
+		}
+		first = cmp.Or(first, fmt.Errorf("create an Event for %s: %w", problem, err))
+		if _, unavailable := reconcile.ServerTrouble(err); unavailable {
+			left = 0
+		}
+	}
+	return first
+}
+
 func (p *Pruner) plan(policy *policy, now time.Time) Plan {
 	planner := newPlanner(policy, now)
+	planner.previous, p.memo = p.memo, planner.memo
 	for _, cache := range p.Caches {
 		for key := range cache.Keys() {
 			if run, ok := cache.Glance(key); ok {

@@ -1,16 +1,14 @@
 package prune
 
 import (
-	"cmp"
-	"fmt"
-	"strconv"
-
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
 	"millrace/wire"
 )
+
+const labelParent = "tekton.dev/pipelineRun"
 
 // Positions in Facets.
 const (
@@ -21,10 +19,6 @@ const (
 	atCreated
 	atCompleted
 	atDefinition
-	atNameLabelKey
-	atTTL
-	atSuccessful
-	atFailed
 	facetCount
 )
 
@@ -34,21 +28,14 @@ func Facets(resource string) []wire.Facet {
 	if resource == crds.ResourceTaskRuns {
 		label = crds.LabelTask
 	}
-	annotation := func(name setting) wire.Facet {
-		return wire.NewFacet(`metadata.annotations["` + annotationPrefix + string(name) + `"]`)
-	}
 	return []wire.Facet{
-		atStatus:       wire.NewFacet("status.conditions[type=Succeeded].status"),
-		atDeleting:     wire.NewFacet("metadata.deletionTimestamp"),
-		atParentUID:    wire.NewFacet("metadata.ownerReferences[kind=PipelineRun].uid"),
-		atParentLabel:  wire.NewFacet(`metadata.labels["tekton.dev/pipelineRun"]`),
-		atCreated:      wire.NewFacet("metadata.creationTimestamp"),
-		atCompleted:    wire.NewFacet("status.completionTime"),
-		atDefinition:   wire.NewFacet(`metadata.labels["` + label + `"]`),
-		atNameLabelKey: annotation("resourceNameLabelKey"),
-		atTTL:          annotation(ttl),
-		atSuccessful:   annotation(successfulHistory),
-		atFailed:       annotation(failedHistory),
+		atStatus:      wire.NewFacet("status.conditions[type=Succeeded].status"),
+		atDeleting:    wire.NewFacet("metadata.deletionTimestamp"),
+		atParentUID:   wire.NewFacet("metadata.ownerReferences[kind=PipelineRun].uid"),
+		atParentLabel: wire.NewFacet(`metadata.labels["` + labelParent + `"]`),
+		atCreated:     wire.NewFacet("metadata.creationTimestamp"),
+		atCompleted:   wire.NewFacet("status.completionTime"),
+		atDefinition:  wire.NewFacet(`metadata.labels["` + label + `"]`),
 	}
 }
 
@@ -66,6 +53,7 @@ type run struct {
 	resource string
 	object   object
 	facets   [facetCount]string
+	marks    *marks
 	peeked   *wire.Object
 }
 
@@ -89,9 +77,8 @@ func (r *run) whole() *wire.Object {
 
 // definition returns the name of the run's Pipeline or Task.
 func (r *run) definition() string {
-	if key := r.facets[atNameLabelKey]; key != "" {
-		name, _ := r.whole().Label(key)
-		return name
+	if r.marks.nameLabel != "" {
+		return r.marks.name
 	}
 	return r.facets[atDefinition]
 }
@@ -109,26 +96,10 @@ func hasAll(want map[string]string, lookup func(string) (string, bool)) bool {
 	return true
 }
 
-func (r *run) annotations() (limits, error) {
-	var first error
-	parse := func(s setting, at int, least int64) *int32 {
-		if r.facets[at] == "" {
-			return nil
-		}
-		n, err := strconv.ParseInt(r.facets[at], 10, 32)
-		if err != nil || n < least {
-			first = cmp.Or(first, fmt.Errorf("annotation %s%s: %q is invalid: use a 32-bit integer of %d or more", annotationPrefix, s, r.facets[at], least))
-		}
-		return new(int32(n))
-	}
-	l := limits{TTL: parse(ttl, atTTL, -1), Successful: parse(successfulHistory, atSuccessful, 0), Failed: parse(failedHistory, atFailed, 0)}
-	return l, first
-}
-
-func (r *run) problem(message string) Problem {
+func (r *run) reference() corev1.ObjectReference {
 	key, kind := r.object.Key(), crds.KindPipelineRun
 	if r.resource == crds.ResourceTaskRuns {
 		kind = crds.KindTaskRun
 	}
-	return Problem{corev1.ObjectReference{APIVersion: crds.APIVersion, Kind: kind, Namespace: key.Namespace, Name: key.Name, UID: r.object.UID()}, message}
+	return corev1.ObjectReference{APIVersion: crds.APIVersion, Kind: kind, Namespace: key.Namespace, Name: key.Name, UID: r.object.UID()}
 }

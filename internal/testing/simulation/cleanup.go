@@ -12,7 +12,7 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
-// The cleanup policy. It names no other namespace.
+// The cleanup policy. Its other namespaces are in keepingLevels.
 const (
 	expiring, cleanupTTL    = "expiring", 40 * time.Second
 	limited, cleanupHistory = "limited", 1
@@ -24,14 +24,13 @@ const (
 // cleanupUsers sets the policy and creates runs. Some reuse a name around the time that it expires.
 func cleanupUsers(w *World) {
 	policy := func(ns, name, key, format string, args ...any) {
-		_, _ = w.Server.Actor("cluster").Create("configmaps", &corev1.ConfigMap{
-			ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name}, Data: map[string]string{key: fmt.Sprintf(format, args...)},
-		})
+		w.configMap(ns, name, map[string]string{key: fmt.Sprintf(format, args...)})
 	}
 	policy(namespace, "tekton-pruner-default-spec", "global-config",
-		"namespaces: {%s: {ttlSecondsAfterFinished: %d}, %s: {enforcedConfigLevel: namespace}}", expiring, cleanupTTL/time.Second, limited)
+		"namespaces: {%s: {ttlSecondsAfterFinished: %d}, %s: {enforcedConfigLevel: namespace}, %s}", expiring, cleanupTTL/time.Second, limited, keepingEntries())
 	policy(limited, "tekton-pruner-namespace-spec", "ns-config",
 		"{historyLimit: %d, taskRuns: [{selector: [{matchAnnotations: {%s: '-1'}}, {matchAnnotations: {%[2]s: never}}], historyLimit: 100}]}", cleanupHistory, exemption)
+	keepUsers(w)
 	w.tasks(expiring, limited)
 	seed := w.Plan.Seed
 	for _, ns := range []string{expiring, limited} {
@@ -42,10 +41,12 @@ func cleanupUsers(w *World) {
 			name := fmt.Sprint("run-", i)
 			w.creates(at(name), ns, name, what)
 		}
+		w.holds(at("run-1"), "taskruns", ns, "run-1")
 		w.recreates(at("run-0")+seed.Between(cleanupTTL, 2*cleanupTTL, "recreated", ns), ns, "run-0", lasting(cleanupTTL))
 		for _, name := range []string{"pipe-0", "pipe-1"} {
 			w.createsPipeline(at(name), ns, name, pipelineRecipes()[0])
 		}
+		w.holds(at("pipe-1"), "pipelineruns", ns, "pipe-1")
 		for _, value := range []string{"-1", "never"} {
 			name := "exempt" + value
 			w.does(at(name), "user run", ns+"/"+name, func() {
@@ -56,6 +57,10 @@ func cleanupUsers(w *World) {
 			})
 		}
 	}
+}
+
+func (w *World) configMap(ns, name string, data map[string]string) {
+	_, _ = w.Server.Actor("cluster").Create("configmaps", &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name}, Data: data})
 }
 
 // A finishedRun is a finished run that is neither a child nor exempt.
@@ -100,7 +105,7 @@ func (all finishedRuns) selects(r *finishedRun, now time.Time, stale bool) bool 
 }
 
 func (all finishedRuns) see(e apiserver.Exchange, report report) {
-	if !e.Committed() || e.Resource != "taskruns" && e.Resource != "pipelineruns" {
+	if !e.Committed() || e.Resource != "taskruns" && e.Resource != "pipelineruns" || keepingLevels()[e.Key.Namespace] != "" {
 		return
 	}
 	if e.Verb == "delete" && program(e.Actor) {

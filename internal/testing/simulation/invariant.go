@@ -44,6 +44,7 @@ func Invariants() []Invariant {
 		{"I18", "no queued run starves", noStarvation},
 		{"I19", "a rerun repeats no reused task and keeps the source's PVC", reusedOnce},
 		{"I20", "cleanup deletes exactly the runs that its policy selects", cleanupFollowsPolicy},
+		{"I20b", "cleanup deletes no run that is exempt, has an invalid setting, or has an ignored setting that was not reported an hour earlier", noKeptRunDeleted},
 		{"fault 5", "a silent watch is dropped within 90 s", silenceIsNoticed},
 		{"fault 17", "a temporarily rejected pod is retried", waitsForOthers},
 		{"I4b", "timestamps match state changes, results appear at completion, and no timeout fires early", inItsTime},

@@ -139,7 +139,7 @@ func pipelinesGoForward(_ *Facts, report report) Check {
 func pipelinesEndLast(f *Facts, report report) Check {
 	return Check{See: func(e apiserver.Exchange) {
 		before, after, ok := changesOf(e)
-		if !ok {
+		if !ok || e.Verb == "delete" { // a finalizer makes a deletion a change
 			return
 		}
 		if before.IsDone() {

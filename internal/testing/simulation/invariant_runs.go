@@ -167,7 +167,7 @@ func completedIsOver(_ *Facts, report report) Check {
 	return Check{
 		See: func(e apiserver.Exchange) {
 			before, after, ok := changes(e)
-			if ok && before.IsDone() && !onlySidecarsStopped(before.Status, after.Status) {
+			if ok && before.IsDone() && e.Verb != "delete" && !onlySidecarsStopped(before.Status, after.Status) {
 				report("%s had ended, and is written by %s", e.Key, e.Request)
 			}
 			if ok && after.IsDone() {

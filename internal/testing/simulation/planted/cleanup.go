@@ -1,6 +1,10 @@
 package planted
 
-import "millrace/internal/testing/simulation"
+import (
+	"fmt"
+
+	"millrace/internal/testing/simulation"
+)
 
 func ofCleanup() []Fault {
 	const in = "internal/runs/prune"
@@ -11,11 +15,28 @@ func ofCleanup() []Fault {
 			Old: "			slices.SortFunc(runs, oldestFirst)\n",
 			New: "			slices.SortFunc(runs, oldestFirst)\nif planted(\"prune-too-many\") { excess++ }\n",
 		},
-		{
-			Name: "prune-exempt", Says: "cleanup ignores a run's TTL annotation", Caught: "I20",
-			In: in, Plans: quiet(simulation.Features),
-			Old: `if r.facets[at] == "" {`,
-			New: `if r.facets[at] == "" || planted("prune-exempt") {`,
-		},
+		keeping("prune-exempt", "cleanup ignores a run's exemption", `if r.marks.exempt() {
+			return nil, nil
+		}`, `if r.marks.exempt() { if %s { return []source{fallback}, nil }; return nil, nil }`),
+		keeping("prune-typo", "cleanup skips an unknown annotation", "range prunerKeys(annotations) {", "range prunerKeys(annotations) { if %s { break }"),
+		keeping("prune-prefix", "cleanup skips a misspelled prefix", "key = strings.ToLower(key)", "if %s { return strings.HasPrefix(key, annotationPrefix) }; key = strings.ToLower(key)"),
+		keeping("prune-label", "cleanup skips a limit that is a label", "range prunerKeys(labels) {", "range prunerKeys(labels) { if %s { break }"),
+		keeping("prune-empty", "cleanup skips an empty annotation", "string(s)]\n\t\tif !ok {", `string(s)]; if !ok || text == "" && %s {`),
+		keeping("prune-child-exempt", "cleanup deletes an exempt child with its parent", "== levelResource:\n\t\t\tkept[root] = true", "== levelResource: if !%s { kept[root] = true }"),
+		keeping("prune-child-typo", "cleanup skips a child's unknown annotation", `case c.marks.invalid != "":`, `case c.marks.invalid != "" && !%s:`),
+		keeping("prune-no-notice", "cleanup deletes right after it reports an ignored setting", "time.Since(at) < noticePeriod", "time.Since(at) < noticePeriod && !%s"),
+		keeping("prune-silent-annotation", "cleanup does not report an ignored annotation", "level != levelResource {", "level != levelResource && !%s {"),
+		keeping("prune-silent-configmap", "cleanup does not report an ignored ConfigMap", "level != levelNamespace {", "level != levelNamespace { if %s { return }"),
+		keeping("prune-ceiling", "a group escapes the ceilings", "g.validate(at, global)", "g.validate(at, map[bool]*limits{false: global}[%s])"),
+		keeping("prune-null", "cleanup skips a limit without a value", "&& root != nil {", "&& root != nil && !%s {"),
+		keeping("prune-data-key", "cleanup skips a misspelled data key", "if other != key &&", "if !%s && other != key &&"),
+	}
+}
+
+// keeping returns a fault that deletes a kept run. The %s in planted is true while it is active.
+func keeping(name, says, old, planted string) Fault {
+	return Fault{
+		Name: name, Says: says, Caught: "I20b", In: "internal/runs/prune", Plans: quiet(simulation.Features),
+		Old: old, New: fmt.Sprintf(planted, fmt.Sprintf("planted(%q)", name)),
 	}
 }

@@ -1,0 +1,199 @@
+package simulation
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+	"millrace/internal/testing/simulation/apiserver"
+)
+
+// In these namespaces every run expires after cleanupTTL, unless a setting keeps it.
+const (
+	marked     = "marked"     // runs have annotations and labels
+	enforced   = "enforced"   // the level ignores annotations
+	overruled  = "overruled"  // the level ignores the namespace's ConfigMap
+	misreading = "misreading" // prefix of the namespaces with an invalid ConfigMap
+
+	notice = time.Hour // between the Event about an ignored setting and a deletion
+)
+
+// keepingLevels returns the enforcedConfigLevel of each such namespace.
+func keepingLevels() map[string]string {
+	levels := map[string]string{marked: "resource", enforced: "namespace", overruled: "resource"}
+	for ns := range invalidConfigMaps() {
+		levels[ns] = "namespace"
+	}
+	return levels
+}
+
+func keepingEntries() string {
+	var entries []string
+	for ns, level := range keepingLevels() {
+		entries = append(entries, fmt.Sprintf("%s: {enforcedConfigLevel: %s, ttlSecondsAfterFinished: %d}", ns, level, cleanupTTL/time.Second))
+	}
+	slices.Sort(entries)
+	return strings.Join(entries, ", ")
+}
+
+func invalidConfigMaps() map[string]map[string]string {
+	return map[string]map[string]string{
+		misreading + "-ceiling": {"ns-config": "pipelineRuns: [{name: release, ttlSecondsAfterFinished: 2592001}]"},
+		misreading + "-null":    {"ns-config": "ttlSecondsAfterFinished:"},
+		misreading + "-key":     {"ns-config": "{}", "ns_config": "ttlSecondsAfterFinished: 86400"},
+	}
+}
+
+// A keepMark is a label or annotation with which a user means to keep a run.
+type keepMark struct {
+	name, key, value string
+	label            bool
+}
+
+func keepMarks() []keepMark {
+	return []keepMark{
+		{name: "exempt", key: exemption, value: "-1"},
+		{name: "typo", key: "pruner.tekton.dev/ttlSecondsAfterFinish", value: "-1"},
+		{name: "prefix", key: "prunner.tekton.dev/ttlSecondsAfterFinished", value: "-1"},
+		{name: "empty", key: exemption},
+		{name: "label", key: exemption, value: "86400", label: true},
+	}
+}
+
+func (m keepMark) metadata() (labels, annotations map[string]string) {
+	if m.label {
+		return map[string]string{m.key: m.value}, nil
+	}
+	return nil, map[string]string{m.key: m.value}
+}
+
+func (m keepMark) isOn(o *apiserver.Object) bool {
+	value, ok := o.GetAnnotations()[m.key]
+	if m.label {
+		value, ok = o.GetLabels()[m.key]
+	}
+	return ok && value == m.value
+}
+
+// keepUsers create the runs that cleanup must keep. Ignored settings appear late, so that
+// their notice period does not end while the controller must be idle.
+func keepUsers(w *World) {
+	seed, late := w.Plan.Seed, w.workload.Lasts-10*time.Minute
+	at := func(from time.Duration, ns, name string) time.Duration {
+		return seed.Between(from, w.workload.Lasts-3*time.Minute, "created", ns, name)
+	}
+	for _, ns := range slices.Sorted(maps.Keys(keepingLevels())) {
+		w.account(ns)
+		if data, ok := invalidConfigMaps()[ns]; ok {
+			w.configMap(ns, "tekton-pruner-namespace-spec", data)
+			w.creates(at(0, ns, "run"), ns, "run", oneStep)
+		}
+	}
+	for i, m := range keepMarks() {
+		w.marks(at(0, marked, m.name), marked, m)
+		if i < 2 {
+			w.marksChild(at(0, marked, "child-"+m.name), marked, m)
+		}
+	}
+	w.marks(at(late, enforced, "run"), enforced, keepMarks()[0])
+	w.marksChild(at(late, enforced, "child"), enforced, keepMarks()[0])
+	w.Agenda.After(late-5*time.Minute, func() {
+		w.configMap(overruled, "tekton-pruner-namespace-spec", map[string]string{"ns-config": "ttlSecondsAfterFinished: 86400"})
+	})
+	w.creates(at(late, overruled, "run"), overruled, "run", oneStep)
+}
+
+// marks creates a marked TaskRun. Some get a finalizer, and some are copied with all their metadata.
+func (w *World) marks(at time.Duration, ns string, m keepMark) {
+	seed, key := w.Plan.Seed, types.NamespacedName{Namespace: ns, Name: m.name}
+	spec, expect := oneStep(drawer(seed, key.String()))
+	w.does(at, "user run", key.String(), func() {
+		labels, annotations := m.metadata()
+		run := &crds.TaskRun{ObjectMeta: runMeta(ns, m.name, expect, annotations), Spec: spec}
+		run.Labels = labels
+		_, _ = w.user.Create("taskruns", run)
+	})
+	if seed.Happens(0.3, "finalizer", key.String()) {
+		w.holds(at, "taskruns", ns, m.name)
+	}
+	if seed.Happens(0.3, "copied", key.String()) {
+		w.does(at+cleanupTTL, "user run", key.String()+"-copy", func() {
+			if o, ok := w.Server.Object("taskruns", key); ok {
+				meta := runMeta(ns, m.name+"-copy", expect, o.GetAnnotations())
+				meta.Labels = maps.Clone(o.GetLabels())
+				_, _ = w.user.Create("taskruns", &crds.TaskRun{ObjectMeta: meta, Spec: spec})
+			}
+		})
+	}
+}
+
+// marksChild creates a PipelineRun in which one task is marked.
+func (w *World) marksChild(at time.Duration, ns string, m keepMark) {
+	name := "child-" + m.name
+	w.does(at, "user run", ns+"/"+name, func() {
+		spec, expect := cleanedUp(drawer(w.Plan.Seed, ns+"/"+name))
+		task := &spec.PipelineSpec.Tasks[0].TaskSpec.Metadata
+		task.Labels, task.Annotations = m.metadata()
+		_, _ = w.user.Create("pipelineruns", &crds.PipelineRun{ObjectMeta: runMeta(ns, name, expect, nil), Spec: spec})
+	})
+}
+
+// holds gives a new run a finalizer for two minutes, as Tekton Results does.
+func (w *World) holds(created time.Duration, resource, ns, name string) {
+	set := func(finalizers string) func() {
+		return func() {
+			_, _ = w.user.Patch(resource, "", types.NamespacedName{Namespace: ns, Name: name}, `{"metadata":{"finalizers":`+finalizers+`}}`)
+		}
+	}
+	w.does(created+5*time.Millisecond, "user adds a finalizer", ns+"/"+name, set(`["results.tekton.dev/run"]`))
+	w.Agenda.After(created+2*time.Minute+w.Plan.Seed.Between(0, time.Millisecond, "finalized", ns, name), set("null"))
+}
+
+// noKeptRunDeleted is I20b.
+func noKeptRunDeleted(_ *Facts, report report) Check {
+	runs := map[types.UID]*apiserver.Object{}
+	reported := map[types.UID]time.Time{} // the first IgnoredSetting Event of each object
+	var ignoredConfigMap types.UID
+	check := func(e apiserver.Exchange, run *apiserver.Object) {
+		early := func(uid types.UID) bool { return reported[uid].IsZero() || e.At.Sub(reported[uid]) < notice }
+		for _, m := range keepMarks() {
+			if ignored := m.name == "exempt" && e.Key.Namespace == enforced; m.isOn(run) && (!ignored || early(run.GetUID())) {
+				report("%s deletes %s, which has %s: %q", e.Request, run.GetName(), m.key, m.value)
+			}
+		}
+		if strings.HasPrefix(e.Key.Namespace, misreading) || e.Key.Namespace == overruled && early(ignoredConfigMap) {
+			report("%s deletes %s, although the namespace's ConfigMap is invalid, or ignored without notice", e.Request, run.GetName())
+		}
+	}
+	return Check{See: func(e apiserver.Exchange) {
+		switch {
+		case !e.Committed() || keepingLevels()[e.Key.Namespace] == "":
+		case e.Resource == "configmaps" && e.Key.Namespace == overruled && e.After != nil:
+			ignoredConfigMap = e.After.GetUID()
+		case e.Resource == "events" && e.After != nil:
+			if event := apiserver.As[corev1.Event](e.After); event.Reason == "IgnoredSetting" && reported[event.InvolvedObject.UID].IsZero() {
+				reported[event.InvolvedObject.UID] = e.At
+			}
+		case e.Resource == "taskruns" || e.Resource == "pipelineruns":
+			if e.Verb == "delete" && program(e.Actor) {
+				for _, uid := range slices.Sorted(maps.Keys(runs)) {
+					if owner := metav1.GetControllerOf(runs[uid]); uid == e.Before.GetUID() || owner != nil && owner.UID == e.Before.GetUID() {
+						check(e, runs[uid])
+					}
+				}
+			}
+			if e.After == nil {
+				delete(runs, e.Before.GetUID())
+			} else {
+				runs[e.After.GetUID()] = e.After
+			}
+		}
+	}}
+}
