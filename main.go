@@ -78,7 +78,7 @@ type app struct {
 
 // newApp connects all stages. It starts none of them.
 func newApp(scope *manager.Scope) *app {
-	a := &app{Scope: scope}
+	a := &app{Scope: scope, groups: concurrency.Groups{ManagedBy: scope.Config.ManagedBy}}
 	a.taskRunController = a.newController("taskrun", crds.ResourceTaskRuns)
 	a.pipelineRunController = a.newController("pipelinerun", crds.ResourcePipelineRuns)
 

@@ -10,10 +10,15 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// observeSlot requests a slot for a run that has joined a concurrency group.
+// observeSlot requests a slot for a run that has joined a concurrency group, and reads
+// the arrival of any other.
 func (r *Reconciler) observeSlot(ctx context.Context, o *observation) (err error) {
-	o.Wait = nil
-	if run := o.Run; run.Spec.Status == "" && run.DeletionTimestamp == nil && r.parts.Groups != nil && concurrency.Joined(run) {
+	o.Wait, o.Arrival = nil, ""
+	switch run := o.Run; {
+	case r.parts.Groups == nil:
+	case !concurrency.Joined(run):
+		o.Arrival = r.parts.Groups.Arrival(run, run.Status.Annotations)
+	case run.Spec.Status == "" && run.DeletionTimestamp == nil:
 		o.Wait, err = r.parts.Groups.Admit(ctx, run)
 	}
 	return err
@@ -22,7 +27,7 @@ func (r *Reconciler) observeSlot(ctx context.Context, o *observation) (err error
 // join plans to add a valid run to its concurrency group, if it must. started is the
 // decision for the run with its inherited metadata and its pipeline.
 func (d *decision) join(started *decision) (p Plan, must bool) {
-	labels, annotations, err := concurrency.Join(crds.KindPipelineRun, started.Run, func() variables.Set { return started.vars }, d.now)
+	labels, annotations, err := concurrency.Join(crds.KindPipelineRun, started.Run, d.Arrival, func() variables.Set { return started.vars }, d.now)
 	if err != nil {
 		return d.refuse(invalid("PipelineRun %s can't be Run: %v", d.key(), err)), true
 	}

@@ -75,6 +75,8 @@ type observation struct {
 	Takeover map[string]string
 	// Wait is set while the run has no slot in its concurrency group.
 	Wait *concurrency.Wait
+	// Arrival is the place that the run gets if it joins a concurrency group.
+	Arrival string
 	// Snapshot is set for a rerun that has not copied its source yet.
 	Snapshot *snapshot
 

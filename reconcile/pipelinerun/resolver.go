@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/runs/concurrency"
 	"millrace/reconcile/call"
 	"millrace/reconcile/resolution"
 )
@@ -189,7 +190,9 @@ func (d *decision) awaitResolver(reason crds.PipelineRunReason, what string, pen
 	if d.waitsFor != "" {
 		message += "; " + d.waitsFor
 	}
-	p := d.write(why, d.set(d.Run.Status, ongoing(reason, message)))
+	status := d.set(d.Run.Status, ongoing(reason, message))
+	status.Annotations = concurrency.WithArrival(status.Annotations, d.Arrival)
+	p := d.write(why, status)
 	if d.waitsFor != "" {
 		p.Requeue = d.retry
 		return p

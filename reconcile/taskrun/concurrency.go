@@ -10,12 +10,17 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// observeSlot requests a slot for a run that has joined a concurrency group.
+// observeSlot requests a slot for a run that has joined a concurrency group, and reads
+// the arrival of any other.
 func (r *Reconciler) observeSlot(ctx context.Context, o *observation) (err error) {
 	run := o.Run
 	canStart := run.Status.TaskSpec == nil && o.Pod == nil && run.Spec.Status == "" && run.DeletionTimestamp == nil && !run.IsDone() && o.Unreadable == nil
-	if canStart && r.parts.Groups != nil && concurrency.Joined(run) {
+	switch {
+	case !canStart, r.parts.Groups == nil:
+	case concurrency.Joined(run):
 		o.Wait, err = r.parts.Groups.Admit(ctx, run)
+	default:
+		o.Arrival = r.parts.Groups.Arrival(run, run.Status.Annotations)
 	}
 	return err
 }
@@ -27,7 +32,7 @@ func (d decision) joinOrStart(spec *crds.TaskSpec) Plan {
 		patch = *inherited
 		run.Labels, run.Annotations = call.Merged(run.Labels, patch.Labels), call.Merged(run.Annotations, patch.Annotations)
 	}
-	labels, annotations, err := concurrency.Join(crds.KindTaskRun, &run, func() variables.Set {
+	labels, annotations, err := concurrency.Join(crds.KindTaskRun, &run, d.Arrival, func() variables.Set {
 		return runVariables(&run, spec).With(contextVariables(&run, taskName(&run)).Strings)
 	}, d.now)
 	switch {

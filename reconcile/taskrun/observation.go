@@ -60,6 +60,8 @@ type observation struct {
 	Unstorable error
 	// Wait is set while the run has no slot in its concurrency group.
 	Wait *concurrency.Wait
+	// Arrival is the place that the run gets if it joins a concurrency group.
+	Arrival string
 	// ResultsLog is the log of the pod's collector, once a plan has asked for it.
 	ResultsLog []byte
 	// NoLog is why that log could not be read, for good; nil as a rule.

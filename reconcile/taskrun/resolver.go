@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
+	"millrace/internal/runs/concurrency"
 	"millrace/crds/validation"
 	"millrace/reconcile/resolution"
 	"millrace/reconcile/variables"
@@ -132,7 +133,9 @@ func (d decision) awaitResolver(reason crds.TaskRunReason, what string, pending 
 	}
 	p := Plan{Why: "a resolver fetches the " + what, Requeue: resolution.QuietAll(pending, d.now)}
 	if p.Requeue == 0 {
-		p = d.write(p.Why, d.set(d.Run.Status, ongoing(reason, resolution.Awaiting(crds.KindTaskRun, d.Run, pending))))
+		status := d.set(d.Run.Status, ongoing(reason, resolution.Awaiting(crds.KindTaskRun, d.Run, pending)))
+		status.Annotations = concurrency.WithArrival(status.Annotations, d.Arrival)
+		p = d.write(p.Why, status)
 		p.Requeue = d.soon()
 	}
 	for _, request := range resolution.Requests(pending) {

@@ -4,7 +4,10 @@
 // holds a slot from its start until it completes or is deleted. The slot then stays taken
 // while a child run is unfinished or a pod may run a step; these inherit a label that
 // names the slot. The queue is an index of the caches, so it survives a restart, and
-// nothing is written when it advances.
+// advancing it writes only to the next run.
+//
+// A run can join only after it has resolved its definition, which may name the group. Until
+// then it is a newcomer, and no newer run starts in a group that the newcomer might join.
 //
 // Caches lag, which could admit too many runs in two ways:
 //

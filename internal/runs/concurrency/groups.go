@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 
+	"millrace/crds"
 	"millrace/indexer"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
@@ -20,9 +21,9 @@ import (
 )
 
 const (
-	// joinGrace is how long a run waits for older runs to be reconciled for the first time.
-	// Workers take keys in any order, and a run of another controller never is.
-	joinGrace = 3 * time.Second
+	// explainAfter is how long a run waits for an older newcomer before it reports that.
+	// Most newcomers join or start within milliseconds.
+	explainAfter = time.Second
 	// maxSynced bounds the memory for groups that are empty again. Forgetting one costs three lists.
 	maxSynced = 4096
 )
@@ -31,6 +32,9 @@ var errCacheBehind = errors.New("the cache is behind the API server")
 
 // Groups admits the runs of all groups. Its zero value is ready for [Groups.Watch].
 type Groups struct {
+	// ManagedBy lists the values of spec.managedBy that this controller runs. Default: Tekton's.
+	ManagedBy []string
+
 	sources     []*source
 	occupants   []*occupants
 	pods        *resource
@@ -39,6 +43,8 @@ type Groups struct {
 	mu      sync.Mutex // taken before the locks of the indexers and queues
 	members map[groupKey]map[types.UID]*member
 	synced  map[groupKey]bool
+
+	newcomers newcomers
 }
 
 // A Wait explains why a run cannot start yet.
@@ -61,10 +67,12 @@ func (g *Groups) Watch(cache *indexer.Indexer, api rest.Interface, enqueue func(
 	s.waited = metrics(cache.Name(), func() int { return s.index.Len(groupKey{}) })
 	g.sources = append(g.sources, s)
 	g.members, g.synced = map[groupKey]map[types.UID]*member{}, map[groupKey]bool{}
-	children := g.addOccupants(cache, func(run *wire.Object) bool { return !s.completed(run) && !run.Deleting() })
+	g.newcomers.byUID = map[types.UID]*newcomer{}
+	s.descendants = g.addOccupants(cache, func(run *wire.Object) bool { return !s.completed(run) && !run.Deleting() })
 	return func(c indexer.Change) {
+		g.handleNewcomer(s, c)
 		g.handle(s, c)
-		g.handleOccupant(children, c)
+		g.handleOccupant(s.descendants, c)
 	}
 }
 
@@ -118,6 +126,9 @@ func (g *Groups) queueLocked(group groupKey) queue {
 				m = &member{firstSeen: time.Now()}
 			}
 			if m.version == cached.ResourceVersion() || s.refresh(m, cached) {
+				if m.root == "" {
+					m.root = g.rootOf(s, cached.Key(), m.UID)
+				}
 				now[m.UID], q = m, append(q, m)
 			}
 		}
@@ -126,6 +137,20 @@ func (g *Groups) queueLocked(group groupKey) queue {
 		delete(g.members, group)
 	}
 	return q
+}
+
+// rootOf returns the UID of the outermost PipelineRun around a run, or the run's own.
+func (g *Groups) rootOf(s *source, key types.NamespacedName, uid types.UID) types.UID {
+	run, _ := s.cache.Object(key)
+	for visited := map[types.UID]bool{}; run != nil && !visited[uid]; {
+		visited[uid] = true
+		owner, ok := run.Controller()
+		if !ok || owner.Kind != crds.KindPipelineRun {
+			break
+		}
+		uid, run = types.UID(strings.Clone(string(owner.UID))), g.cachedRun(key.Namespace, owner)
+	}
+	return uid
 }
 
 // Admit reserves a slot for a run that has [Joined] its group and has not started. It
@@ -159,7 +184,6 @@ type decision struct {
 func (g *Groups) decide(group groupKey, run metav1.Object) (d decision) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	oldestNew := g.oldestNewRun(group.namespace) // first, so that a run that joins now is seen in one place
 	q := g.queueLocked(group)
 	m := g.members[group][run.GetUID()]
 	switch {
@@ -168,22 +192,24 @@ func (g *Groups) decide(group groupKey, run metav1.Object) (d decision) {
 	case m.admitted:
 		return d
 	}
-	ahead, limit := q.position(m)
-	if ahead < limit { // a full group needs no scan of its pods
-		for holder, own := range g.lingeringLocked(group) {
-			if holder != m.UID {
-				ahead, limit = ahead+1, min(limit, own)
-			}
-		}
+	var older string
+	free := g.hasSlotLocked(group, q, m)
+	if free {
+		// A run that joined since the queue was read is no newcomer now, so read it again.
+		older = g.olderNewcomer(group, m)
+		q = g.queueLocked(group)
+		free = g.hasSlotLocked(group, q, m)
 	}
 	by, superseded := q.superseded()
 	age := time.Since(m.firstSeen)
 	d.wait = &Wait{}
-	if ahead >= limit {
-		d.wait.Message = fmt.Sprintf("Waiting for a slot in concurrency group %q (limit %d); its runs have the label %s=%s", m.Group, m.Limit, Label, group.label)
+	if !free {
+		d.wait.Message = g.fullMessageLocked(group, q, m)
 	}
 	switch {
-	case !g.synced[group] && (ahead < limit || len(superseded) > 0):
+	case m.version != run.GetResourceVersion():
+		return decision{wait: &Wait{Retry: time.Second}}
+	case !g.synced[group] && (free || len(superseded) > 0):
 		d.needsSync, d.wait.Retry = true, time.Second
 	case slices.Contains(superseded, m):
 		d.by, d.cancel, d.wait = by.key.Name, []member{*m}, &Wait{Retry: reconcile.Pause(age)}
@@ -192,9 +218,11 @@ func (g *Groups) decide(group groupKey, run metav1.Object) (d decision) {
 		for _, older := range superseded {
 			d.cancel = append(d.cancel, *older)
 		}
-	case ahead >= limit:
-	case age < joinGrace && oldestNew != "" && compareVersions(oldestNew, m.Version) < 0:
-		d.wait.Retry = max(50*time.Millisecond, age)
+	case !free:
+	case older != "" && age < explainAfter:
+		d.wait.Retry = explainAfter - age
+	case older != "":
+		d.wait.Message = newcomerMessage(m, older)
 	default:
 		m.admitted, d.wait = true, nil
 		m.source.waited(max(0, time.Since(m.Joined)))
@@ -203,16 +231,18 @@ func (g *Groups) decide(group groupKey, run metav1.Object) (d decision) {
 	return d
 }
 
-// oldestNewRun returns the lowest resourceVersion among the runs that have no status yet.
-func (g *Groups) oldestNewRun(namespace string) (version string) {
-	for _, s := range g.sources {
-		for _, run := range s.index.Glances(groupKey{namespace: namespace}) {
-			if v := run.ResourceVersion(); version == "" || compareVersions(v, version) < 0 {
-				version = v
-			}
+// hasSlotLocked reports whether a slot is left for m after the holders and the older members.
+func (g *Groups) hasSlotLocked(group groupKey, q queue, m *member) bool {
+	ahead, limit := q.position(m)
+	if ahead >= limit {
+		return false // a full group needs no scan of its pods
+	}
+	for uid, holder := range g.lingeringLocked(group) {
+		if uid != m.UID {
+			ahead, limit = ahead+1, min(limit, holder.limit)
 		}
 	}
-	return version
+	return ahead < limit
 }
 
 func (g *Groups) sync(ctx context.Context, group groupKey) error {

@@ -95,20 +95,41 @@ func (r *rig) create(names, limit, policy string) {
 	}
 }
 
+// createIn creates a run with an embedded spec, in a group unless that is empty.
+func (r *rig) createIn(group, name string) {
+	run := &crds.TaskRun{}
+	run.Namespace, run.Name, run.UID = "ns", name, types.UID(name)
+	run.CreationTimestamp.Time = time.Now()
+	if group != "" {
+		run.Annotations = map[string]string{crds.AnnotationConcurrencyGroup: group}
+	}
+	r.store(run)
+}
+
+// task creates a child in a group.
+func (r *rig) task(parent, name, group, policy string) {
+	r.child(parent, name)
+	run := r.runs[name]
+	run.CreationTimestamp.Time = time.Now()
+	run.Annotations[crds.AnnotationConcurrencyGroup], run.Annotations[crds.AnnotationConcurrencyPolicy] = group, policy
+	r.store(run)
+}
+
 // admit joins and admits runs in that order, and checks which may start.
 func (r *rig) admit(names, want string) {
 	r.t.Helper()
 	var got []string
 	for name := range strings.SplitSeq(names, "") {
 		run := r.runs[name]
-		if labels, annotations, _ := Join(crds.KindTaskRun, run, variables.New, time.Now()); labels != nil {
-			run.Labels, run.Annotations = labels, call.Merged(run.Annotations, annotations)
+		if labels, annotations, _ := Join(crds.KindTaskRun, run, r.Arrival(run, run.Status.Annotations), variables.New, time.Now()); labels != nil {
+			run.Labels, run.Annotations = call.Merged(run.Labels, labels), call.Merged(run.Annotations, annotations)
 			r.store(run)
 		}
 		if wait := must(r.Admit(r.t.Context(), run)); wait == nil {
 			got = append(got, name)
 		} else if wait.Message != "" {
-			r.set(name, corev1.ConditionUnknown, crds.ReasonQueued)
+			run.Status.Conditions = crds.Conditions{{Type: crds.ConditionSucceeded, Status: corev1.ConditionUnknown, Reason: crds.ReasonQueued, Message: wait.Message}}
+			r.store(run)
 		}
 	}
 	if strings.Join(got, "") != want {
@@ -139,13 +160,49 @@ func TestOldestFirstInAnyOrderOfReconciles(t *testing.T) {
 	})
 }
 
-func TestRunThatNeverJoinsDelaysOthersBriefly(t *testing.T) {
+func (r *rig) wantMessage(name, want string) {
+	r.t.Helper()
+	if got := r.runs[name].Succeeded().Message; !strings.Contains(got, want) {
+		r.t.Errorf("message of %s:\n got %s\nwant %s", name, got, want)
+	}
+}
+
+func TestQueuedRunNamesTheHolder(t *testing.T) {
 	withRig(t, func(r *rig) {
-		r.create("ab", "1", crds.ConcurrencyQueue)
+		r.create("abcd", "1", crds.ConcurrencyQueue)
+		r.admit("abcd", "a")
+		r.wantMessage("b", `Waiting for a slot in concurrency group "g" (limit 1), held by TaskRun "a"; `)
+		r.wantMessage("d", `held by TaskRun "a" when this run was queued; `)
+
+		r.pod("a")
+		r.set("a", corev1.ConditionFalse, "TaskRunCancelled")
 		r.admit("b", "")
-		time.Sleep(joinGrace)
-		r.admit("b", "b")
-		r.admit("a", "") // although the start of b is not cached
+		r.wantMessage("b", `held by the remaining pods of TaskRun "a"; `)
+
+		r.runs["a"].Labels = nil
+		r.store(r.runs["a"])
+		r.admit("bcd", "b")
+		r.wantMessage("c", `held by TaskRun "b"; `)
+		r.wantMessage("d", `held by TaskRun "a" when this run was queued; `) // which costs no write
+	})
+}
+
+func TestTasksOfOneRunDoNotSupersedeEachOther(t *testing.T) {
+	withRig(t, func(r *rig) {
+		r.createIn("", "old")
+		r.createIn("", "new")
+		r.child("new", "nested")
+		for _, task := range [][2]string{{"old", "a"}, {"new", "b"}, {"new", "c"}, {"nested", "d"}} {
+			r.task(task[0], task[1], "g", crds.ConcurrencyCancel)
+		}
+		r.admit("abcd", "a")
+		if cancelled := slices.Compact(r.cancelled); !slices.Equal(cancelled, []string{"a"}) {
+			r.t.Errorf("cancelled %v, want only the other run's task a", cancelled)
+		}
+		for _, next := range []string{"ab", "bc", "cd"} {
+			r.set(next[:1], corev1.ConditionTrue, "Succeeded")
+			r.admit(next[1:], next[1:])
+		}
 	})
 }
 
@@ -165,7 +222,7 @@ func TestCancelInProgressKeepsTheNewest(t *testing.T) {
 		r.create("zabc", "2", crds.ConcurrencyCancel)
 		r.runs["z"].CreationTimestamp.Time = time.Now().Add(-time.Minute)
 		r.set("z", corev1.ConditionUnknown, "ResolvingTaskRef")
-		r.admit("abcz", "ab")
+		r.admit("abcz", "")
 		if !slices.Equal(r.cancelled, []string{"a", "z"}) {
 			r.t.Errorf("cancelled %v", r.cancelled)
 		}
@@ -195,7 +252,7 @@ func FuzzJoin(f *testing.F) {
 		run.Annotations = map[string]string{crds.AnnotationConcurrencyGroup: strings.ToValidUTF8(group, "")} // as in any JSON
 		vars.Budget = variables.NewBudget()
 		var err error
-		run.Labels, run.Annotations, err = Join(crds.KindTaskRun, run, func() variables.Set { return vars }, time.Unix(0, 0))
+		run.Labels, run.Annotations, err = Join(crds.KindTaskRun, run, "", func() variables.Set { return vars }, time.Unix(0, 0))
 		got, joined := ticketOf(run)
 		if want, ok := known[group]; ok && got.Group != want || joined != (err == nil) {
 			t.Errorf("%q: group %q, error %v", group, got.Group, err)

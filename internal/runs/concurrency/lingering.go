@@ -2,6 +2,7 @@ package concurrency
 
 import (
 	"encoding/json"
+	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -105,44 +106,51 @@ func (g *Groups) heldLocked(s slot) bool {
 	return m != nil && m.holdsSlot()
 }
 
-// lingeringLocked returns the limit of each completed or deleted run whose descendants
-// still occupy its slot.
-func (g *Groups) lingeringLocked(group groupKey) map[types.UID]int {
-	limits := map[types.UID]int{}
+// A formerHolder is a completed or deleted run whose descendants still occupy its slot.
+type formerHolder struct {
+	name  string // with its kind
+	limit int
+}
+
+// lingeringLocked returns the former holders of a group.
+func (g *Groups) lingeringLocked(group groupKey) map[types.UID]formerHolder {
+	holders := map[types.UID]formerHolder{}
 	for _, kind := range g.occupants {
 		for _, o := range kind.index.Objects(group) {
-			holder, _ := o.Label(slotPrefix + group.label)
-			s := slot{group, types.UID(holder)}
-			if limits[s.holder] > 0 || g.heldLocked(s) {
+			uid, _ := o.Label(slotPrefix + group.label)
+			s := slot{group, types.UID(uid)}
+			if _, found := holders[s.holder]; found || g.heldLocked(s) {
 				continue
 			}
-			if limit, taken := g.limitOf(s, o); taken {
-				limits[s.holder] = limit
+			if holder, taken := g.holderOf(s, o); taken {
+				holders[s.holder] = holder
 			}
 		}
 	}
-	return limits
+	return holders
 }
 
-// limitOf follows the owners of o up to the slot's holder and returns the holder's limit.
-// The slot is not taken if the holder has lost its label, or if o descends from a copy
-// that merely has the same labels. A deleted holder has no limit.
-func (g *Groups) limitOf(s slot, o *wire.Object) (limit int, taken bool) {
+// holderOf follows the owners of o up to the slot's holder. The slot is not taken if the
+// holder has lost its label, or if o descends from a copy that merely has the same labels.
+// A deleted holder has no limit.
+func (g *Groups) holderOf(s slot, o *wire.Object) (holder formerHolder, taken bool) {
 	for visited := map[types.UID]bool{}; o.UID() != s.holder; {
 		owner, ok := o.Controller()
 		if !ok || visited[owner.UID] {
-			return 0, false
+			return holder, false
 		}
 		visited[owner.UID] = true
+		holder = formerHolder{fmt.Sprintf("%s %q", owner.Kind, owner.Name), math.MaxInt}
 		if o = g.cachedRun(s.group.namespace, owner); o == nil {
-			return math.MaxInt, owner.Kind == crds.KindTaskRun || owner.Kind == crds.KindPipelineRun
+			return holder, owner.Kind == crds.KindTaskRun || owner.Kind == crds.KindPipelineRun
 		}
 	}
 	var t ticket
 	label, _ := o.Label(Label)
 	raw, _ := o.Annotation(annotationTicket)
 	taken = label == s.group.label && json.Unmarshal([]byte(raw), &t) == nil && t.Limit > 0
-	return t.Limit, taken
+	holder.limit = t.Limit
+	return holder, taken
 }
 
 func (g *Groups) cachedRun(namespace string, owner wire.Owner) *wire.Object {

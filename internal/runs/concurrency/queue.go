@@ -17,6 +17,8 @@ type member struct {
 	key     types.NamespacedName
 	version string
 	created time.Time
+	root    types.UID // of the outermost PipelineRun around it, or its own
+	message string    // of its condition
 
 	started   bool // and not being deleted
 	admitted  bool // by this process
@@ -27,6 +29,8 @@ type member struct {
 
 func (m *member) holdsSlot() bool { return m.started || m.admitted }
 func (m *member) waits() bool     { return !m.holdsSlot() && !m.withdrawn }
+
+func (m *member) describe() string { return m.source.describe(m.key.Name) }
 
 func byAge(a, b *member) int {
 	return cmp.Or(a.created.Compare(b.created), compareVersions(a.Version, b.Version), cmp.Compare(a.UID, b.UID))
@@ -60,7 +64,7 @@ func (q queue) head() (head *member) {
 }
 
 // superseded returns the newest member with cancel-in-progress, and the older members
-// that must be cancelled to make room for it.
+// that must be cancelled to make room for it. Tasks of the same PipelineRun only queue.
 func (q queue) superseded() (by *member, older []*member) {
 	live := func(m *member) bool { return !m.cancelled && (m.holdsSlot() || m.waits()) }
 	for _, m := range q {
@@ -72,7 +76,7 @@ func (q queue) superseded() (by *member, older []*member) {
 		return nil, nil
 	}
 	for _, m := range q {
-		if live(m) && byAge(m, by) < 0 {
+		if live(m) && byAge(m, by) < 0 && m.root != by.root {
 			older = append(older, m)
 		}
 	}

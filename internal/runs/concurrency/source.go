@@ -17,8 +17,8 @@ import (
 	"millrace/wire"
 )
 
-// A groupKey identifies a group. Without a label it stands for the new runs of a
-// namespace, which may yet join a group. The zero value stands for all queued runs.
+// A groupKey identifies a group. Without a label it stands for the newcomers of a
+// namespace. The zero value stands for all queued runs.
 type groupKey struct{ namespace, label string }
 
 // A resource is the cache and the API client of one kind of object.
@@ -32,6 +32,7 @@ type source struct {
 	resource
 
 	index          *indexer.Index[groupKey]
+	descendants    *occupants
 	status, reason wire.Facet
 	enqueue        func(types.NamespacedName)
 	waited         func(time.Duration)
@@ -59,26 +60,49 @@ func (s *source) indexKeys(run *wire.Object, add func(groupKey)) {
 	if grouped {
 		add(key)
 	}
-	parent, _ := run.Controller()
-	switch reason, _ := run.Facet(s.reason); {
-	case grouped && reason == crds.ReasonQueued:
+	if reason, _ := run.Facet(s.reason); grouped && reason == crds.ReasonQueued {
 		add(groupKey{})
-	case !grouped && reason == "" && parent.Kind != crds.KindPipelineRun:
+	}
+	if s.mayBeNewcomer(run) {
 		add(groupKey{namespace: strings.Clone(run.Key().Namespace)})
 	}
 }
 
-// runFields are the fields that both kinds of run have and a member needs.
+// describe returns the kind and name of a run, for messages.
+func (s *source) describe(name string) string {
+	if s.cache.Name() == crds.ResourcePipelineRuns {
+		return fmt.Sprintf("%s %q", crds.KindPipelineRun, name)
+	}
+	return fmt.Sprintf("%s %q", crds.KindTaskRun, name)
+}
+
+// runFields are the fields that members and newcomers need, of both kinds of run.
 type runFields struct {
 	metav1.ObjectMeta `json:"metadata"`
 
 	Spec struct {
-		Status string `json:"status"`
+		Status      string      `json:"status"`
+		ManagedBy   string      `json:"managedBy"`
+		Params      crds.Params `json:"params"`
+		TaskRef     *struct{}   `json:"taskRef"`
+		PipelineRef *struct{}   `json:"pipelineRef"`
 	} `json:"spec"`
-	Status struct { // not startTime, which a TaskRun clears between attempts
-		TaskSpec     *struct{} `json:"taskSpec"`
-		PipelineSpec *struct{} `json:"pipelineSpec"`
+	Status struct {
+		Annotations  map[string]string `json:"annotations"`
+		Conditions   crds.Conditions   `json:"conditions"`
+		TaskSpec     *struct{}         `json:"taskSpec"`
+		PipelineSpec *struct{}         `json:"pipelineSpec"`
 	} `json:"status"`
+}
+
+// started does not use startTime, which a TaskRun clears between attempts.
+func (run *runFields) started() bool {
+	return run.Status.TaskSpec != nil || run.Status.PipelineSpec != nil
+}
+
+func (run *runFields) succeeded() crds.Condition {
+	c, _ := run.Status.Conditions.Get(crds.ConditionSucceeded)
+	return c
 }
 
 // refresh updates m from the cache. It reports whether the run has a valid ticket.
@@ -93,7 +117,8 @@ func (s *source) refresh(m *member, cached indexer.Glance) bool {
 	}
 	m.ticket, m.source, m.version, m.created = t, s, run.ResourceVersion, run.CreationTimestamp.Time
 	m.key = types.NamespacedName{Namespace: run.Namespace, Name: run.Name}
-	m.started = (run.Status.TaskSpec != nil || run.Status.PipelineSpec != nil) && run.DeletionTimestamp == nil
+	m.message = run.succeeded().Message
+	m.started = run.started() && run.DeletionTimestamp == nil
 	m.withdrawn = run.Spec.Status != "" || run.DeletionTimestamp != nil
 	m.cancelled = strings.Contains(run.Spec.Status, "Cancelled") || run.DeletionTimestamp != nil
 	m.admitted = m.admitted && !m.withdrawn // a start that is still in flight will conflict

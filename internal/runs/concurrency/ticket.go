@@ -17,6 +17,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/validation"
+	"millrace/reconcile/call"
 	"millrace/reconcile/variables"
 )
 
@@ -39,7 +40,7 @@ type ticket struct {
 	Limit  int       `json:"limit"`
 	Cancel bool      `json:"cancel,omitempty"`
 	Joined time.Time `json:"joined"`
-	// Version is the run's resourceVersion when it joined. It orders runs created in the same second.
+	// Version is the run's arrival. It orders runs created in the same second.
 	Version string `json:"version"`
 }
 
@@ -61,8 +62,9 @@ func Joined(run metav1.Object) bool {
 }
 
 // Join returns the labels and annotations that add a run to its group. They are nil if
-// the run has no group, has joined it, or shares the slot of an ancestor.
-func Join(kind string, run metav1.Object, vars func() variables.Set, now time.Time) (labels, annotations map[string]string, err error) {
+// the run has no group, has joined it, or shares the slot of an ancestor. arrival is from
+// [Groups.Arrival].
+func Join(kind string, run metav1.Object, arrival string, vars func() variables.Set, now time.Time) (labels, annotations map[string]string, err error) {
 	own := run.GetAnnotations()
 	written := own[crds.AnnotationConcurrencyGroup]
 	if err := validation.Annotations(kind, own).ToAggregate(); err != nil || written == "" || Joined(run) {
@@ -81,10 +83,18 @@ func Join(kind string, run metav1.Object, vars func() variables.Set, now time.Ti
 	limit, _ := strconv.Atoi(own[crds.AnnotationConcurrencyLimit]) // valid or absent
 	raw, err := json.Marshal(ticket{
 		UID: run.GetUID(), Group: group, Limit: cmp.Or(limit, 1), Cancel: own[crds.AnnotationConcurrencyPolicy] == crds.ConcurrencyCancel,
-		Joined: now.UTC(), Version: run.GetResourceVersion(),
+		Joined: now.UTC(), Version: cmp.Or(arrival, run.GetResourceVersion()),
 	})
 	labels = map[string]string{Label: labelOf(group), slotPrefix + labelOf(group): string(run.GetUID())}
 	return labels, map[string]string{annotationTicket: string(raw)}, err
+}
+
+// WithArrival returns the status annotations for a run that waits for a resolver.
+func WithArrival(status map[string]string, arrival string) map[string]string {
+	if arrival == "" {
+		return status
+	}
+	return call.Merged(status, map[string]string{AnnotationArrival: arrival})
 }
 
 // expand rejects an unknown variable, which would put unrelated runs into one group.
