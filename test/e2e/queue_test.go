@@ -3,6 +3,7 @@
 package e2e
 
 import (
+	"encoding/base64"
 	"fmt"
 	"strings"
 	"testing"
@@ -87,4 +88,85 @@ spec: {taskSpec: {steps: [{image: busybox, script: "true"}]}}`)
 	if running := s.must("get", "pods", "-l", "tekton.dev/pipelineRun=writer", "-o", "jsonpath={.items[*].status.containerStatuses[*].state.running}"); running != "" {
 		t.Errorf("the next run completed while a step of the cancelled run was running: %s", running)
 	}
+}
+
+func TestDeletedHolderWithAFinalizerFreesItsSlot(t *testing.T) {
+	t.Parallel()
+	s := newSpace(t)
+	s.create(`
+apiVersion: tekton.dev/v1
+kind: PipelineRun
+metadata: {name: h, finalizers: [example.com/archive], annotations: {millrace.dev/concurrency-group: prod}}
+spec: {pipelineSpec: {tasks: [{name: a, taskSpec: {steps: [{name: s, image: busybox, script: "until [ -e /tmp/go ]; do sleep 1; done"}]}}]}}
+---
+apiVersion: tekton.dev/v1
+kind: PipelineRun
+metadata: {name: next, annotations: {millrace.dev/concurrency-group: prod}}
+spec: {pipelineSpec: {tasks: [{name: a, taskSpec: {steps: [{image: busybox, script: "true"}]}}]}}`)
+	defer s.must("patch", "pipelinerun", "h", "--type=merge", "-p", `{"metadata":{"finalizers":null}}`)
+	s.untilMade("h-a")
+	s.until("h-a", "running its step", firstStepRuns)
+	s.must("delete", "pipelinerun", "h", "--wait=false")
+	s.untilQueuedWith("pipelinerun/next", `held by the remaining pods of PipelineRun "h"`)
+	s.must("exec", "h-a-pod", "-c", "step-s", "--", "touch", "/tmp/go")
+	s.untilPipelineRun("next", "Succeeded")
+	s.wantField("pipelinerun/h", ".metadata.finalizers[0]", "example.com/archive")
+}
+
+func (s space) untilQueuedWith(run, message string) {
+	s.t.Helper()
+	eventually(s.t, run+" to report "+message, func() bool {
+		return strings.Contains(s.must("get", run, "--ignore-not-found", "-o", "jsonpath={.status.conditions[0].message}"), message)
+	})
+}
+
+// The test answers the ResolutionRequest, so it decides how long resolution takes.
+func TestSlowResolutionKeepsTheOrder(t *testing.T) {
+	t.Parallel()
+	s := newSpace(t)
+	s.create(`
+apiVersion: tekton.dev/v1
+kind: TaskRun
+metadata: {name: z-older}
+spec: {taskRef: {resolver: external, params: [{name: commit, value: "1"}]}}
+---
+apiVersion: tekton.dev/v1
+kind: TaskRun
+metadata: {name: a-newer, annotations: {millrace.dev/concurrency-group: prod}}
+spec: {taskSpec: {steps: [{image: busybox, script: "true"}]}}`)
+	s.untilQueuedWith("taskrun/a-newer", `for the older TaskRun "z-older"`)
+	var request string
+	eventually(t, "the ResolutionRequest", func() bool { request = s.must("get", "resolutionrequests", "-o", "name"); return request != "" })
+	task := `{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: t, annotations: {millrace.dev/concurrency-group: prod}},
+  spec: {steps: [{image: busybox, command: [sleep, "3600"]}]}}`
+	s.must("patch", request, "--subresource=status", "--type=merge", "-p", fmt.Sprintf(`{"status":{"data":%q}}`, base64.StdEncoding.EncodeToString([]byte(task))))
+	s.untilQueuedWith("taskrun/a-newer", `held by TaskRun "z-older"`)
+	s.must("delete", "taskrun", "z-older")
+	s.untilReason("a-newer", "Succeeded")
+}
+
+func TestCycleOfGroupsIsReported(t *testing.T) {
+	t.Parallel()
+	s := newSpace(t)
+	for _, groups := range [][2]string{{"db", "web"}, {"web", "db"}} {
+		s.create(fmt.Sprintf(`
+apiVersion: tekton.dev/v1
+kind: PipelineRun
+metadata: {name: %[1]s, annotations: {millrace.dev/concurrency-group: %[1]s}}
+spec:
+  pipelineSpec:
+    tasks:
+    - {name: a, taskSpec: {steps: [{name: s, image: busybox, script: "until [ -e /tmp/go ]; do sleep 1; done"}]}}
+    - {name: b, runAfter: [a], taskSpec: {metadata: {annotations: {millrace.dev/concurrency-group: %[2]s}}, steps: [{image: busybox, script: "true"}]}}`, groups[0], groups[1]))
+		s.untilMade(groups[0] + "-a")
+		s.until(groups[0]+"-a", "running its step", firstStepRuns)
+	}
+	for _, run := range []string{"db", "web"} {
+		s.must("exec", run+"-a-pod", "-c", "step-s", "--", "touch", "/tmp/go")
+	}
+	for _, task := range []string{"taskrun/db-b", "taskrun/web-b"} {
+		s.untilQueuedWith(task, `cycle: PipelineRun "db" holds "db" and waits for "web", PipelineRun "web" holds "web" and waits for "db"`)
+	}
+	s.must("patch", "pipelinerun", "db", "--type=merge", "-p", `{"spec":{"status":"Cancelled"}}`)
+	s.untilPipelineRun("web", "Succeeded")
 }

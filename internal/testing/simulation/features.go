@@ -16,13 +16,14 @@ const Features = "features"
 
 func featureUsers(w *World) {
 	queueUsers(w)
+	mixedQueueUsers(w)
 	rerunUsers(w)
 	cleanupUsers(w)
 }
 
 // featureWorkloads are short enough for a fault at every write.
 func featureWorkloads() []Workload {
-	return []Workload{
+	return append([]Workload{
 		{Name: "concurrency group", Users: func(w *World) {
 			w.account("blue")
 			for i := range 3 {
@@ -47,7 +48,7 @@ func featureWorkloads() []Workload {
 			w.account("blue")
 			w.cleansUp(soon, "blue", "p")
 		}},
-	}
+	}, queueWorkloads()...)
 }
 
 func group(limit int, policy string) map[string]string {
@@ -92,7 +93,7 @@ func queueUsers(w *World) {
 func (w *World) joins(at time.Duration, ns, name string, pipeline bool, annotations map[string]string) {
 	meta := func(expect Expect) metav1.ObjectMeta {
 		if w.Plan.Workload == Features {
-			expect.Work += 8 * time.Minute // for the runs ahead of it; I18 limits the gaps between them
+			expect.Work += queueing
 			if annotations[crds.AnnotationConcurrencyPolicy] == crds.ConcurrencyCancel {
 				expect.Reason = ""
 			}

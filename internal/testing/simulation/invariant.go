@@ -41,6 +41,8 @@ func Invariants() []Invariant {
 		{"I13", "the shipped RBAC rules permit every request", onlyWhatIsGranted},
 		{"I16", "a run has the same outcome as without faults", together(sameEnds, samePipelineEnds)},
 		{"I17", "a concurrency group never exceeds its limit, counting completed runs whose steps still run", withinLimit},
+		{"I17b", "the runs of a concurrency group start oldest first, however long they take to resolve", oldestStartsFirst},
+		{"I17c", "tasks of one PipelineRun do not supersede each other", ownTasksAreNotSuperseded},
 		{"I18", "no queued run starves", noStarvation},
 		{"I19", "a rerun repeats no reused task and keeps the source's PVC", reusedOnce},
 		{"I20", "cleanup deletes exactly the runs that its policy selects", cleanupFollowsPolicy},

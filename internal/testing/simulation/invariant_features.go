@@ -106,11 +106,26 @@ func withinLimit(f *Facts, report report) Check {
 	}}
 }
 
+func resolving(resource string, o *apiserver.Object) bool {
+	switch {
+	case o == nil:
+		return false
+	case resource == "taskruns":
+		return strings.HasPrefix(apiserver.As[crds.TaskRun](o).Succeeded().Reason, "Resolving")
+	default:
+		return resource == "pipelineruns" && strings.HasPrefix(apiserver.As[crds.PipelineRun](o).Succeeded().Reason, "Resolving")
+	}
+}
+
 // noStarvation is I18: once the faults have stopped, a free slot is used promptly.
 func noStarvation(f *Facts, report report) Check {
 	freed := map[string]time.Time{}
+	resolved := map[string]time.Time{} // by namespace: when a run that might join a group last stopped resolving
 	return Check{
 		See: func(e apiserver.Exchange) {
+			if e.Committed() && resolving(e.Resource, e.Before) && !resolving(e.Resource, e.After) {
+				resolved[e.Key.Namespace] = e.At
+			}
 			switch was, is := asGroupRun(e.Resource, e.Before), asGroupRun(e.Resource, e.After); {
 			case !e.Committed():
 			case e.Resource == "pods":
@@ -119,7 +134,8 @@ func noStarvation(f *Facts, report report) Check {
 				}
 			case was.running && !is.running:
 				freed[was.group] = e.At
-			case was.waiting && is.running && !f.Calm.IsZero() && e.At.Sub(f.Calm) > healing && e.At.Sub(freed[is.group]) > 10*time.Second:
+			case was.waiting && is.running && !f.Calm.IsZero() && e.At.Sub(f.Calm) > healing &&
+				e.At.Sub(freed[is.group]) > 10*time.Second && e.At.Sub(resolved[e.Key.Namespace]) > 10*time.Second:
 				report("%s started %s after a slot became free", e.Key, e.At.Sub(freed[is.group]))
 			}
 		},

@@ -58,9 +58,10 @@ func nothingGoesOn(f *Facts, report report) Check {
 // littleWork is I6b: where nothing goes wrong, each attempt of a run is looked at
 // twenty times at most, resyncs included, and four times more for each restart of a
 // sidecar, which causes four watch events. Recording the final state of sidecars adds two.
+// A ResolutionRequest, which is polled, and a PipelineRun in a group count as one attempt.
 func littleWork(f *Facts, report report) Check {
 	const each, forRestart, forFinalState = 20, 4, 2
-	finalStates := 0.0
+	var finalStates, requests float64
 	again := false // a process has been started again
 	restarts := map[types.UID]int32{}
 	return Check{
@@ -68,6 +69,9 @@ func littleWork(f *Facts, report report) Check {
 			again = again || program(e.Actor) && !strings.HasSuffix(e.Actor, ".1")
 			if before, after, ok := changes(e); ok && before.IsDone() && onlySidecarsStopped(before.Status, after.Status) {
 				finalStates++
+			}
+			if e.Resource == "resolutionrequests" && e.Committed() && e.Before == nil {
+				requests++
 			}
 			if e.Resource == "pods" && e.After != nil {
 				for _, s := range apiserver.As[corev1.Pod](e.After).Status.InitContainerStatuses {
@@ -79,12 +83,12 @@ func littleWork(f *Facts, report report) Check {
 			if again || len(f.Faults) > 0 {
 				return
 			}
-			most := forFinalState * finalStates
+			most := forFinalState*finalStates + each*requests
 			for uid := range f.Runs {
 				most += each * float64(max(1, f.PodsMade[uid]))
 			}
 			for _, run := range f.PipelineRuns {
-				if run.Within != nil { // a run more, of no pod
+				if run.Within != nil || asGroupRun("pipelineruns", run.Last).group != "" { // a run more, of no pod
 					most += each
 				}
 			}

@@ -40,7 +40,10 @@ func cachesAreTrue(f *Facts, report report) Check {
 
 func cacheIsTrue(pod, metrics, resource string, held int, newest uint64, report report) {
 	of := func(name string) float64 { return metric(metrics, name+`{resource="`+resource+`"}`) }
-	if got := metric(metrics, `informer_store_objects{resource="`+resource+`",tier="plain"}`); got != float64(held) {
+	tier := func(name string) float64 {
+		return metric(metrics, `informer_store_objects{resource="`+resource+`",tier="`+name+`"}`)
+	}
+	if got := tier("plain") + max(0, tier("packed")); got != float64(held) {
 		report("%s has %g %s in its cache, the server %d", pod, got, resource, held)
 	}
 	nothingWaits(pod, metrics, resource, report)
