@@ -377,3 +377,20 @@ func TestRerunThatHasReadItsSourceReleasesIt(t *testing.T) {
 		t.Errorf("marks: %+v, want none", m)
 	}
 }
+
+func TestLongPassNoticesANewRerun(t *testing.T) {
+	withCluster(t, func(c *testCluster) {
+		user := c.server.Actor("user")
+		c.must(user.Create("configmaps", configMap("tekton-pipelines", globalConfigMap, globalKey, "historyLimit: 0")))
+		for i := range 70 { // seven seconds of deletions
+			name := fmt.Sprintf("run-%02d", i)
+			c.must(user.Create("pipelineruns", &crds.PipelineRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: name}, Spec: crds.PipelineRunSpec{PipelineRef: &crds.PipelineRef{Name: "p"}}}))
+			c.finish("pipelineruns", name)
+		}
+		c.sync()
+		time.AfterFunc(time.Second, func() {
+			put(c, c.pruner.Caches[0], wire.NewScanner(), fixture{"rerun", 0, "Unknown", "annotations: {millrace.dev/rerun-of: run-69}"}.json(c))
+		})
+		c.pass("pipelineruns", "run-69")
+	})
+}
