@@ -138,6 +138,9 @@ func (d *decision) taskRun(t *task, name string, c combination) (_ *crds.TaskRun
 	if d.config.Release != "" {
 		metav1.SetMetaDataAnnotation(&tr.ObjectMeta, crds.AnnotationRelease, d.config.Release)
 	}
+	if hasLegacyParams(d.Run) {
+		tr.Spec.Params = legacyTaskParams(t, tr.Spec.Params)
+	}
 	workspaces := t.Workspaces
 	if t.TaskSpec != nil {
 		spec, err := scope{v, d.values}.propagate(t.TaskSpec.TaskSpec, tr.Spec.Params)

@@ -22,7 +22,7 @@ func (d *decision) combinations(v variables.Set, t *task) ([]combination, *refus
 	if t.Matrix == nil {
 		return []combination{{}}, nil
 	}
-	v, most, legacy := v.Marked(), d.config.maxMatrix(), isLegacy(d.Run)
+	v, most, legacy := v.Marked(), d.config.maxMatrix(), hasLegacyParams(d.Run)
 	all, r := multiplied(v, t, most)
 	if r != nil {
 		return nil, r

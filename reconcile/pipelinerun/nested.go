@@ -45,6 +45,9 @@ func (d *decision) pipelineRun(t *task, name string, c combination) (_ *crds.Pip
 	}
 	d.place(&pr.ObjectMeta, t.Workspaces)
 	d.tellClaims(pr.Annotations, pr.Spec.Workspaces)
+	if hasLegacyParams(d.Run) {
+		pr.Annotations[annotationLegacyParams] = "true"
+	}
 	if spec := t.PipelineSpec; spec != nil {
 		defaults := variables.Values(spec.Params, nil) // unlike a task's, these override the outer pipeline
 		for _, param := range d.inherited(referencesIn(spec), spec.Params, pr.Spec.Params) {

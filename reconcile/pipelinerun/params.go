@@ -17,7 +17,7 @@ func (d *decision) loadVariables() (err error) {
 		return err
 	}
 	d.vars = d.contextVariables()
-	if isLegacy(d.Run) {
+	if hasLegacyParams(d.Run) {
 		d.values = legacyValues(d.spec.Params, d.Run.Spec.Params)
 	} else if d.values, err = variables.Resolve(d.spec.Params, d.runSpec.Params, d.vars.Budget); err != nil {
 		return err

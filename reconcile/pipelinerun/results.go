@@ -77,7 +77,7 @@ func (d *decision) setResults(t *task) {
 	}
 	gathered := map[string][]string{}
 	runs := slices.Clone(t.runs)
-	if !isLegacy(d.Run) {
+	if !hasLegacyParams(d.Run) {
 		slices.SortFunc(runs, func(a, b run) int { return strings.Compare(a.Name, b.Name) })
 	}
 	for _, r := range runs {

@@ -43,6 +43,9 @@ func (d *decision) substitute() (*crds.PipelineSpec, error) {
 		if err != nil {
 			return nil, fmt.Errorf("pipeline task %q: %w", t.Name, err)
 		}
+		if hasLegacyParams(d.Run) {
+			out.TaskSpec = t.TaskSpec // the second pass applies the legacy precedence
+		}
 		if t.Matrix != nil { // params in its display name are those of each combination
 			s = contextOnly
 		}
