@@ -90,6 +90,7 @@ var table = map[string][]string{
 	"test/library":                {"fifo", "indexer", "reflector", "transform", "wire", "internal/testing/simulation/apiserver"},
 	"test/parity":                 {"crds"},
 	"test/lint":                   {"crds"},
+	"internal/testing/released":   {},
 	"internal/cli/logs":           {"crds", "internal/cli/terminal"},
 	"internal/metrics":            {"internal/runs", "internal/runs/cloudevents", "internal/runs/prune", "internal/settings", "handler", "indexer", "reflector", "fifo", "wire", "workqueue", "reconcile", "reconcile/taskrun", "reconcile/pipelinerun", "shard", "webhook", "internal/tracing", "crds"},
 	"internal/config/option":      {},
@@ -133,7 +134,7 @@ var table = map[string][]string{
 }
 
 // ofTests are those that only tests import.
-var ofTests = []string{"internal/testing/remotes", "internal/testing/intime", "internal/testing/verdicts"}
+var ofTests = []string{"internal/testing/released", "internal/testing/remotes", "internal/testing/intime", "internal/testing/verdicts"}
 
 var update = flag.Bool("update", false, "write docs/architecture.md anew")
 

@@ -1,0 +1,40 @@
+package lint
+
+import (
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"millrace/internal/testing/released"
+)
+
+// A ServeMux cannot list its patterns, so TestReleasedRoutes reads them from the source.
+var (
+	muxPattern   = regexp.MustCompile(`(?m)^\s*\w+\.Handle(?:Func)?\("([^"]*/[^"]*)",`)
+	pageFile     = regexp.MustCompile(`(?m)^\s*"(/[^"]*)":\s+file\(`)
+	webhookPath  = regexp.MustCompile(`(?m)^\s*(Path\w+)\s+= "(/[^"]*)"`)
+	routeFolders = []string{".", "internal/manager", "internal/inspect", "webhook"}
+)
+
+func TestReleasedRoutes(t *testing.T) {
+	var entries []string
+	for name, text := range sources(t, ".go") {
+		if strings.HasSuffix(name, "_test.go") || !slices.Contains(routeFolders, filepath.Dir(name)) {
+			continue
+		}
+		for _, m := range muxPattern.FindAllStringSubmatch(text, -1) {
+			entries = append(entries, m[1])
+		}
+		for _, m := range pageFile.FindAllStringSubmatch(text, -1) {
+			entries = append(entries, "GET "+m[1])
+		}
+		for _, m := range webhookPath.FindAllStringSubmatch(text, -1) {
+			if strings.Contains(text, "\tadd("+m[1]+",") {
+				entries = append(entries, "POST "+m[2])
+			}
+		}
+	}
+	released.Check(t, "routes", entries)
+}
