@@ -26,8 +26,8 @@ export CGO_ENABLED ?= 0
 # With -trimpath, tests, tools and the image share one build cache, also between
 # checkouts. make lint runs vet, so go test need not.
 export GOFLAGS := $(sort $(shell $(GO) env GOFLAGS 2>/dev/null) -trimpath -vet=off)
-# The release whose exported Go API must keep working.
-RELEASED := 383e0e7
+# The releases whose exported Go API must keep working, and that make e2e-install upgrades from.
+RELEASED := 383e0e7 a227d94
 
 ##@ Start here
 
@@ -65,8 +65,8 @@ build: ## build the controller and the entrypoint for this machine, into .build/
 
 # make unit runs these packages under the race detector; make verify runs all of them so.
 CONCURRENT := ^millrace/(reflector|fifo|indexer|handler|workqueue|reconcile|shard|examples/foo|internal/(leader|manager|runs|inspect|resolver|settings|testing/chaintest))$$
-# These tests run in make verify. They are slow or, with shards, do not replay exactly.
-SLOW := EachPlanted|ShippedRights|BeforeItExpires|RecordedTraffic|WhoHasTheNamespace
+# These tests are too slow for make unit. .ci/run runs the last three, and make verify all of them.
+SLOW := EachPlanted|BeforeItExpires|RecordedTraffic|ShippedRights|WhoHasTheNamespace|ShardedStormReplays
 
 .PHONY: unit
 unit: ## unit tests and a few simulations, with the race detector on the concurrent packages; no cluster needed
@@ -80,7 +80,7 @@ unit: ## unit tests and a few simulations, with the race detector on the concurr
 	$(MAKE) -C devcluster test
 
 .PHONY: lint
-lint: $(BUILD)/bin/golangci-lint ## golangci-lint, import rules, documentation checks and API compatibility
+lint: $(BUILD)/bin/golangci-lint ## golangci-lint, import rules, documentation checks and compatibility with the releases
 	$(LINT) --build-tags e2e
 	cd hack/tools/crdgen && $(LINT)
 	cd hack/tools/manifests && $(LINT)
@@ -88,16 +88,23 @@ lint: $(BUILD)/bin/golangci-lint ## golangci-lint, import rules, documentation c
 	cd bench && $(LINT)
 	cd devcluster && $(LINT)
 	$(GO) test ./test/lint
-	$(MAKE) apidiff
+	$(MAKE) interfaces apidiff
+
+.PHONY: interfaces
+interfaces: ## compare flags, config keys, routes and metrics with the committed lists (UPDATE=1: record additions)
+	$(GO) test -run '^TestReleased' ./internal/cli ./internal/config ./internal/metrics ./test/lint
 
 .PHONY: apidiff
-apidiff: $(BUILD)/bin/apidiff $(BUILD)/api-$(RELEASED) ## check that the exported Go API is compatible with the last release
-	@changes=$$($< -m -incompatible $(BUILD)/api-$(RELEASED) millrace 2> >(grep -v '^Ignoring internal' >&2)); \
-	[ -z "$$changes" ] || { echo "Incompatible with $(RELEASED); keep the old API beside the new one:"; echo "$$changes"; exit 1; }
+apidiff: $(BUILD)/bin/apidiff $(RELEASED:%=$(BUILD)/api-%) ## check that the exported Go API is compatible with each release
+	@$< -m -w $(BUILD)/api millrace
+	@for release in $(RELEASED); do \
+		changes=$$($< -m -incompatible $(BUILD)/api-$$release $(BUILD)/api 2> >(grep -v '^Ignoring internal' >&2)); \
+		[ -z "$$changes" ] || { echo "Incompatible with $$release; keep the old API beside the new one:"; echo "$$changes"; exit 1; }; \
+	done
 
-$(BUILD)/api-$(RELEASED): $(BUILD)/bin/apidiff
-	@git cat-file -e $(RELEASED) || { echo "apidiff needs commit $(RELEASED); run git fetch --unshallow"; exit 1; }
-	mkdir -p $@.src && git archive $(RELEASED) | tar -x -C $@.src
+$(BUILD)/api-%: $(BUILD)/bin/apidiff
+	@git cat-file -e $* || { echo "apidiff needs commit $*; run git fetch --unshallow"; exit 1; }
+	mkdir -p $@.src && git archive $* | tar -x -C $@.src
 	cd $@.src && ../bin/apidiff -m -w $(CURDIR)/$@ millrace
 	rm -rf $@.src
 
@@ -171,6 +178,14 @@ sim-few: ## a few simulations of each kind with fixed seeds, and the check for u
 	@$(call SIMULATION,InAStorm|TheSameEachTime|AFaultAtAny|Scenarios|ShippedRights|StaysFixed|BeforeItExpires)
 	$(GO) test -run EverInside ./internal/leader
 
+.PHONY: sim-shards
+sim-shards: ## simulate four shards with fixed seeds, and check that a run replays identically (SHARED=seeds, REPLAYS)
+	$(GO) test -count=1 -timeout 0 -run 'WhoHasTheNamespace|ShardedStormReplays' .
+
+.PHONY: rbac
+rbac: ## check that the controller uses every RBAC permission that the manifests grant
+	$(GO) test -count=1 -timeout 1h -run ShippedRights .
+
 .PHONY: sim-replay
 sim-replay: ## check that ten seeds (SEEDS, FROM) replay identically REPLAYS (20) times
 	@echo FROM=$(FROM); REPLAYS=$(REPLAYS) SEEDS=$(if $(filter file,$(origin SEEDS)),10,$(SEEDS)) FROM=$(FROM) $(call SIMULATION,TheSameEachTime)
@@ -188,8 +203,8 @@ e2e-nodes: ## coscheduling with the real scheduler and three kwok nodes, on a cl
 	@test/e2e/nodes.sh -run '^TestNodes'
 
 .PHONY: e2e-install
-e2e-install: ## run the documented install, upgrade (FROM=COMMIT) and uninstall commands on a temporary cluster
-	@test/operate/operate.sh install
+e2e-install: ## run the documented install, upgrade and uninstall commands on a temporary cluster, from each release (or FROM=COMMIT)
+	@FROM='$(if $(filter file,$(origin FROM)),$(RELEASED),$(FROM))' test/operate/operate.sh install
 
 .PHONY: e2e-kill
 e2e-kill: ## kill -9 the leader every EVERY (20s) for MINUTES (10) with RUNS (50) in flight, and report failover times
@@ -225,7 +240,7 @@ acceptance: ## apply each file of DIR (or those that LIST names) and report whet
 
 .PHONY: parity
 parity: ## compare results, logs and skips with those recorded from Tekton: test/parity, or PARITY_DIR (ONLY=pattern)
-	@$(GO) test -count=1 -timeout 1h -tags e2e -parallel 8 -v ./test/parity -run '/$(ONLY)' $(if $(PARITY_DIR),-dirs '$(abspath $(PARITY_DIR))') | grep -v '^=== [RPC]'
+	@$(GO) test -count=1 -timeout 1h -tags e2e -parallel 16 -v ./test/parity -run '/$(ONLY)' $(if $(PARITY_DIR),-dirs '$(abspath $(PARITY_DIR))') | grep -v '^=== [RPC]'
 
 .PHONY: acceptance-validation
 acceptance-validation: ## check that the cluster accepts and rejects the objects in CASES as expected

@@ -312,17 +312,24 @@ func firstDifference(t *testing.T, p simulation.Plan) string {
 	t.Helper()
 	a := play(t, p)
 	for range 20 {
-		b := play(t, p)
-		for i := range min(len(a.Lines), len(b.Lines)) {
-			if a.Lines[i] != b.Lines[i] {
-				return fmt.Sprintf("line %d is %v once, and then %v", i, a.Lines[i], b.Lines[i])
-			}
-		}
-		if len(a.Lines) != len(b.Lines) {
-			return fmt.Sprintf("%d lines once, and then %d", len(a.Lines), len(b.Lines))
+		if diff := difference(a, play(t, p)); diff != "" {
+			return diff
 		}
 	}
 	return "not here, in 20 plays"
+}
+
+// difference describes where two timelines first differ. It is empty if they are equal.
+func difference(a, b *simulation.Result) string {
+	for i := range min(len(a.Lines), len(b.Lines)) {
+		if a.Lines[i] != b.Lines[i] {
+			return fmt.Sprintf("line %d is %v once, and then %v", i, a.Lines[i], b.Lines[i])
+		}
+	}
+	if len(a.Lines) != len(b.Lines) {
+		return fmt.Sprintf("%d lines once, and then %d", len(a.Lines), len(b.Lines))
+	}
+	return ""
 }
 
 // plans are systematic plans of every workload: as many of each kind as PLANS says,
@@ -512,6 +519,19 @@ func TestInAStormEveryWriteIsMadeByWhoHasTheNamespace(t *testing.T) {
 	for _, g := range grantedToShards(t) {
 		if used[g] == 0 {
 			t.Errorf("may %s, and never does", g)
+		}
+	}
+}
+
+func TestShardedStormReplaysExactly(t *testing.T) {
+	onlyIf(t, replaysEnv)
+	for _, p := range sharedStorms() {
+		first := playShared(t, p)
+		for range fromEnvironment(replaysEnv, fewReplays) - 1 {
+			if diff := difference(first, playShared(t, p)); diff != "" {
+				t.Errorf("%s: %s", p, diff)
+				break
+			}
 		}
 	}
 }

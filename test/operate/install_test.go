@@ -24,7 +24,8 @@ type play struct {
 	t   *testing.T
 	c   *cluster
 	new reader // types in a copy of this checkout
-	old reader // in one of an older version
+	// old has a reader for the checkout of each older version, oldest first.
+	old []reader
 	// before is what was in the cluster when nobody had installed anything.
 	before []string
 }
@@ -54,14 +55,19 @@ func TestAnInstallsLifeByTheWordsOfThePages(t *testing.T) {
 func newPlay(t *testing.T) *play {
 	t.Helper()
 	trees := os.Getenv("TREES")
-	if trees == "" {
-		t.Fatal("TREES has the checkouts of this version and of an older one: make e2e-install makes them")
+	releases := strings.Fields(os.Getenv("RELEASES"))
+	if trees == "" || len(releases) == 0 {
+		t.Fatal("TREES and RELEASES must name the checkouts of this version and of older ones; run make e2e-install")
 	}
 	p := &play{t: t, c: newCluster(t)}
 	left, applies := commands(t), 0
 	r := reader{t: t, left: &left, applies: &applies, replace: []string{"REGISTRY", p.registry(), "KUBECONFIG=…", "KUBECONFIG=" + os.Getenv("KUBECONFIG")}}
-	p.new, p.old = r.in(filepath.Join(trees, "new", "millrace"), "new"), r.in(filepath.Join(trees, "old", "millrace"), "old")
-	p.image(p.old)
+	p.new = r.in(filepath.Join(trees, "new", "millrace"), "new")
+	for _, release := range releases {
+		old := r.in(filepath.Join(trees, release, "millrace"), release)
+		p.image(old)
+		p.old = append(p.old, old)
+	}
 	p.before = p.everything()
 	return p
 }
@@ -175,39 +181,22 @@ func (p *play) writes(r reader, text string) {
 	must(p.t, os.WriteFile(filepath.Join(dir, "kustomization.yaml"), []byte(r.words(text)+"\n"), 0o644))
 }
 
-// upgraded: an older version is installed, and has work; the new one is applied. Then back,
-// and forth again.
+// upgraded installs each older version in turn, and upgrades it with runs in flight.
 func (p *play) upgraded() {
 	p.t.Helper()
 	kustomization := p.new.take(installPage, "Install", "apiVersion:")
 	install := p.new.take(installPage, "Install", "kubectl apply")
 	upgrade := p.new.take(upgradePage, "Upgrade", "kubectl diff")
-	p.writes(p.old, kustomization)
 	p.writes(p.new, kustomization)
-
-	sayf("an older version is installed, and has work")
-	p.old.play(install)
-	made := newWitness(p.t, p.c, "upgrade")
-	w := newWork(p.t, p.c, "upgrade", 8)
-	enough := begin(p.t, w)
-	more := func() {
-		p.t.Helper()
-		n := w.ended() + 8
-		within(p.t, patience, "runs to end", func() bool { must(p.t, w.failed()); return w.ended() >= n })
+	for i, old := range p.old {
+		if i > 0 {
+			p.new.play("kubectl delete -k ../mine --ignore-not-found")
+			p.asBefore("the upgraded install is removed")
+		}
+		p.writes(old, kustomization)
+		old.play(install)
+		p.upgradedFrom(old, upgrade)
 	}
-	more()
-	sayf("upgrade, with %d runs in flight", w.inFlight())
-	p.new.play(upgrade)
-	more()
-	sayf("and back, with %d runs in flight", w.inFlight())
-	p.old.play(upgrade)
-	more()
-	sayf("and upgrade again, with %d runs in flight", w.inFlight())
-	p.new.play(upgrade)
-	more()
-	enough()
-	w.wereDoneOnce(p.t, made)
-	made.oneAtATime(p.t)
 	p.stands("-k ../mine", 1)
 
 	sayf("the rendered file is the same")
@@ -293,7 +282,7 @@ Y`)
 	within(p.t, 2*time.Minute, "the pod of a run that is gone to go", func() bool {
 		return shell(p.t, p.new.dir, "kubectl -n try get pods -o name").out == ""
 	})
-	sh(p.t, p.new.dir, "kubectl delete namespace try upgrade remove && kubectl delete -f "+os.Getenv("OPERATOR_CRDS"))
+	sh(p.t, p.new.dir, "kubectl delete namespace try remove && kubectl delete -f "+os.Getenv("OPERATOR_CRDS"))
 	p.asBefore("all of it is removed")
 }
 

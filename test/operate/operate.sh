@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # make e2e-install, make e2e-kill: the documented procedures, on a cluster of its own.
 # Ends the cluster that it started; KEEP=1 leaves it.
-#   operate.sh install   FROM=COMMIT   the version to upgrade from
+#   operate.sh install   FROM='COMMIT…'   the versions to upgrade from, oldest first
 #   operate.sh kill      MINUTES=10 EVERY=20s RUNS=50
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -43,15 +43,21 @@ kill_leaders() {
   play TestLeadersEndAndEveryRunIsDoneOnce
 }
 
-# trees are two folders as somebody has them who has read the pages: a checkout of this
-# version in one, of an older one in the other, each beside what they write themselves.
+# trees exports a checkout of this version and one of each version in FROM.
 trees() {
+  local release
   title "Checkouts of this version, and of $FROM"
   rm -rf "$work/trees"
-  mkdir -p "$work"/trees/{new,old}/millrace
+  mkdir -p "$work/trees/new/millrace"
   git ls-files -z --cached --others --exclude-standard | xargs -0 cp --parents -t "$work/trees/new/millrace"
-  git archive "$FROM" | tar -x -C "$work/trees/old/millrace" || die "this checkout has no $FROM: FROM= names a version to upgrade from"
-  export TREES=$work/trees
+  RELEASES=
+  for release in $FROM; do
+    release=$(git rev-parse --short=7 --verify "$release^{commit}") || die "FROM must name commits of this checkout; run git fetch --unshallow"
+    mkdir -p "$work/trees/$release/millrace"
+    git archive "$release" | tar -x -C "$work/trees/$release/millrace"
+    RELEASES+=" $release"
+  done
+  export TREES=$work/trees RELEASES
 }
 
 # operator_crds are the types of the Prometheus operator, made from the Go types that the
@@ -68,7 +74,7 @@ operator_crds() {
 }
 
 install_and_remove() {
-  FROM=${FROM:-$(git describe --tags --abbrev=0 HEAD^ 2>/dev/null || echo 3f85ed7)}
+  [ -n "${FROM:-}" ] || die "FROM is not set; run make e2e-install"
   trees
   operator_crds
   cluster

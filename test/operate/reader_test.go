@@ -13,6 +13,7 @@ import (
 type reader struct {
 	t       *testing.T
 	dir     string // a checkout; the pages' commands are run in it
+	tag     string // of its image
 	replace []string
 	left    *[]block
 	applies *int // how often kubectl apply was typed
@@ -20,7 +21,7 @@ type reader struct {
 
 // in is the reader with another checkout, and another image's tag.
 func (r reader) in(dir, tag string) reader {
-	r.dir = dir
+	r.dir, r.tag = dir, tag
 	r.replace = append(slices.Clone(r.replace), "TAG", tag)
 	return r
 }

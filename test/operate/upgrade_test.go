@@ -1,0 +1,160 @@
+//go:build e2e
+
+package operate
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+)
+
+const (
+	// firstRelease has no concurrency groups or reruns, and prefers a task's default to a pipeline's param.
+	firstRelease = "383e0e7"
+	// heldNamespace has the runs that wait in a step, or in a queue, until the upgrade is complete.
+	heldNamespace = "held"
+)
+
+// upgradedFrom upgrades an installed older version under load, rolls back, and upgrades again.
+func (p *play) upgradedFrom(old reader, upgrade string) {
+	p.t.Helper()
+	ns := "upgrade-" + old.tag
+	sayf("%s is installed, and has work", old.tag)
+	made := newWitness(p.t, p.c, ns)
+	w := newWork(p.t, p.c, ns, 8)
+	p.c.namespace(p.t, heldNamespace)
+	checks := []func(){p.holdParamRun(old)}
+	if old.tag != firstRelease {
+		checks = append(checks, p.holdQueuedRun(), p.holdRerun(old))
+	}
+	enough := begin(p.t, w)
+	more := func() {
+		p.t.Helper()
+		n := w.ended() + 8
+		within(p.t, patience, "runs to end", func() bool { must(p.t, w.failed()); return w.ended() >= n })
+	}
+	more()
+	sayf("upgrade, with %d runs in flight", w.inFlight())
+	p.new.play(upgrade)
+	within(p.t, patience, "the old controller's pod to be gone", func() bool {
+		return !strings.Contains(sh(p.t, p.new.dir, "kubectl -n tekton-pipelines get pods -o jsonpath={..image}"), ":"+old.tag)
+	})
+	more()
+	for _, check := range checks {
+		check()
+	}
+	sayf("and back, with %d runs in flight", w.inFlight())
+	old.play(upgrade)
+	more()
+	sayf("and upgrade again, with %d runs in flight", w.inFlight())
+	p.new.play(upgrade)
+	more()
+	enough()
+	w.wereDoneOnce(p.t, made)
+	made.oneAtATime(p.t)
+	sh(p.t, p.new.dir, "kubectl delete namespace "+ns+" "+heldNamespace)
+}
+
+// holdParamRun starts a run with two tasks that use one param. The returned function
+// releases the first task and checks that the second gets the same value.
+func (p *play) holdParamRun(old reader) (check func()) {
+	p.t.Helper()
+	p.createHeld("upgrade-param-default.yaml")
+	p.awaitLog("fly-a", "p=")
+	want := "p=from-run"
+	if old.tag == firstRelease {
+		want = "p=dflt"
+	}
+	return func() {
+		p.t.Helper()
+		p.release("fly-a")
+		p.awaitReason("fly", "Succeeded")
+		p.wantHeld("logs fly-a-pod -c step-s", want)
+		p.wantHeld("logs fly-b-pod -c step-s", want)
+		sayf("both tasks of a run from %s logged %s", old.tag, want)
+	}
+}
+
+// holdQueuedRun queues a run behind another. The returned function checks that it is
+// still queued, and that it runs when the slot is free.
+func (p *play) holdQueuedRun() (check func()) {
+	p.t.Helper()
+	p.createHeld("upgrade-holder.yaml")
+	p.awaitLog("holder-a", "holding")
+	p.createHeld("upgrade-queued.yaml")
+	p.awaitReason("queued", "Queued")
+	return func() {
+		p.t.Helper()
+		p.wantHeld("get pipelinerun queued -o jsonpath={.status.conditions[0].reason}{.status.childReferences}", "Queued")
+		p.release("holder-a")
+		p.awaitReason("holder", "Succeeded")
+		p.awaitReason("queued", "Succeeded")
+		sayf("the queued run waited for its slot")
+	}
+}
+
+// holdRerun starts a rerun with the older version's CLI. The returned function checks
+// that its last task gets the result of the reused task, which does not run again.
+func (p *play) holdRerun(old reader) (check func()) {
+	p.t.Helper()
+	p.createHeld("upgrade-rerun.yaml")
+	p.awaitLog("source-flaky", "trying")
+	p.held("exec source-flaky-pod -c step-s -- touch /tmp/fail")
+	p.release("source-flaky")
+	p.awaitReason("source", "Failed")
+	out := sh(p.t, old.dir, "go run . rerun "+heldNamespace+"/source --failed")
+	rerun := filepath.Base(strings.Fields(out)[0])
+	p.awaitLog(rerun+"-flaky", "trying")
+	return func() {
+		p.t.Helper()
+		p.release(rerun + "-flaky")
+		p.awaitReason(rerun, "Succeeded")
+		p.wantHeld("logs "+rerun+"-deploy-pod -c step-s", "deploying source-build")
+		p.wantHeld("get taskruns -l tekton.dev/pipelineTask=build -o jsonpath={.items[*].metadata.name}", "source-build")
+		sayf("the rerun completed without repeating its reused task")
+	}
+}
+
+// held runs kubectl in heldNamespace and returns its output.
+func (p *play) held(args string) string {
+	p.t.Helper()
+	return sh(p.t, p.new.dir, "kubectl -n "+heldNamespace+" "+args)
+}
+
+func (p *play) wantHeld(args, want string) {
+	p.t.Helper()
+	if got := p.held(args); got != want {
+		p.t.Errorf("kubectl %s: got %q, want %q", args, got, want)
+	}
+}
+
+func (p *play) createHeld(file string) {
+	p.t.Helper()
+	dir, err := os.Getwd()
+	must(p.t, err)
+	p.held("wait --for=create serviceaccount/default --timeout=" + patience.String())
+	p.held("create -f " + filepath.Join(dir, "testdata", file))
+}
+
+func (p *play) awaitLog(taskRun, text string) {
+	p.t.Helper()
+	within(p.t, patience, taskRun+" to log "+text, func() bool {
+		time.Sleep(time.Second)
+		return strings.Contains(shell(p.t, p.new.dir, "kubectl -n "+heldNamespace+" logs "+taskRun+"-pod -c step-s").out, text)
+	})
+}
+
+func (p *play) awaitReason(pipelineRun, reason string) {
+	p.t.Helper()
+	p.held("wait pipelinerun/" + pipelineRun + " --for=jsonpath={.status.conditions[0].reason}=" + reason + " --timeout=5m")
+}
+
+// release lets a waiting step complete. The step can exit before kubectl exec returns,
+// so the caller checks the run instead of kubectl's exit code.
+func (p *play) release(taskRun string) {
+	p.t.Helper()
+	if s := shell(p.t, p.new.dir, "kubectl -n "+heldNamespace+" exec "+taskRun+"-pod -c step-s -- touch /tmp/go"); s.err != nil {
+		sayf("releasing %s: %v: %s", taskRun, s.err, s.complaints)
+	}
+}
