@@ -89,10 +89,10 @@ var table = map[string][]string{
 	"internal/inspect":            {"handler", "predicate", "indexer", "reflector", "fifo", "wire", "workqueue", "reconcile"},
 	"test/library":                {"fifo", "indexer", "reflector", "transform", "wire", "internal/testing/simulation/apiserver"},
 	"test/parity":                 {"crds"},
-	"test/lint":                   {"crds"},
+	"test/lint":                   {"internal/testing/released", "crds"},
 	"internal/testing/released":   {},
 	"internal/cli/logs":           {"crds", "internal/cli/terminal"},
-	"internal/metrics":            {"internal/runs", "internal/runs/cloudevents", "internal/runs/prune", "internal/settings", "handler", "indexer", "reflector", "fifo", "wire", "workqueue", "reconcile", "reconcile/taskrun", "reconcile/pipelinerun", "shard", "webhook", "internal/tracing", "crds"},
+	"internal/metrics":            {"internal/testing/released", "internal/runs", "internal/runs/cloudevents", "internal/runs/prune", "internal/settings", "handler", "indexer", "reflector", "fifo", "wire", "workqueue", "reconcile", "reconcile/taskrun", "reconcile/pipelinerun", "shard", "webhook", "internal/tracing", "crds"},
 	"internal/config/option":      {},
 	"internal/testing/verdicts":   {},
 	"test/operate":                {"crds", "internal/testing/audit", "internal/testing/cgroup"},
@@ -122,14 +122,14 @@ var table = map[string][]string{
 	"internal/cli/preflight":    {"crds", "crds/validation", "internal/cli/terminal", "internal/config", "internal/manager", "internal/settings", "reconcile/resolution"},
 	// 6: the process around the stages. Package main may import everything.
 	"internal/testing/race": {},
-	"internal/config":       {"internal/yamlread", "internal/resolver/egress", "internal/config/option", "internal/settings", "internal/tracing", "reconcile/taskrun", "shard"},
+	"internal/config":       {"internal/testing/released", "internal/yamlread", "internal/resolver/egress", "internal/config/option", "internal/settings", "internal/tracing", "reconcile/taskrun", "shard"},
 	"internal/runs":         {"crds", "reconcile/pipelinerun", "fifo", "handler", "indexer", "wire", "workqueue"},
 	"internal/leader":       {"internal/config", "internal/testing/race", "reconcile", "shard"},
 
 	"internal/manager/events": {"reconcile/call"},
 	"internal/manager": {"internal/dryrun", "internal/runs/cloudevents", "internal/runs/prune", "internal/manager/events", "reconcile/call", "internal/resolver", "internal/resolver/egress", "reconcile/resolution", "internal/config", "internal/guard", "internal/inspect", "internal/leader", "internal/metrics", "internal/runs", "internal/settings", "internal/tracing",
 		"crds", "crds/defaulting", "crds/validation", "fifo", "handler", "indexer", "reconcile", "reconcile/pipelinerun", "reconcile/taskrun", "reflector", "shard", "transform", "webhook", "webhook/certificate", "wire", "workqueue"},
-	"internal/cli": {"internal/cli/rerun", "internal/cli/lint", "internal/cli/preflight", "internal/runs/prune", "internal/cli/complete", "internal/cli/logs", "internal/cli/man", "internal/cli/why", "internal/config", "internal/config/option", "internal/leader", "internal/manager", "internal/settings",
+	"internal/cli": {"internal/testing/released", "internal/cli/rerun", "internal/cli/lint", "internal/cli/preflight", "internal/runs/prune", "internal/cli/complete", "internal/cli/logs", "internal/cli/man", "internal/cli/why", "internal/config", "internal/config/option", "internal/leader", "internal/manager", "internal/settings",
 		"internal/inspect", "internal/runs", "internal/testing/simulation/apiserver", "crds", "fifo", "handler", "indexer", "reconcile", "reflector", "wire", "workqueue"}, // this line: in tests
 }
 
