@@ -26,6 +26,10 @@ const ReasonQueued = "Queued"
 // namespace whose succeeded tasks it reuses.
 const AnnotationRerunOf = "millrace.dev/rerun-of"
 
+// AnnotationReuseRequest is set by the controller to RUN/SOURCE: the run for which
+// AnnotationRerunOf was written, and its value. A copy with another name reuses nothing.
+const AnnotationReuseRequest = "millrace.dev/reuse-request"
+
 // PipelineRunReasonRerunUnavailable means that the run named by AnnotationRerunOf, or one of its
-// PVCs, cannot be reused.
+// children or PVCs, cannot be reused.
 const PipelineRunReasonRerunUnavailable PipelineRunReason = "RerunUnavailable"

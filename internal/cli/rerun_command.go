@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"errors"
+
 	"github.com/spf13/cobra"
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 
@@ -10,18 +12,22 @@ import (
 
 func rerunCommand(getenv func(string) string) *cobra.Command {
 	var cluster access
-	var failed, follow bool
+	var failed, follow, dryRun bool
 	c := &cobra.Command{
 		Use:   "rerun NAMESPACE/NAME [flags]",
 		Short: "run a PipelineRun again",
 		Long: "millrace rerun creates a copy of a PipelineRun and prints its NAMESPACE/NAME. With --failed,\n" +
 			"the copy reuses the resolved Pipeline, the PVCs and the results of succeeded tasks.\n" +
+			"It first lists on stderr what is reused and what runs, and why.\n" +
 			"It exits with 1 if the new run cannot start or, with -f, if it fails.",
 		Args: cobra.ExactArgs(1), ValidArgsFunction: completeRun,
 		RunE: func(c *cobra.Command, args []string) error {
-			source, err := keyOf(args[0])
+			key, err := keyOf(args[0])
 			if err != nil {
 				return &usageError{err}
+			}
+			if dryRun && follow {
+				return &usageError{errors.New("--dry-run creates no run to follow; remove --follow")}
 			}
 			rc, err := cluster.rest()
 			if err != nil {
@@ -35,8 +41,21 @@ func rerunCommand(getenv func(string) string) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			key, err := rerun.Create(c.Context(), core.RESTClient(), source, failed)
+			source, err := rerun.Source(c.Context(), core.RESTClient(), key, failed)
 			if err != nil {
+				return err
+			}
+			preview := rerun.NewPreview(c.Context(), core.RESTClient(), source, failed)
+			if dryRun {
+				return errors.Join(preview.Print(c.OutOrStdout(), c.ErrOrStderr()), preview.Err)
+			}
+			if preview.Err != nil { // the controller has the last word, and more permissions
+				preview.Warnings = append(preview.Warnings, preview.Err.Error())
+			}
+			if err := preview.Print(c.ErrOrStderr(), c.ErrOrStderr()); err != nil {
+				return err
+			}
+			if key, err = rerun.Create(c.Context(), core.RESTClient(), source, failed); err != nil {
 				return err
 			}
 			c.Println(key)
@@ -49,7 +68,8 @@ func rerunCommand(getenv func(string) string) *cobra.Command {
 			return rerun.Check(c.Context(), core.RESTClient(), key)
 		},
 	}
-	c.Flags().BoolVar(&failed, "failed", false, "run only the tasks that did not succeed, those that depend on them, and finally")
+	c.Flags().BoolVar(&failed, "failed", false, "reuse succeeded tasks; run only the others and finally")
+	c.Flags().BoolVar(&dryRun, "dry-run", false, "list what would be reused and what would run, and create nothing")
 	c.Flags().BoolVarP(&follow, "follow", "f", false, "follow the logs until the new run completes")
 	cluster.addFlags(c.Flags())
 	return c

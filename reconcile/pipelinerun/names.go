@@ -10,6 +10,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/runs/coschedule"
+	"millrace/internal/runs/reuse"
 	"millrace/reconcile"
 	"millrace/reconcile/resolution"
 )
@@ -60,9 +61,7 @@ func childName(run *crds.PipelineRun, task string, combination, combinations int
 	return base[:min(len(base), room)] + index
 }
 
-// annotationClaimOf, followed by a workspace, is a status annotation. It names the PVC of
-// a volumeClaimTemplate if Tekton or another run created that PVC.
-const annotationClaimOf = "millrace.dev/pvc."
+const annotationClaimOf = reuse.AnnotationClaimOf
 
 // claimName returns the PVC of a volumeClaimTemplate.
 func claimName(run *crds.PipelineRun, b crds.WorkspaceBinding) string {

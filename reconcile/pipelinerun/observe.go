@@ -150,7 +150,7 @@ func (r *Reconciler) observePipeline(ctx context.Context, o *observation) (err e
 		return err
 	}
 	setDefaultResolver(o.Run, o.config)
-	if o.Run.Annotations[crds.AnnotationRerunOf] != "" || isRerun(o.Run) {
+	if wantsReuse(o.Run) {
 		return r.observeRerun(ctx, o)
 	}
 	if o.Around, err = r.around(ctx, o.Run); err != nil {

@@ -199,6 +199,8 @@ func plan(o observation, now time.Time, c Config) Plan {
 		return d.fail(invalid("the PipelineRun cannot be decoded: %v; correct and recreate it", o.Unreadable))
 	case o.Unstorable != nil:
 		return d.withCleanup(d.tooLarge())
+	case lacksRequester(run):
+		return d.recordRequester()
 	case run.IsCancelled() && !run.HasStarted(), d.leavesQueue():
 		return d.withMetadata(d.refuse(&refusal{crds.PipelineRunReasonCancelled, wasCancelled(run)}))
 	case o.Snapshot != nil && !isRerun(run):
@@ -212,7 +214,7 @@ func plan(o observation, now time.Time, c Config) Plan {
 	case o.Takeover != nil && isLegacy(run):
 		return d.annotate("Tekton started the run", o.Takeover)
 	default:
-		return d.withCleanup(d.follow())
+		return d.withCleanup(d.withoutAttestation(d.follow()))
 	}
 }
 
@@ -235,7 +237,7 @@ type decision struct {
 	values    map[string]crds.ParamValue                   // of the parameters of the pipeline
 	vars      variables.Set
 	need      map[string]bool // children whose results must be known to go on
-	reused    reusedChildren
+	rerun     rerunState
 	claimVars *variables.Set // see claimVariables
 	combines  *bool          // see combinesClaims
 

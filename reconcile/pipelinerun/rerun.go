@@ -3,9 +3,9 @@ package pipelinerun
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -16,6 +16,7 @@ import (
 	"millrace/crds/defaulting"
 	"millrace/crds/validation"
 	"millrace/internal/runs/coschedule"
+	"millrace/internal/runs/reuse"
 	"millrace/internal/runs/runcopy"
 	"millrace/reconcile/call"
 	"millrace/reconcile/resolution"
@@ -23,12 +24,9 @@ import (
 )
 
 // A rerun reads its source once, even if it is pending or will be queued. It becomes an
-// owner of the source's PVCs and copies the rest into these status annotations.
-const (
-	annotationOrigin   = "millrace.dev/origin"          // NAME/UID of the first run in a series of reruns
-	annotationReused   = "millrace.dev/reused"          // see reusedChildren
-	annotationPipeline = "millrace.dev/source-pipeline" // a sourcePipeline, until the run starts
-)
+// owner of the source's PVCs and copies the rest into status annotations: those of package
+// reuse, and this one, which holds a sourcePipeline until the run starts.
+const annotationPipeline = "millrace.dev/source-pipeline"
 
 type sourcePipeline struct {
 	Pipeline  crds.Pipeline   `json:"pipeline"`
@@ -41,18 +39,14 @@ type snapshot struct {
 	claims      []*metav1.PartialObjectMetadata
 	pinned      *resolution.Document // the source's remote Pipeline
 	refusal     *refusal
+	copyOf      string // see findCopied
 }
 
-func isRerun(run *crds.PipelineRun) bool { return run.Status.Annotations[annotationOrigin] != "" }
+func isRerun(run *crds.PipelineRun) bool { return reuse.IsRerun(run) }
 
 // origin returns the values of $(context.pipelineRun.name) and uid. A rerun keeps its
 // source's, because the stored pipeline and the paths in its workspaces contain them.
-func origin(run *crds.PipelineRun) (string, types.UID) {
-	if name, uid, ok := strings.Cut(run.Status.Annotations[annotationOrigin], "/"); ok {
-		return name, types.UID(uid)
-	}
-	return run.Name, run.UID
-}
+func origin(run *crds.PipelineRun) (string, types.UID) { return reuse.Origin(run) }
 
 // observeRerun reads the source, or the pipeline that was copied from it.
 func (r *Reconciler) observeRerun(ctx context.Context, o *observation) (err error) {
@@ -61,6 +55,10 @@ func (r *Reconciler) observeRerun(ctx context.Context, o *observation) (err erro
 		return r.loadSourcePipeline(ctx, o)
 	}
 	o.Snapshot = &snapshot{annotations: map[string]string{}}
+	if lacksRequester(o.Run) {
+		o.Snapshot.copyOf, err = r.findCopied(ctx, o.Run)
+		return err
+	}
 	if errs := validation.Annotations(crds.KindPipelineRun, o.Run.Annotations); len(errs) > 0 {
 		o.Snapshot.refusal = invalid("%s", words(errs))
 		return nil
@@ -73,7 +71,7 @@ func (r *Reconciler) observeRerun(ctx context.Context, o *observation) (err erro
 	return err
 }
 
-const rerunAll = "; rerun all tasks instead"
+const rerunAll = reuse.RerunAll
 
 // takeSnapshot reads from the API server: a stale cache would repeat a succeeded task.
 func (r *Reconciler) takeSnapshot(ctx context.Context, o *observation) (problem string, err error) {
@@ -90,8 +88,10 @@ func (r *Reconciler) takeSnapshot(ctx context.Context, o *observation) (problem 
 	if refused := loaded.load(source.Status.PipelineSpec); refused != nil {
 		return refused.message + rerunAll, nil //nolint:nilerr // it fails the rerun, not the reconcile
 	}
-	reused, err := r.findReusable(ctx, loaded)
-	if err != nil {
+	plan, err := reuse.Decide(source, r.records(ctx, source.Namespace))
+	if unavailable := reuse.UnavailableError(""); errors.As(err, &unavailable) {
+		return unavailable.Error(), nil
+	} else if err != nil {
 		return "", err
 	}
 	if problem, err := r.findSourceClaims(ctx, loaded, s); problem != "" || err != nil {
@@ -104,14 +104,14 @@ func (r *Reconciler) takeSnapshot(ctx context.Context, o *observation) (problem 
 			s.pinned = &doc
 		}
 	}
-	// A child may have been missing because the source was deleted a moment ago.
+	// The pin may have been missing because the source was deleted a moment ago.
 	if again, problem, err := r.getSource(ctx, run); again == nil {
 		return problem, err
 	}
-	return "", s.record(source, reused)
+	return "", s.record(source, plan)
 }
 
-func (s *snapshot) record(source *crds.PipelineRun, reused reusedChildren) error {
+func (s *snapshot) record(source *crds.PipelineRun, plan reuse.Plan) error {
 	stored := sourcePipeline{Pipeline: crds.Pipeline{Spec: *source.Status.PipelineSpec}}
 	stored.Pipeline.Name = source.Labels[labelPipeline]
 	stored.Pipeline.Labels, stored.Pipeline.Annotations = runcopy.Metadata(source)
@@ -119,8 +119,12 @@ func (s *snapshot) record(source *crds.PipelineRun, reused reusedChildren) error
 		stored.RefSource = source.Status.Provenance.RefSource
 	}
 	name, uid := origin(source)
-	s.annotations[annotationOrigin] = name + "/" + string(uid)
-	for annotation, value := range map[string]any{annotationPipeline: stored, annotationReused: reused} {
+	s.annotations[reuse.AnnotationOrigin] = name + "/" + string(uid)
+	values := map[string]any{annotationPipeline: stored, reuse.AnnotationReused: plan.Reused}
+	if repeats := plan.Repeats(); len(repeats) > 0 {
+		values[reuse.AnnotationRepeated] = repeats
+	}
+	for annotation, value := range values {
 		raw, err := json.Marshal(value)
 		if err != nil {
 			return err
@@ -137,14 +141,11 @@ func (r *Reconciler) getSource(ctx context.Context, run *crds.PipelineRun) (sour
 		return nil, "it does not exist in this namespace or is being deleted" + rerunAll, nil
 	case err != nil:
 		return nil, "", fmt.Errorf("get the source of the rerun: %w", err)
-	case !source.IsDone():
-		return nil, "it has not completed; wait for it or cancel it", nil
-	case isChild(source):
-		return nil, "it is nested in another PipelineRun; rerun that one", nil
-	case source.Status.PipelineSpec == nil, len(source.Status.ChildReferences) == 0 && !isRerun(source): // its pipeline may be invalid
-		return nil, "it started no task" + rerunAll, nil
 	case r.parts.Objects == nil:
 		return nil, "this controller has no ObjectClient" + rerunAll, nil
+	}
+	if err := reuse.Check(source); err != nil {
+		return nil, err.Error(), nil //nolint:nilerr // it fails the rerun, not the reconcile
 	}
 	return source, "", nil
 }

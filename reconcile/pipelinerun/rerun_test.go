@@ -85,7 +85,7 @@ func TestRerunReusesSucceededTasksDespiteACrash(t *testing.T) {
 		c.apply(releaseRun("run", "first"))
 		c.faults[len(c.calls)+call] = lostReply
 		ran := c.complete("run")
-		if ran != "deploy lint notify report test-1" {
+		if ran != "deploy notify test-1" {
 			t.Fatalf("crash at call %d: ran %s: %+v", call, ran, c.run().Succeeded())
 		}
 		run, deploy := c.run(), c.taskRun("run-deploy")
@@ -95,8 +95,9 @@ func TestRerunReusesSucceededTasksDespiteACrash(t *testing.T) {
 			deploy.Spec.Workspaces[0].SubPath, deploy.Spec.Workspaces[0].PersistentVolumeClaim.ClaimName, deploy.Annotations[crds.AnnotationRerunOf],
 		}
 		want := []string{
-			`Tasks Completed: 6 (Failed: 0, Cancelled 0), Skipped: 1; reused from PipelineRun "first": clone, test (2 of its combinations)`,
-			`["first-test-0","run-test-1","first-test-2"]`, "5", "v1 first-clone", "Succeeded", "first", strings.Join(c.names(kindClaim), ","), "",
+			`Tasks Completed: 6 (Failed: 1 (Ignored: 1), Cancelled 0), Skipped: 1; reused from PipelineRun "first": clone, lint (ignored failure), report, ` +
+				`test (2 of its combinations); repeated after success: notify (finally tasks always run)`,
+			`["first-test-0","run-test-1","first-test-2"]`, "3", "v1 first-clone", "Succeeded", "first", strings.Join(c.names(kindClaim), ","), "",
 		}
 		if !slices.Equal(got, want) {
 			t.Fatalf("crash at call %d:\n got %q\nwant %q", call, got, want)
@@ -113,7 +114,7 @@ func TestRerunOutlivesItsSource(t *testing.T) {
 		c.remove(crds.ResourceTaskRuns, name)
 	}
 	c.patch(crds.ResourcePipelineRuns, "second", `{"spec":{"status":null}}`)
-	if got := c.complete("second", "deploy"); got != "deploy lint notify report test-1" {
+	if got := c.complete("second", "deploy"); got != "deploy notify test-1" {
 		t.Fatalf("the second run ran %s", got)
 	}
 	c.apply(releaseRun("run", "second, tekton.dev/auto-cleanup-pvc: 'true'"))
@@ -135,14 +136,19 @@ func TestRerunIsRejectedBeforeAnythingRuns(t *testing.T) {
 		return func(c objectCluster) { c.patch(crds.ResourcePipelineRuns, name, patch) }
 	}
 	for want, change := range map[string]func(objectCluster){
-		"does not exist":                 func(c objectCluster) { c.remove(crds.ResourcePipelineRuns, "first") },
-		`workspace "w" has been deleted`: func(c objectCluster) { clear(c.objects[kindClaim]) },
-		"has not completed":              patch("first", `{"status":{"conditions":null}}`),
-		"started no task":                patch("first", `{"status":{"childReferences":null}}`),
-		"spec.params differs":            patch("run", `{"spec":{"params":[{"name":"version","value":"v2"}]}}`),
-		"spec.pipelineRef differs":       patch("run", `{"spec":{"pipelineRef":{"name":"other"}}}`),
-		"spec.workspaces differs":        patch("run", `{"spec":{"workspaces":[{"name":"w","emptyDir":{}}]}}`),
-		"without the namespace":          patch("run", `{"metadata":{"annotations":{"millrace.dev/rerun-of":"other/first"}}}`),
+		"does not exist":                                  func(c objectCluster) { c.remove(crds.ResourcePipelineRuns, "first") },
+		`workspace "w" has been deleted`:                  func(c objectCluster) { clear(c.objects[kindClaim]) },
+		`"clone" has been deleted and may have succeeded`: func(c objectCluster) { c.remove(crds.ResourceTaskRuns, "first-clone") },
+		`"test" has been deleted and may have succeeded`:  func(c objectCluster) { c.remove(crds.ResourceTaskRuns, "first-test-0") },
+		`"report" has not completed`: func(c objectCluster) {
+			c.patch(crds.ResourceTaskRuns, "first-report", `{"status":{"conditions":null}}`)
+		},
+		"has not completed":        patch("first", `{"status":{"conditions":null}}`),
+		"started no task":          patch("first", `{"status":{"childReferences":null}}`),
+		"spec.params differs":      patch("run", `{"spec":{"params":[{"name":"version","value":"v2"}]}}`),
+		"spec.pipelineRef differs": patch("run", `{"spec":{"pipelineRef":{"name":"other"}}}`),
+		"spec.workspaces differs":  patch("run", `{"spec":{"workspaces":[{"name":"w","emptyDir":{}}]}}`),
+		"without the namespace":    patch("run", `{"metadata":{"annotations":{"millrace.dev/rerun-of":"other/first"}}}`),
 	} {
 		c := failedRelease(t)
 		c.apply(releaseRun("run", "first"))

@@ -14,6 +14,21 @@ import (
 	"millrace/reconcile/resolution"
 )
 
+// RanPipeline reports whether a started run executes this version of its Pipeline: whether
+// the Pipeline, with the run's params and context, gives the run's status.pipelineSpec.
+func RanPipeline(run *crds.PipelineRun, pipeline *crds.Pipeline) bool {
+	first := *run
+	first.Name, first.UID = origin(run)
+	first.Status.Annotations = map[string]string{annotationSubstituted: "true"}
+	first.Status.ChildReferences = nil
+	d := &decision{observation: observation{Run: &first}}
+	if r := d.load(&pipeline.Spec); r != nil {
+		return false
+	}
+	spec, err := d.substitute()
+	return err == nil && call.Same(spec, run.Status.PipelineSpec)
+}
+
 // loadSourcePipeline returns the pipeline that a rerun copied from its source.
 //
 // The copy has its variables replaced, so no signature covers it. The rerun therefore

@@ -169,6 +169,7 @@ func (t *task) reasonOfRuns() string {
 // succeed has not left is a fault.
 func (d *decision) results() (results []crds.PipelineRunResult, r *refusal) {
 	var faults []string
+	d.rerun.withheld = nil
 	for _, declared := range d.spec.Results {
 		var refs []reference.Task
 		referencesOfValue(ofTasks(declared.Value), func(one reference.Task) { refs = append(refs, one) })
@@ -182,7 +183,11 @@ func (d *decision) results() (results []crds.PipelineRunResult, r *refusal) {
 			if text, isString := d.vars.Strings[name]; isString { // even if a CustomRun wrote a JSON array
 				value = crds.NewString(variables.Plain(text))
 			}
-			results = append(results, crds.PipelineRunResult{Name: declared.Name, Value: value})
+			if result := (crds.PipelineRunResult{Name: declared.Name, Value: value}); d.withholds(declared.Name, refs) {
+				d.rerun.withheld = append(d.rerun.withheld, result)
+			} else {
+				results = append(results, result)
+			}
 		case absent:
 			faults = append(faults, declared.Name)
 		case excused:

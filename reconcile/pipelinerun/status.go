@@ -60,6 +60,7 @@ func (d *decision) ended(status crds.PipelineRunStatus, condition crds.Condition
 	status.Annotations = maps.Clone(status.Annotations)
 	delete(status.Annotations, annotationSubstituted)
 	delete(status.Annotations, annotationPipeline)
+	d.storeWithheld(status.Annotations)
 	maps.DeleteFunc(status.Annotations, func(key, _ string) bool {
 		return strings.HasPrefix(key, annotationRejected) || strings.HasPrefix(key, annotationMistyped)
 	})

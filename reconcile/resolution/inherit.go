@@ -30,7 +30,7 @@ func Inherited(definition, run metav1.Object) (labels, annotations map[string]st
 // from a run to its children and pods. The others describe only the object they are on.
 func IsInheritable(annotation string) bool {
 	switch annotation {
-	case corev1.LastAppliedConfigAnnotation, crds.AnnotationRerunOf, variables.LiteralsAnnotation:
+	case corev1.LastAppliedConfigAnnotation, crds.AnnotationRerunOf, crds.AnnotationReuseRequest, variables.LiteralsAnnotation:
 		return false
 	default:
 		return !conversion.Keeps(annotation)

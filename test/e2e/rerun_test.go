@@ -33,6 +33,10 @@ spec:
 		}
 	}
 
+	const list = "TASK    ACTION  REASON\nbuild   reuse   it succeeded in PipelineRun flaky\nupload  run     it failed\n"
+	if out, err := millrace(t, cli, "rerun", s.ns+"/flaky", "--failed", "--dry-run"); err != nil || out != list {
+		t.Errorf("dry run: %v\n%s", err, out)
+	}
 	out, err := millrace(t, cli, "rerun", s.ns+"/flaky", "--failed", "-f")
 	if err != nil || !strings.Contains(out, "built by flaky-build") {
 		t.Fatalf("%v\n%s", err, out)

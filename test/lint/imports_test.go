@@ -62,10 +62,11 @@ var table = map[string][]string{
 	"internal/runs/coschedule":  {"reconcile/call", "indexer", "wire", "crds/defaulting", "crds"},
 	"internal/runs/concurrency": {"reconcile", "reconcile/call", "reconcile/variables", "crds/validation", "crds", "indexer", "fifo", "wire"},
 	"internal/runs/runcopy":     {"internal/runs/concurrency"},
-	"internal/cli/rerun":        {"internal/cli/terminal", "internal/runs/runcopy", "reconcile/call", "crds"},
+	"internal/runs/reuse":       {"reconcile/variables", "crds/graph", "crds/reference", "crds"},
+	"internal/cli/rerun":        {"internal/runs/reuse", "internal/runs/coschedule", "reconcile/pipelinerun", "reconcile/resolution", "reconcile/variables", "crds/defaulting", "internal/cli/terminal", "internal/runs/runcopy", "reconcile/call", "crds"},
 	// 5
 	"reconcile/taskrun":     {"internal/runs/concurrency", "internal/runs/coschedule", "internal/resolver/egress", "internal/resolver/registry", "reconcile/internal/shell", "internal/testing/intime", "internal/testing/verdicts", "reconcile", "crds/conversion", "reconcile/call", "reconcile/frozen", "reconcile/resolution", "reconcile/variables", "crds/expression", "workqueue", "indexer", "fifo", "wire", "crds/validation", "crds/defaulting", "crds/graph", "crds/reference", "crds"},
-	"reconcile/pipelinerun": {"internal/runs/runcopy", "internal/runs/concurrency", "internal/runs/coschedule", "reconcile/internal/shell", "internal/testing/verdicts", "reconcile", "crds/conversion", "reconcile/call", "reconcile/frozen", "reconcile/resolution", "reconcile/variables", "crds/expression", "workqueue", "indexer", "fifo", "wire", "crds/validation", "crds/defaulting", "crds/graph", "crds/reference", "crds"},
+	"reconcile/pipelinerun": {"internal/runs/reuse", "internal/runs/runcopy", "internal/runs/concurrency", "internal/runs/coschedule", "reconcile/internal/shell", "internal/testing/verdicts", "reconcile", "crds/conversion", "reconcile/call", "reconcile/frozen", "reconcile/resolution", "reconcile/variables", "crds/expression", "workqueue", "indexer", "fifo", "wire", "crds/validation", "crds/defaulting", "crds/graph", "crds/reference", "crds"},
 	// The webhook's rules are pure, and so is the plan for its certificate.
 	"webhook":             {"webhook/certificate", "reconcile/variables", "crds/conversion", "crds/defaulting", "crds/fields", "crds/validation", "crds"}, // certificate, in a test
 	"webhook/certificate": {},

@@ -1,5 +1,5 @@
-// Package rerun creates a copy of a PipelineRun, for `millrace rerun`. The controller
-// decides what the copy can reuse.
+// Package rerun previews and creates a copy of a PipelineRun, for `millrace rerun`.
+// Package reuse decides what the copy can reuse.
 package rerun
 
 import (
@@ -25,18 +25,24 @@ import (
 
 var rerunSuffix = regexp.MustCompile(`-r-[a-z0-9]{5}$`)
 
-// Create creates the copy and returns its key. With failed, the copy reuses succeeded tasks.
-func Create(ctx context.Context, api rest.Interface, key types.NamespacedName, failed bool) (types.NamespacedName, error) {
+// Source reads the run to copy. With failed, it must have completed.
+func Source(ctx context.Context, api rest.Interface, key types.NamespacedName, failed bool) (*crds.PipelineRun, error) {
 	source, err := get(ctx, api, key)
 	if err != nil {
-		return key, err
+		return nil, err
 	}
 	if parent := metav1.GetControllerOf(source); parent != nil && parent.Kind == crds.KindPipelineRun {
-		return key, fmt.Errorf("PipelineRun %s is nested in %q; rerun that one", key, parent.Name)
+		return nil, fmt.Errorf("PipelineRun %s is nested in %q; rerun that one", key, parent.Name)
 	}
 	if failed && !source.IsDone() {
-		return key, fmt.Errorf("PipelineRun %s has not completed; wait for it or cancel it", key)
+		return nil, fmt.Errorf("PipelineRun %s has not completed; wait for it or cancel it", key)
 	}
+	return source, nil
+}
+
+// Create creates the copy and returns its key. With failed, the copy reuses succeeded tasks.
+func Create(ctx context.Context, api rest.Interface, source *crds.PipelineRun, failed bool) (types.NamespacedName, error) {
+	key := types.NamespacedName{Namespace: source.Namespace, Name: source.Name}
 	body, err := json.Marshal(copyOf(source, failed))
 	if err != nil {
 		return key, err
@@ -89,5 +95,9 @@ func get(ctx context.Context, api rest.Interface, key types.NamespacedName) (*cr
 }
 
 func runs(request *rest.Request, key types.NamespacedName) *rest.Request {
-	return request.AbsPath("/apis", crds.APIVersion).Namespace(key.Namespace).Resource(crds.ResourcePipelineRuns)
+	return tekton(request, key.Namespace, crds.ResourcePipelineRuns)
+}
+
+func tekton(request *rest.Request, namespace, resource string) *rest.Request {
+	return request.AbsPath("/apis", crds.APIVersion).Namespace(namespace).Resource(resource)
 }

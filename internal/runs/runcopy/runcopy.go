@@ -10,9 +10,12 @@ import (
 	"millrace/internal/runs/concurrency"
 )
 
+// LabelDashboardRerunOf names the run that the Tekton Dashboard copied.
+const LabelDashboardRerunOf = "dashboard.tekton.dev/rerunOf"
+
 // perRun matches the labels and annotations in which tools keep state about one run.
 var perRun = regexp.MustCompile(`^((chains|results|pipelinesascode)\.tekton\.dev/|kubectl\.kubernetes\.io/|pruner\.tekton\.dev/historyLimitCheckProcessed$|` +
-	`tekton\.dev/pipelinerunSpanContext$|millrace\.dev/(status-message|rerun-of)$)`)
+	`tekton\.dev/pipelinerunSpanContext$|millrace\.dev/(status-message|rerun-of|reuse-request)$)`)
 
 // Metadata returns the labels and annotations of source, without those that hold its state.
 func Metadata(source metav1.Object) (labels, annotations map[string]string) {
@@ -20,6 +23,7 @@ func Metadata(source metav1.Object) (labels, annotations map[string]string) {
 	for _, metadata := range []map[string]string{labels, annotations} {
 		maps.DeleteFunc(metadata, func(name, _ string) bool { return perRun.MatchString(name) })
 	}
+	delete(labels, LabelDashboardRerunOf)
 	concurrency.Strip(labels, annotations)
 	return labels, annotations
 }

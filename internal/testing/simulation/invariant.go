@@ -44,7 +44,7 @@ func Invariants() []Invariant {
 		{"I17b", "the runs of a concurrency group start oldest first, however long they take to resolve", oldestStartsFirst},
 		{"I17c", "tasks of one PipelineRun do not supersede each other", ownTasksAreNotSuperseded},
 		{"I18", "no queued run starves", noStarvation},
-		{"I19", "a rerun repeats no reused task and keeps the source's PVC", reusedOnce},
+		{"I19", "a rerun repeats no succeeded task unannounced and keeps the source's PVC; a copy of a rerun runs every task", reusedOnce},
 		{"I20", "cleanup deletes exactly the runs that its policy selects", cleanupFollowsPolicy},
 		{"I20b", "cleanup deletes no run that is exempt, has an invalid setting, or has an ignored setting that was not reported an hour earlier", noKeptRunDeleted},
 		{"fault 5", "a silent watch is dropped within 90 s", silenceIsNoticed},

@@ -1,6 +1,8 @@
 package simulation
 
 import (
+	"encoding/json"
+	"maps"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -9,44 +11,83 @@ import (
 	"millrace/internal/testing/simulation/apiserver"
 )
 
+// A taskKey identifies a task, or one combination of its matrix.
+type taskKey struct{ task, params string }
+
 // reusedOnce is I19.
 func reusedOnce(f *Facts, report report) Check {
-	reusable := map[types.UID][]string{} // by rerun, as of the controller's first write to it
+	done := map[types.UID]map[taskKey]bool{} // by rerun: what had succeeded when it copied its source
 	return Check{See: func(e apiserver.Exchange) {
-		if _, run, ok := changesOf(e); ok && run.Annotations[crds.AnnotationRerunOf] != "" {
-			if _, known := reusable[run.UID]; !known {
-				reusable[run.UID] = f.succeededWork(types.NamespacedName{Namespace: run.Namespace, Name: run.Annotations[crds.AnnotationRerunOf]})
+		if _, run, ok := changesOf(e); ok {
+			reuses := run.Status.Annotations["millrace.dev/origin"] != ""
+			if run.Labels[labelCopy] != "" && (reuses || run.Succeeded().Reason == string(crds.PipelineRunReasonRerunUnavailable)) {
+				report("%s is a copy of a rerun and does not run every task", e.Key)
+			}
+			if reuses && done[run.UID] == nil {
+				done[run.UID] = f.succeededWork(types.NamespacedName{Namespace: run.Namespace, Name: run.Annotations[crds.AnnotationRerunOf]}, done)
 			}
 		}
-		if parent, ok := born(e, "taskruns"); ok && len(reusable[parent]) > 0 && slices.Contains(reusable[parent], workOf(f.PipelineRuns[parent].Children[e.After.GetUID()], e.After)) {
-			report("%s repeats a task that succeeded in the source", e.Key)
+		for _, resource := range []string{"taskruns", "pipelineruns"} {
+			if parent, ok := born(e, resource); ok && len(done[parent]) > 0 {
+				p := f.PipelineRuns[parent]
+				if w := f.workOf(p, e.After.GetUID()); done[parent][w] && !announces(p, w.task) {
+					report("%s repeats a succeeded task unannounced", e.Key)
+				}
+			}
 		}
-		if owner, ok := born(e, "persistentvolumeclaims"); ok && len(reusable[owner]) > 0 {
+		if owner, ok := born(e, "persistentvolumeclaims"); ok && len(done[owner]) > 0 {
 			report("%s replaces the PVC of the source", e.Key)
 		}
 	}}
 }
 
-// succeededWork lists the existing, succeeded TaskRuns of a PipelineRun outside finally.
-func (f *Facts) succeededWork(key types.NamespacedName) (work []string) {
-	for _, p := range f.PipelineRuns {
+// announces reports whether a rerun's status says that it repeats the task.
+func announces(p *PipelineRun, task string) bool {
+	type repeat struct {
+		Task string `json:"task"`
+	}
+	var repeats []repeat
+	_ = json.Unmarshal([]byte(apiserver.As[crds.PipelineRun](p.Last).Status.Annotations["millrace.dev/repeated"]), &repeats)
+	return slices.Contains(repeats, repeat{task})
+}
+
+// succeededWork returns what has succeeded in a PipelineRun, even if the record is gone,
+// and what that run has reused.
+func (f *Facts) succeededWork(key types.NamespacedName, done map[types.UID]map[taskKey]bool) map[taskKey]bool {
+	all := map[taskKey]bool{}
+	for uid, p := range f.PipelineRuns {
 		if p.Key != key {
 			continue
 		}
-		for uid, c := range p.Children {
-			run := f.Runs[uid]
-			if run.Gone {
-				return nil // it and the tasks that depend on it run again
-			}
-			final := slices.ContainsFunc(specOf(p).Finally, func(t crds.PipelineTask) bool { return t.Name == c.Task })
-			if !final && apiserver.As[crds.TaskRun](run.Last).Succeeded().Reason == succeeded {
-				work = append(work, workOf(c, run.Last))
+		maps.Copy(all, done[uid])
+		maps.DeleteFunc(all, func(w taskKey, _ bool) bool { return announces(p, w.task) })
+		for child, c := range p.Children {
+			if !c.forgotten && f.hasSucceededWork(child) {
+				all[f.workOf(p, child)] = true
 			}
 		}
 	}
-	return work
+	return all
 }
 
-func workOf(c *Child, run *apiserver.Object) string {
-	return c.Task + text(apiserver.As[crds.TaskRun](run).Spec.Params)
+// hasSucceededWork reports whether a TaskRun, or any in a nested PipelineRun, has succeeded.
+func (f *Facts) hasSucceededWork(uid types.UID) bool {
+	p := f.PipelineRuns[uid]
+	if p == nil {
+		return apiserver.As[crds.TaskRun](f.Runs[uid].Last).Succeeded().Reason == succeeded
+	}
+	for child, c := range p.Children {
+		if !c.forgotten && f.hasSucceededWork(child) {
+			return true
+		}
+	}
+	return false
+}
+
+func (f *Facts) workOf(p *PipelineRun, child types.UID) taskKey {
+	w := taskKey{task: p.Children[child].Task}
+	if run := f.Runs[child]; run != nil {
+		w.params = text(apiserver.As[crds.TaskRun](run.Last).Spec.Params)
+	}
+	return w
 }

@@ -1,0 +1,192 @@
+package rerun
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/rest"
+
+	"millrace/crds"
+	"millrace/internal/runs/coschedule"
+	"millrace/internal/runs/reuse"
+	"millrace/reconcile/call"
+	"millrace/reconcile/variables"
+)
+
+func hasVariables(s string) bool { return strings.Contains(s, "$(") }
+
+// claimNames returns the names that the PVC of a workspace may have.
+func claimNames(source *crds.PipelineRun, b crds.WorkspaceBinding) []string {
+	switch {
+	case b.VolumeClaimTemplate != nil:
+		return []string{cmp.Or(source.Status.Annotations[reuse.AnnotationClaimOf+b.Name], coschedule.ClaimName(source.UID, b)), coschedule.TektonClaimName(source.UID, b)}
+	case b.PersistentVolumeClaim != nil:
+		v := variables.New()
+		v.SetParams(variables.Values(source.Status.PipelineSpec.Params, source.Spec.Params))
+		if name := v.Text(b.PersistentVolumeClaim.ClaimName); !hasVariables(name) {
+			return []string{name}
+		}
+	}
+	return nil
+}
+
+// checkClaimsExist returns a reuse.UnavailableError if a PVC of the source is gone.
+func (p *Preview) checkClaimsExist(ctx context.Context, api rest.Interface, source *crds.PipelineRun) error {
+	for _, b := range source.Spec.Workspaces {
+		names := claimNames(source, b)
+		mayExist := func(name string) bool {
+			request := api.Get().AbsPath("/api/v1").Namespace(source.Namespace).Resource("persistentvolumeclaims").Name(name)
+			claim, err := call.Get[metav1.PartialObjectMetadata](ctx, request, "PersistentVolumeClaim")
+			if err != nil && !apierrors.IsNotFound(err) {
+				p.warn("cannot check whether PVC %q exists: %v", name, err)
+				return true
+			}
+			return err == nil && claim.DeletionTimestamp == nil
+		}
+		if len(names) > 0 && !slices.ContainsFunc(names, mayExist) {
+			return reuse.UnavailableError(fmt.Sprintf("PVC %q of workspace %q has been deleted", names[0], b.Name) + reuse.RerunAll)
+		}
+	}
+	return nil
+}
+
+// A listedRun is the part of a TaskRun or PipelineRun that shows when it used which PVCs.
+type listedRun struct {
+	Kind     string            `json:"-"`
+	Metadata metav1.ObjectMeta `json:"metadata"`
+	Spec     struct {
+		Workspaces []crds.WorkspaceBinding `json:"workspaces"`
+	} `json:"spec"`
+	Status struct {
+		Annotations     map[string]string `json:"annotations"`
+		StartTime       *metav1.Time      `json:"startTime"`
+		CompletionTime  *metav1.Time      `json:"completionTime"`
+		ChildReferences []struct{}        `json:"childReferences"`
+	} `json:"status"`
+}
+
+// claims returns the PVCs that the run has mounted by name.
+func (r *listedRun) claims() (names []string) {
+	if r.Status.StartTime == nil || r.Kind == crds.KindPipelineRun && len(r.Status.ChildReferences) == 0 {
+		return nil
+	}
+	for _, b := range r.Spec.Workspaces {
+		if b.PersistentVolumeClaim != nil && !hasVariables(b.PersistentVolumeClaim.ClaimName) {
+			names = append(names, b.PersistentVolumeClaim.ClaimName)
+		}
+	}
+	return names
+}
+
+func (r *listedRun) activeSince(t *metav1.Time) bool {
+	return r.Status.CompletionTime == nil || t.Before(r.Status.CompletionTime) || !r.Status.StartTime.Before(t)
+}
+
+// checkLaterRuns warns about other reruns of the source, and about runs that may have
+// overwritten what the reused tasks left in a PVC.
+func (p *Preview) checkLaterRuns(ctx context.Context, api rest.Interface, source *crds.PipelineRun) {
+	runs, err := listRuns(ctx, api, source.Namespace, crds.KindPipelineRun, crds.ResourcePipelineRuns)
+	if err != nil {
+		p.warn("cannot check for later PipelineRuns: %v", err)
+	}
+	name, uid := reuse.Origin(source)
+	series, since := map[types.UID]bool{source.UID: true, uid: true}, source.Status.StartTime
+	for _, r := range runs {
+		if r.Metadata.UID != uid && r.Status.Annotations[reuse.AnnotationOrigin] != name+"/"+string(uid) {
+			continue
+		}
+		series[r.Metadata.UID] = true
+		if r.Status.StartTime.Before(since) {
+			since = r.Status.StartTime
+		}
+		if r.Metadata.Annotations[crds.AnnotationRerunOf] == source.Name && len(r.Status.ChildReferences) > 0 {
+			p.warn("%s is already a rerun of %s, and its work is not reused; rerun %[1]s to reuse it", r.Metadata.Name, source.Name)
+		}
+	}
+	if !slices.ContainsFunc(source.Spec.Workspaces, func(b crds.WorkspaceBinding) bool { return b.PersistentVolumeClaim != nil }) {
+		return
+	}
+	tasks, err := listRuns(ctx, api, source.Namespace, crds.KindTaskRun, crds.ResourceTaskRuns)
+	if err != nil {
+		p.warn("cannot check whether a later TaskRun has used the same PVC: %v", err)
+	}
+	users := laterUsers(source, slices.Concat(runs, tasks), series, since)
+	for _, claim := range slices.Sorted(maps.Keys(users)) {
+		p.warn("PVC %q has been used by a later run (%s) and may no longer hold what the reused tasks wrote; omit --failed to run all tasks", claim, reuse.List(users[claim]))
+	}
+}
+
+// laterUsers returns, by PVC of the source, the runs outside its series of reruns that have
+// used the PVC since the series started. A child is reported as its top-level run.
+func laterUsers(source *crds.PipelineRun, runs []*listedRun, series map[types.UID]bool, since *metav1.Time) map[string][]string {
+	ours := map[string]bool{}
+	for _, b := range source.Spec.Workspaces {
+		for _, name := range claimNames(source, b) {
+			ours[name] = true
+		}
+	}
+	parents := map[types.UID]*listedRun{}
+	for _, r := range runs {
+		parents[r.Metadata.UID] = r
+	}
+	users := map[string][]string{}
+	for _, r := range runs {
+		top := topOf(r, parents)
+		for _, claim := range r.claims() {
+			switch user := top.Kind + " " + top.Name; {
+			case series[top.UID]:
+				ours[claim] = true // its name may have come from a result
+			case r.activeSince(since) && !slices.Contains(users[claim], user):
+				users[claim] = append(users[claim], user)
+			}
+		}
+	}
+	maps.DeleteFunc(users, func(claim string, _ []string) bool { return !ours[claim] })
+	return users
+}
+
+// topOf returns the outermost PipelineRun around a run, or the run itself.
+func topOf(r *listedRun, parents map[types.UID]*listedRun) metav1.OwnerReference {
+	top := metav1.OwnerReference{Kind: r.Kind, Name: r.Metadata.Name, UID: r.Metadata.UID}
+	for range len(parents) { // owner references can form a cycle
+		owner := metav1.GetControllerOfNoCopy(&r.Metadata)
+		if owner == nil || owner.Kind != crds.KindPipelineRun {
+			break
+		}
+		if top, r = *owner, parents[owner.UID]; r == nil {
+			break
+		}
+	}
+	return top
+}
+
+func listRuns(ctx context.Context, api rest.Interface, namespace, kind, resource string) (all []*listedRun, _ error) {
+	for token := ""; ; {
+		raw, err := call.Body(tekton(api.Get(), namespace, resource).Param("limit", "500").Param("continue", token).Do(ctx))
+		if err != nil {
+			return all, err
+		}
+		var page struct {
+			Metadata metav1.ListMeta `json:"metadata"`
+			Items    []*listedRun    `json:"items"`
+		}
+		if err := json.Unmarshal(raw, &page); err != nil {
+			return all, fmt.Errorf("decode the list of %s: %w", resource, err)
+		}
+		for _, r := range page.Items {
+			r.Kind, r.Metadata.ManagedFields = kind, nil
+		}
+		all = append(all, page.Items...)
+		if token = page.Metadata.Continue; token == "" {
+			return all, nil
+		}
+	}
+}

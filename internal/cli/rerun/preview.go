@@ -1,0 +1,183 @@
+package rerun
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"text/tabwriter"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/rest"
+
+	"millrace/crds"
+	"millrace/crds/defaulting"
+	"millrace/internal/cli/terminal"
+	"millrace/internal/runs/reuse"
+	"millrace/reconcile/call"
+	"millrace/reconcile/pipelinerun"
+	"millrace/reconcile/resolution"
+)
+
+// A Preview is what a rerun would do, and what its user should know first.
+type Preview struct {
+	Steps    []reuse.Step
+	Warnings []string
+	// Err is why the rerun would fail to start, or why there are no Steps.
+	Err error
+}
+
+// NewPreview reads what it needs with the user's permissions. A check that it cannot make
+// becomes a warning.
+func NewPreview(ctx context.Context, api rest.Interface, source *crds.PipelineRun, failed bool) *Preview {
+	p := &Preview{}
+	if !failed {
+		p.listAll(source, p.checkPipeline(ctx, api, source, "the new run uses the current version"))
+		return p
+	}
+	plan, err := reuse.Decide(source, records(ctx, api, source.Namespace))
+	if err == nil {
+		err = p.checkClaimsExist(ctx, api, source)
+	}
+	if unavailable := reuse.UnavailableError(""); errors.As(err, &unavailable) {
+		p.Err = fmt.Errorf("%s: cannot reuse PipelineRun %q: %w", crds.PipelineRunReasonRerunUnavailable, source.Name, err)
+		return p
+	} else if err != nil {
+		p.Err = fmt.Errorf("cannot list what a rerun reuses: %w", err)
+	}
+	p.Steps = plan.Steps
+	p.checkPipeline(ctx, api, source, "the rerun uses the version that "+source.Name+" ran. Omit --failed to run the current version")
+	p.checkLaterRuns(ctx, api, source)
+	return p
+}
+
+// Print writes the steps to list and the warnings to warnings.
+func (p *Preview) Print(list, warnings io.Writer) error {
+	table := tabwriter.NewWriter(list, 0, 0, 2, ' ', 0)
+	if len(p.Steps) > 0 {
+		_, _ = fmt.Fprintln(table, "TASK\tACTION\tREASON") // Flush reports errors
+	}
+	for _, s := range p.Steps {
+		_, _ = fmt.Fprintf(table, "%s\t%s\t%s\n", terminal.Plain(s.Task, ""), s.Action, terminal.Plain(s.Reason, ""))
+	}
+	err := table.Flush()
+	for _, warning := range p.Warnings {
+		_, failed := fmt.Fprintln(warnings, "Warning:", terminal.Plain(warning, ""))
+		err = errors.Join(err, failed)
+	}
+	return err
+}
+
+func (p *Preview) warn(format string, args ...any) {
+	p.Warnings = append(p.Warnings, fmt.Sprintf(format, args...))
+}
+
+// listAll lists the tasks of a full rerun: those of the current Pipeline, if it is known.
+func (p *Preview) listAll(source *crds.PipelineRun, current *crds.Pipeline) {
+	spec := source.Status.PipelineSpec
+	if current != nil {
+		spec = &current.Spec
+	} else if source.Spec.PipelineSpec != nil {
+		spec = source.Spec.PipelineSpec
+	}
+	if spec == nil {
+		p.warn("the tasks are not known until the new run starts; all of them run")
+		return
+	}
+	for _, t := range slices.Concat(spec.Tasks, spec.Finally) {
+		p.Steps = append(p.Steps, reuse.Step{Task: t.Name, Action: reuse.Run, Reason: "nothing is reused without --failed"})
+	}
+}
+
+// checkPipeline warns if the referenced Pipeline has changed, and returns it if it is readable.
+func (p *Preview) checkPipeline(ctx context.Context, api rest.Interface, source *crds.PipelineRun, consequence string) *crds.Pipeline {
+	ref := source.Spec.PipelineRef
+	if ref == nil {
+		return nil
+	}
+	key := types.NamespacedName{Namespace: source.Namespace, Name: ref.Name}
+	if ref.Resolver != "" {
+		var err error
+		if key, err = resolution.Cluster(ref.ResolverRef, crds.KindPipeline, ""); ref.Resolver != resolution.ClusterResolver || err != nil || hasVariables(key.String()) {
+			p.warn("cannot check whether the Pipeline from resolver %q has changed; %s", ref.Resolver, consequence)
+			return nil
+		}
+	}
+	pipeline, err := call.Get[crds.Pipeline](ctx, tekton(api.Get(), key.Namespace, crds.ResourcePipelines).Name(key.Name), crds.KindPipeline)
+	switch {
+	case apierrors.IsNotFound(err):
+		p.warn("Pipeline %q has been deleted; only a rerun with --failed can do without it", key.Name)
+		return nil
+	case err != nil:
+		p.warn("cannot check whether Pipeline %q has changed: %v", key.Name, err)
+		return nil
+	}
+	if source.Status.PipelineSpec != nil && hasChanged(pipeline, source) {
+		p.warn("Pipeline %q has changed since %s ran; %s", key.Name, source.Name, consequence)
+	}
+	return pipeline
+}
+
+func hasChanged(pipeline *crds.Pipeline, source *crds.PipelineRun) bool {
+	// Tekton and earlier releases substitute differently, so first rule out any edit.
+	if pipeline.Generation == 1 && !reuse.IsRerun(source) && pipeline.CreationTimestamp.Before(source.Status.StartTime) {
+		return false
+	}
+	defaulting.Defaults{}.PipelineSpec(&pipeline.Spec)
+	return !call.Same(&pipeline.Spec, source.Status.PipelineSpec) && !pipelinerun.RanPipeline(source, pipeline)
+}
+
+// records reads the children of the source. The decision needs only the names of results.
+func records(ctx context.Context, api rest.Interface, namespace string) reuse.Getter {
+	return func(kind, name string) (record *reuse.Record, err error) {
+		switch kind {
+		case crds.KindCustomRun:
+			record, err = customRecord(ctx, api.Get().AbsPath("/apis", crds.APIVersionCustomRuns).Namespace(namespace).Resource(crds.ResourceCustomRuns).Name(name))
+		case crds.KindPipelineRun:
+			record, err = pipelineRecord(ctx, tekton(api.Get(), namespace, crds.ResourcePipelineRuns).Name(name))
+		default:
+			record, err = taskRecord(ctx, tekton(api.Get(), namespace, crds.ResourceTaskRuns).Name(name))
+		}
+		if apierrors.IsNotFound(err) {
+			err = nil
+		}
+		return record, err
+	}
+}
+
+func taskRecord(ctx context.Context, request *rest.Request) (*reuse.Record, error) {
+	run, err := call.Get[crds.TaskRun](ctx, request, crds.KindTaskRun)
+	if err != nil {
+		return nil, err
+	}
+	c := run.Succeeded()
+	return &reuse.Record{Object: run, Status: c.Status, Reason: c.Reason, Cancelled: run.IsCancelled(), Results: run.Status.Results}, nil
+}
+
+func customRecord(ctx context.Context, request *rest.Request) (*reuse.Record, error) {
+	run, err := call.Get[crds.CustomRun](ctx, request, crds.KindCustomRun)
+	if err != nil {
+		return nil, err
+	}
+	c := run.Succeeded()
+	record := &reuse.Record{Object: run, Status: c.Status, Reason: c.Reason, Cancelled: run.IsCancelled()}
+	for _, result := range run.Status.Results {
+		record.Results = append(record.Results, crds.TaskRunResult{Name: result.Name})
+	}
+	return record, nil
+}
+
+func pipelineRecord(ctx context.Context, request *rest.Request) (*reuse.Record, error) {
+	run, err := call.Get[crds.PipelineRun](ctx, request, crds.KindPipelineRun)
+	if err != nil {
+		return nil, err
+	}
+	c := run.Succeeded()
+	record := &reuse.Record{Object: run, Status: c.Status, Reason: c.Reason, Cancelled: run.IsCancelled()}
+	for _, result := range run.Status.Results {
+		record.Results = append(record.Results, crds.TaskRunResult{Name: result.Name})
+	}
+	return record, nil
+}
