@@ -35,7 +35,7 @@ func keepingLevels() map[string]string {
 }
 
 func keepingEntries() string {
-	var entries []string
+	entries := make([]string, 0, len(keepingLevels()))
 	for ns, level := range keepingLevels() {
 		entries = append(entries, fmt.Sprintf("%s: {enforcedConfigLevel: %s, ttlSecondsAfterFinished: %d}", ns, level, cleanupTTL/time.Second))
 	}
@@ -156,44 +156,56 @@ func (w *World) holds(created time.Duration, resource, ns, name string) {
 	w.Agenda.After(created+2*time.Minute+w.Plan.Seed.Between(0, time.Millisecond, "finalized", ns, name), set("null"))
 }
 
+// keptRuns is the state of I20b.
+type keptRuns struct {
+	runs             map[types.UID]*apiserver.Object
+	reported         map[types.UID]time.Time // the first IgnoredSetting Event of each object
+	ignoredConfigMap types.UID
+	report           report
+}
+
 // noKeptRunDeleted is I20b.
 func noKeptRunDeleted(_ *Facts, report report) Check {
-	runs := map[types.UID]*apiserver.Object{}
-	reported := map[types.UID]time.Time{} // the first IgnoredSetting Event of each object
-	var ignoredConfigMap types.UID
-	check := func(e apiserver.Exchange, run *apiserver.Object) {
-		early := func(uid types.UID) bool { return reported[uid].IsZero() || e.At.Sub(reported[uid]) < notice }
-		for _, m := range keepMarks() {
-			if ignored := m.name == "exempt" && e.Key.Namespace == enforced; m.isOn(run) && (!ignored || early(run.GetUID())) {
-				report("%s deletes %s, which has %s: %q", e.Request, run.GetName(), m.key, m.value)
-			}
+	k := &keptRuns{runs: map[types.UID]*apiserver.Object{}, reported: map[types.UID]time.Time{}, report: report}
+	return Check{See: k.see}
+}
+
+func (k *keptRuns) see(e apiserver.Exchange) {
+	switch {
+	case !e.Committed() || keepingLevels()[e.Key.Namespace] == "":
+	case e.Resource == "configmaps" && e.Key.Namespace == overruled && e.After != nil:
+		k.ignoredConfigMap = e.After.GetUID()
+	case e.Resource == "events" && e.After != nil:
+		if event := apiserver.As[corev1.Event](e.After); event.Reason == "IgnoredSetting" && k.reported[event.InvolvedObject.UID].IsZero() {
+			k.reported[event.InvolvedObject.UID] = e.At
 		}
-		if strings.HasPrefix(e.Key.Namespace, misreading) || e.Key.Namespace == overruled && early(ignoredConfigMap) {
-			report("%s deletes %s, although the namespace's ConfigMap is invalid, or ignored without notice", e.Request, run.GetName())
+	case e.Resource == "taskruns" || e.Resource == "pipelineruns":
+		if e.Verb == "delete" && program(e.Actor) {
+			k.checkDeletion(e)
+		}
+		if e.After == nil {
+			delete(k.runs, e.Before.GetUID())
+		} else {
+			k.runs[e.After.GetUID()] = e.After
 		}
 	}
-	return Check{See: func(e apiserver.Exchange) {
-		switch {
-		case !e.Committed() || keepingLevels()[e.Key.Namespace] == "":
-		case e.Resource == "configmaps" && e.Key.Namespace == overruled && e.After != nil:
-			ignoredConfigMap = e.After.GetUID()
-		case e.Resource == "events" && e.After != nil:
-			if event := apiserver.As[corev1.Event](e.After); event.Reason == "IgnoredSetting" && reported[event.InvolvedObject.UID].IsZero() {
-				reported[event.InvolvedObject.UID] = e.At
-			}
-		case e.Resource == "taskruns" || e.Resource == "pipelineruns":
-			if e.Verb == "delete" && program(e.Actor) {
-				for _, uid := range slices.Sorted(maps.Keys(runs)) {
-					if owner := metav1.GetControllerOf(runs[uid]); uid == e.Before.GetUID() || owner != nil && owner.UID == e.Before.GetUID() {
-						check(e, runs[uid])
-					}
-				}
-			}
-			if e.After == nil {
-				delete(runs, e.Before.GetUID())
-			} else {
-				runs[e.After.GetUID()] = e.After
+}
+
+// checkDeletion checks the deleted run and its children.
+func (k *keptRuns) checkDeletion(e apiserver.Exchange) {
+	early := func(uid types.UID) bool { return k.reported[uid].IsZero() || e.At.Sub(k.reported[uid]) < notice }
+	if strings.HasPrefix(e.Key.Namespace, misreading) || e.Key.Namespace == overruled && early(k.ignoredConfigMap) {
+		k.report("%s: the namespace's ConfigMap is invalid, or ignored without notice", e.Request)
+	}
+	for _, uid := range slices.Sorted(maps.Keys(k.runs)) {
+		run := k.runs[uid]
+		if owner := metav1.GetControllerOf(run); uid != e.Before.GetUID() && (owner == nil || owner.UID != e.Before.GetUID()) {
+			continue
+		}
+		for _, m := range keepMarks() {
+			if ignored := m.name == "exempt" && e.Key.Namespace == enforced; m.isOn(run) && (!ignored || early(uid)) {
+				k.report("%s deletes %s, which has %s: %q", e.Request, run.GetName(), m.key, m.value)
 			}
 		}
-	}}
+	}
 }

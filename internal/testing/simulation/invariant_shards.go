@@ -39,7 +39,9 @@ func sharesAreTrue(f *Facts, report report) Check {
 		for resource, held := range f.Held {
 			sum, newest := 0.0, 0.0
 			for _, metrics := range f.Metrics {
-				sum += max(0, metric(metrics, `informer_store_objects{resource="`+resource+`",tier="plain"}`))
+				for _, tier := range []string{"plain", "packed"} {
+					sum += max(0, metric(metrics, `informer_store_objects{resource="`+resource+`",tier="`+tier+`"}`))
+				}
 				newest = max(newest, metric(metrics, `informer_store_resource_version{resource="`+resource+`"}`))
 			}
 			if sum != float64(held) {
