@@ -49,10 +49,7 @@ func rerunCommand(getenv func(string) string) *cobra.Command {
 			if dryRun {
 				return errors.Join(preview.Print(c.OutOrStdout(), c.ErrOrStderr()), preview.Err)
 			}
-			if preview.Err != nil { // the controller has the last word, and more permissions
-				preview.Warnings = append(preview.Warnings, preview.Err.Error())
-			}
-			if err := preview.Print(c.ErrOrStderr(), c.ErrOrStderr()); err != nil {
+			if err := preview.Announce(c.ErrOrStderr()); err != nil {
 				return err
 			}
 			if key, err = rerun.Create(c.Context(), core.RESTClient(), source, failed); err != nil {

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -58,7 +57,7 @@ func (c *rerunCluster) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case !strings.Contains(key, "/"):
 		for _, name := range c.order {
 			if strings.HasPrefix(name, key+"/") && name > r.URL.Query().Get("continue") && c.objects[name] != nil {
-				_ = json.NewEncoder(w).Encode(map[string]any{"metadata": map[string]string{"continue": name}, "items": []json.RawMessage{c.objects[name]}})
+				_, _ = fmt.Fprintf(w, `{"metadata":{"continue":%q},"items":[%s]}`, name, c.objects[name])
 				return
 			}
 		}

@@ -98,7 +98,7 @@ func (d *decision) withReuse(c crds.Condition) crds.Condition {
 		}
 		c.Message += fmt.Sprintf("; reused from PipelineRun %q: %s", d.Run.Annotations[crds.AnnotationRerunOf], reuse.List(names))
 	}
-	var repeats []string
+	repeats := make([]string, 0, len(d.rerun.Steps))
 	for _, step := range d.rerun.Steps {
 		repeats = append(repeats, fmt.Sprintf("%s (%s)", step.Task, step.Reason))
 	}

@@ -46,7 +46,7 @@ func (p *Preview) checkClaimsExist(ctx context.Context, api rest.Interface, sour
 			request := api.Get().AbsPath("/api/v1").Namespace(source.Namespace).Resource("persistentvolumeclaims").Name(name)
 			claim, err := call.Get[metav1.PartialObjectMetadata](ctx, request, "PersistentVolumeClaim")
 			if err != nil && !apierrors.IsNotFound(err) {
-				p.warn("cannot check whether PVC %q exists: %v", name, err)
+				p.warnf("cannot check whether PVC %q exists: %v", name, err)
 				return true
 			}
 			return err == nil && claim.DeletionTimestamp == nil
@@ -95,7 +95,7 @@ func (r *listedRun) activeSince(t *metav1.Time) bool {
 func (p *Preview) checkLaterRuns(ctx context.Context, api rest.Interface, source *crds.PipelineRun) {
 	runs, err := listRuns(ctx, api, source.Namespace, crds.KindPipelineRun, crds.ResourcePipelineRuns)
 	if err != nil {
-		p.warn("cannot check for later PipelineRuns: %v", err)
+		p.warnf("cannot check for later PipelineRuns: %v", err)
 	}
 	name, uid := reuse.Origin(source)
 	series, since := map[types.UID]bool{source.UID: true, uid: true}, source.Status.StartTime
@@ -108,7 +108,7 @@ func (p *Preview) checkLaterRuns(ctx context.Context, api rest.Interface, source
 			since = r.Status.StartTime
 		}
 		if r.Metadata.Annotations[crds.AnnotationRerunOf] == source.Name && len(r.Status.ChildReferences) > 0 {
-			p.warn("%s is already a rerun of %s, and its work is not reused; rerun %[1]s to reuse it", r.Metadata.Name, source.Name)
+			p.warnf("%s is already a rerun of %s, and its work is not reused; rerun %[1]s to reuse it", r.Metadata.Name, source.Name)
 		}
 	}
 	if !slices.ContainsFunc(source.Spec.Workspaces, func(b crds.WorkspaceBinding) bool { return b.PersistentVolumeClaim != nil }) {
@@ -116,11 +116,11 @@ func (p *Preview) checkLaterRuns(ctx context.Context, api rest.Interface, source
 	}
 	tasks, err := listRuns(ctx, api, source.Namespace, crds.KindTaskRun, crds.ResourceTaskRuns)
 	if err != nil {
-		p.warn("cannot check whether a later TaskRun has used the same PVC: %v", err)
+		p.warnf("cannot check whether a later TaskRun has used the same PVC: %v", err)
 	}
 	users := laterUsers(source, slices.Concat(runs, tasks), series, since)
 	for _, claim := range slices.Sorted(maps.Keys(users)) {
-		p.warn("PVC %q has been used by a later run (%s) and may no longer hold what the reused tasks wrote; omit --failed to run all tasks", claim, reuse.List(users[claim]))
+		p.warnf("PVC %q has been used by a later run (%s) and may no longer hold what the reused tasks wrote; omit --failed to run all tasks", claim, reuse.List(users[claim]))
 	}
 }
 

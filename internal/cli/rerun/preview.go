@@ -70,7 +70,16 @@ func (p *Preview) Print(list, warnings io.Writer) error {
 	return err
 }
 
-func (p *Preview) warn(format string, args ...any) {
+// Announce prints the preview of a rerun that is about to be created. Err is only a warning,
+// because the controller has the last word and more permissions.
+func (p *Preview) Announce(w io.Writer) error {
+	if p.Err != nil {
+		p.warnf("%v", p.Err)
+	}
+	return p.Print(w, w)
+}
+
+func (p *Preview) warnf(format string, args ...any) {
 	p.Warnings = append(p.Warnings, fmt.Sprintf(format, args...))
 }
 
@@ -83,7 +92,7 @@ func (p *Preview) listAll(source *crds.PipelineRun, current *crds.Pipeline) {
 		spec = source.Spec.PipelineSpec
 	}
 	if spec == nil {
-		p.warn("the tasks are not known until the new run starts; all of them run")
+		p.warnf("the tasks are not known until the new run starts; all of them run")
 		return
 	}
 	for _, t := range slices.Concat(spec.Tasks, spec.Finally) {
@@ -101,21 +110,21 @@ func (p *Preview) checkPipeline(ctx context.Context, api rest.Interface, source 
 	if ref.Resolver != "" {
 		var err error
 		if key, err = resolution.Cluster(ref.ResolverRef, crds.KindPipeline, ""); ref.Resolver != resolution.ClusterResolver || err != nil || hasVariables(key.String()) {
-			p.warn("cannot check whether the Pipeline from resolver %q has changed; %s", ref.Resolver, consequence)
+			p.warnf("cannot check whether the Pipeline from resolver %q has changed; %s", ref.Resolver, consequence)
 			return nil
 		}
 	}
 	pipeline, err := call.Get[crds.Pipeline](ctx, tekton(api.Get(), key.Namespace, crds.ResourcePipelines).Name(key.Name), crds.KindPipeline)
 	switch {
 	case apierrors.IsNotFound(err):
-		p.warn("Pipeline %q has been deleted; only a rerun with --failed can do without it", key.Name)
+		p.warnf("Pipeline %q has been deleted; only a rerun with --failed can do without it", key.Name)
 		return nil
 	case err != nil:
-		p.warn("cannot check whether Pipeline %q has changed: %v", key.Name, err)
+		p.warnf("cannot check whether Pipeline %q has changed: %v", key.Name, err)
 		return nil
 	}
 	if source.Status.PipelineSpec != nil && hasChanged(pipeline, source) {
-		p.warn("Pipeline %q has changed since %s ran; %s", key.Name, source.Name, consequence)
+		p.warnf("Pipeline %q has changed since %s ran; %s", key.Name, source.Name, consequence)
 	}
 	return pipeline
 }

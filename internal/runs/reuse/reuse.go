@@ -67,7 +67,7 @@ type task struct {
 
 func (t *task) runs() bool { return t.Action == Run || t.Action == Repeat }
 
-func (t *task) decide(action Action, format string, args ...any) {
+func (t *task) decidef(action Action, format string, args ...any) {
 	t.Step = Step{t.Name, action, fmt.Sprintf(format, args...)}
 }
 
@@ -102,7 +102,7 @@ func Decide(source *crds.PipelineRun, get Getter) (Plan, error) {
 		plan.Steps = append(plan.Steps, t.Step)
 	}
 	for _, t := range tasks[len(g.Order):] {
-		t.decide(Run, "finally tasks always run")
+		t.decidef(Run, "finally tasks always run")
 		if len(t.succeeded)+len(t.gone)+len(t.unfinished)+len(t.nested) > 0 {
 			t.Action = Repeat
 		}
@@ -120,13 +120,13 @@ func (t *task) plan(tasks []*task) []Child {
 		return nil
 	case change != "" && len(t.succeeded) > 0:
 		t.stale = true
-		t.decide(Repeat, "it succeeded, but %s", change)
+		t.decidef(Repeat, "it succeeded, but %s", change)
 		return nil
 	case len(t.failed) == 0 && !t.incomplete():
-		t.decide(Reuse, "it succeeded in PipelineRun %s", t.succeeded[len(t.succeeded)-1].PipelineRun)
+		t.decidef(Reuse, "it succeeded in PipelineRun %s", t.succeeded[len(t.succeeded)-1].PipelineRun)
 		return t.succeeded
 	case change == "" && t.built && len(t.failed) > 0 && !t.cancelled() && t.missingResult() == "":
-		t.decide(Reuse, "its failure was ignored, and a task that follows it succeeded")
+		t.decidef(Reuse, "its failure was ignored, and a task that follows it succeeded")
 		return slices.Concat(t.succeeded, t.failed)
 	}
 	t.stale = change != ""
@@ -158,15 +158,15 @@ func (t *task) planUnstarted(tasks []*task, change string) {
 	waits := slices.ContainsFunc(t.Needs, func(i int) bool { return tasks[i].runs() })
 	switch {
 	case change == "" && t.guarded():
-		t.decide(Skip, "its when expressions were false")
+		t.decidef(Skip, "its when expressions were false")
 	case !waits && t.skipHolds():
-		t.decide(Skip, "it was skipped: %s", t.skipped)
+		t.decidef(Skip, "it was skipped: %s", t.skipped)
 	case len(t.When) > 0:
 		t.stale = change != ""
-		t.decide(Run, "it did not start; its when expressions are evaluated again")
+		t.decidef(Run, "it did not start; its when expressions are evaluated again")
 	default:
 		t.stale = change != ""
-		t.decide(Run, "it did not start")
+		t.decidef(Run, "it did not start")
 	}
 }
 
@@ -198,10 +198,10 @@ func (t *task) planFailed() {
 		reason += fmt.Sprintf("; the %d that succeeded will be reused", len(t.succeeded))
 	}
 	if len(t.nested) > 0 {
-		t.decide(Repeat, "%s, and a nested pipeline runs whole, including %s", reason, List(t.nested))
+		t.decidef(Repeat, "%s, and a nested pipeline runs whole, including %s", reason, List(t.nested))
 		return
 	}
-	t.decide(Run, "%s", reason)
+	t.decidef(Run, "%s", reason)
 }
 
 // missingResult names a task that cannot start because this one failed without a result.

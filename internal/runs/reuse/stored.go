@@ -17,7 +17,7 @@ const (
 	AnnotationRepeated = "millrace.dev/repeated" // Plan.Repeats, if there are any
 )
 
-// AnnotationClaimOf, followed by a workspace, is a status annotation. It names the PVC of
+// AnnotationClaimOf plus a workspace name is a status annotation. It names the PVC of
 // a volumeClaimTemplate if Tekton or another run created that PVC.
 const AnnotationClaimOf = "millrace.dev/pvc."
 
