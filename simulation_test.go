@@ -462,7 +462,7 @@ func playShared(t *testing.T, p simulation.Plan) (r *simulation.Result) {
 		r = simulation.Play(p, simulation.Setting{
 			Program:  program,
 			Grants:   append(grants, grantedToShards(t)...),
-			Replicas: 4, Invariants: simulation.ShardedInvariants(),
+			Replicas: 4, Invariants: simulation.ShardedInvariants(), Stagger: true,
 			RenewDeadline: 30 * time.Second, RetryPeriod: 7 * time.Second,
 		})
 	})

@@ -60,10 +60,14 @@ func (w *World) start(pod string) {
 	w.alive[pod] = p
 	w.notef("%s starts", actor)
 	ctx = klog.NewContext(ctx, textlogger.NewLogger(textlogger.NewConfig(textlogger.Output(w.log()), textlogger.Verbosity(w.workload.verbosity))))
+	var transport http.RoundTripper = newOldConnections(p.transport, w.Plan.Seed, actor)
+	if w.setting.Stagger {
+		ctx, transport = withCallers(ctx), staggered{transport, w.Plan.Seed}
+	}
 	w.processes.Go(func() {
 		err := w.setting.Program(ctx, Machine{
 			PodName:    pod,
-			RestConfig: &rest.Config{Host: "http://apiserver", Transport: newOldConnections(p.transport, w.Plan.Seed, actor)},
+			RestConfig: &rest.Config{Host: "http://apiserver", Transport: transport},
 			Listener:   p.door,
 			Random:     func(use string) rand.Source { return w.Plan.Seed.Source("random", actor, use) },
 			Handling:   func(resource string) { w.handling(ctx, p, resource) },

@@ -45,6 +45,8 @@ type Setting struct {
 	Invariants []Invariant
 	// Replicas are at work. Default: as many as the workload has.
 	Replicas int
+	// Stagger gives an order to the requests that a process sends at one instant. Shards need it to replay.
+	Stagger bool
 }
 
 // World is one simulation while it runs.

@@ -1,0 +1,73 @@
+package simulation
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"time"
+
+	"k8s.io/klog/v2"
+
+	"millrace/internal/testing/simulation/turnstile"
+)
+
+// staggered delays each request by a time that depends on the request and its caller.
+// The server draws latencies and faults from a request's number. Without the delay, the
+// Go scheduler would decide that number in two cases:
+//
+//   - The workers of a new shard range start at one instant and send similar requests.
+//   - A request is cancelled at the instant it is sent, and may or may not arrive.
+type staggered struct {
+	next http.RoundTripper
+	seed turnstile.Seed
+}
+
+// RoundTrip sends the request after its delay, unless it is cancelled first.
+func (s staggered) RoundTrip(req *http.Request) (*http.Response, error) {
+	ctx := req.Context()
+	caller, _ := klog.FromContext(ctx).GetSink().(callerSink)
+	select {
+	case <-time.After(s.seed.Between(time.Nanosecond, 100*time.Microsecond, "stagger", caller.values, req.Method, req.URL.String(), eventBody(req))):
+		return s.next.RoundTrip(req)
+	case <-ctx.Done():
+		if req.Body != nil {
+			_ = req.Body.Close()
+		}
+		return nil, context.Cause(ctx)
+	}
+}
+
+// eventBody returns the body of a request for an Event. Its senders have no key, and two
+// Events that one reconcile records at one instant have the same name.
+func eventBody(req *http.Request) string {
+	if req.GetBody == nil || !strings.Contains(req.URL.Path, "/events") {
+		return ""
+	}
+	body, err := req.GetBody()
+	if err != nil {
+		return ""
+	}
+	defer body.Close()
+	text, _ := io.ReadAll(body) // it is in memory
+	return string(text)
+}
+
+// callerSink remembers a logger's values, which name a worker's controller and key.
+type callerSink struct {
+	klog.LogSink
+
+	values string
+}
+
+// withCallers returns a context whose requests tell staggered who sends them.
+func withCallers(ctx context.Context) context.Context {
+	log := klog.FromContext(ctx)
+	return klog.NewContext(ctx, log.WithSink(callerSink{LogSink: log.GetSink()}))
+}
+
+// WithValues implements klog.LogSink.
+func (s callerSink) WithValues(pairs ...any) klog.LogSink {
+	return callerSink{s.LogSink.WithValues(pairs...), s.values + fmt.Sprintln(pairs...)}
+}
