@@ -10,8 +10,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/internal/runs/concurrency"
 	"millrace/crds/validation"
+	"millrace/internal/runs/concurrency"
 	"millrace/reconcile/resolution"
 	"millrace/reconcile/variables"
 )

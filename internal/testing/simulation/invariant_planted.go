@@ -83,15 +83,7 @@ func littleWork(f *Facts, report report) Check {
 			if again || len(f.Faults) > 0 {
 				return
 			}
-			most := forFinalState*finalStates + each*requests
-			for uid := range f.Runs {
-				most += each * float64(max(1, f.PodsMade[uid]))
-			}
-			for _, run := range f.PipelineRuns {
-				if run.Within != nil || asGroupRun("pipelineruns", run.Last).group != "" { // a run more, of no pod
-					most += each
-				}
-			}
+			most := forFinalState*finalStates + each*(requests+attemptsOf(f))
 			for _, n := range restarts {
 				most += forRestart * float64(n)
 			}
@@ -100,6 +92,19 @@ func littleWork(f *Facts, report report) Check {
 			}
 		},
 	}
+}
+
+// attemptsOf counts the attempts of TaskRuns, and the PipelineRuns that are nested or in a group.
+func attemptsOf(f *Facts) (n float64) {
+	for uid := range f.Runs {
+		n += float64(max(1, f.PodsMade[uid]))
+	}
+	for _, run := range f.PipelineRuns {
+		if run.Within != nil || asGroupRun("pipelineruns", run.Last).group != "" {
+			n++
+		}
+	}
+	return n
 }
 
 // reconciles returns the number of reconciles of all processes.
