@@ -10,7 +10,7 @@ func ofFeatures() []Fault {
 		},
 		{
 			Name: "group-not-listed", Says: "a new leader admits runs from its caches alone", Caught: "I17",
-			In: "internal/runs/concurrency", Plans: staleRestarts("concurrency group", "taskruns", 3),
+			In: "internal/runs/concurrency", Plans: staleRestarts("concurrency group", "pipelineruns", 16),
 			Old: `case !g.synced[group] &&`, New: `case !planted("group-not-listed") && !g.synced[group] &&`,
 		},
 		{
