@@ -14,7 +14,8 @@
 //   - This process has admitted a run whose start is not cached yet. [Groups] counts the
 //     run from its admission.
 //   - An earlier leader started the run. Before the first admission to a group, Groups
-//     lists the group from the API server and waits for the caches to catch up.
+//     lists the group from the API server and waits for the caches to catch up. It does so
+//     again after a holder fails or is deleted, because the holder's pod may not be cached.
 //
 // A group belongs to one namespace, and therefore to one shard.
 package concurrency

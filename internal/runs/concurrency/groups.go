@@ -118,6 +118,7 @@ func enqueueHead(q queue) {
 // queueLocked reads a group from the caches. It decodes only the runs that have changed.
 func (g *Groups) queueLocked(group groupKey) queue {
 	before := g.members[group]
+	defer g.distrustAfterLeavingLocked(group, startedMembers(before))
 	now, q := make(map[types.UID]*member, len(before)), make(queue, 0, len(before))
 	for _, s := range g.sources {
 		for _, cached := range s.index.Glances(group) {

@@ -106,6 +106,28 @@ func (g *Groups) heldLocked(s slot) bool {
 	return m != nil && m.holdsSlot()
 }
 
+func startedMembers(members map[types.UID]*member) (started []*member) {
+	for _, m := range members {
+		if m.started {
+			started = append(started, m)
+		}
+	}
+	return started
+}
+
+// distrustAfterLeavingLocked makes the next admission list the group again if one of these
+// holders has left without succeeding. Its pod may be running and not be cached yet.
+func (g *Groups) distrustAfterLeavingLocked(group groupKey, holders []*member) {
+	for _, m := range holders {
+		if g.heldLocked(slot{group, m.UID}) {
+			continue
+		}
+		if run, ok := m.source.cache.Object(m.key); !ok || run.UID() != m.UID || !m.source.succeeded(run) {
+			delete(g.synced, group)
+		}
+	}
+}
+
 // A formerHolder is a completed or deleted run whose descendants still occupy its slot.
 type formerHolder struct {
 	name  string // with its kind

@@ -146,3 +146,18 @@ func TestNothingIsAdmittedFromAStalePodCache(t *testing.T) {
 		r.admit("a", "a")
 	})
 }
+
+func TestUncachedPodOfADeletedHolderKeepsItsSlot(t *testing.T) {
+	withRig(t, func(r *rig) {
+		r.create("ab", "1", crds.ConcurrencyQueue)
+		r.admit("ab", "a")
+		r.runs["a"].Status.TaskSpec = &crds.TaskSpec{}
+		r.set("a", corev1.ConditionUnknown, "Running")
+		r.admit("b", "")
+		r.listedPods = []*corev1.Pod{{ObjectMeta: metav1.ObjectMeta{Name: "a-pod", ResourceVersion: "99"}}}
+		r.apply(r.cache, r.handler, fifo.Deleted, r.runs["a"])
+		r.admit("b", "")
+		r.listedPods = nil
+		r.admit("b", "b")
+	})
+}

@@ -43,6 +43,11 @@ func (s *source) completed(run *wire.Object) bool {
 	return status == "True" || status == "False"
 }
 
+func (s *source) succeeded(run *wire.Object) bool {
+	status, _ := run.Facet(s.status)
+	return status == "True"
+}
+
 // groupOf returns the group of an unfinished run.
 func (s *source) groupOf(run *wire.Object) (key groupKey, ok bool) {
 	if run == nil {

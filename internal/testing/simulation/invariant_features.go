@@ -67,7 +67,7 @@ func (f *Facts) stepOwner(resource string, o *apiserver.Object) groupRun {
 	runsStep := slices.ContainsFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool {
 		return strings.HasPrefix(s.Name, "step-") && s.State.Running != nil
 	})
-	if !runsStep || stepsEnded(pod) || len(pod.Labels) == 0 || owner == nil || f.Runs[owner.UID] == nil {
+	if !runsStep || stepsEnded(pod) || pod.Labels["tekton.dev/taskRun"] == "" || owner == nil || f.Runs[owner.UID] == nil {
 		return groupRun{}
 	}
 	resource, run := "taskruns", f.Runs[owner.UID].Last

@@ -14,38 +14,65 @@ import (
 
 // oldestStartsFirst is I17b. It compares runs of one kind, because the watches of two kinds
 // are not ordered, and of different seconds, because a restart can lose the finer order.
-// Both the true and the stored creation times must agree, because the server's clock can jump.
 // With a higher limit than 1, runs that are admitted together start in any order.
 func oldestStartsFirst(_ *Facts, report report) Check {
-	type queue struct{ resource, group string }
-	newest := map[queue]groupRun{}  // that has started
-	settled := map[types.UID]bool{} // has started, or lost its place with its labels
-	created := map[types.UID]time.Time{}
-	newer := func(a, b groupRun) bool {
-		return a.GetCreationTimestamp().After(b.GetCreationTimestamp().Time) && created[a.GetUID()].After(created[b.GetUID()])
+	o := startOrder{newest: map[[2]string]start{}, settled: map[types.UID]bool{}, arrived: map[arrival]time.Time{}}
+	return Check{
+		See: func(e apiserver.Exchange) { o.see(e, report) },
+		Told: func(e apiserver.Event) {
+			if e.Type == "BOOKMARK" || e.Object == nil {
+				return
+			}
+			if key := (arrival{e.Watch.Actor, e.Object.GetUID()}); o.arrived[key].IsZero() {
+				o.arrived[key] = time.Now()
+			}
+		},
 	}
-	return Check{See: func(e apiserver.Exchange) {
-		if e.Committed() && e.Before == nil && strings.HasSuffix(e.Resource, "runs") {
-			created[e.After.GetUID()] = e.At
-		}
-		run := asGroupRun(e.Resource, e.After)
-		if !e.Committed() || run.group == "" || settled[run.GetUID()] {
-			return
-		}
-		if e.Before != nil && len(e.Before.GetLabels()) > 0 && len(run.GetLabels()) == 0 {
-			settled[run.GetUID()] = true
-		}
-		if !run.running || cmp.Or(run.GetAnnotations()[crds.AnnotationConcurrencyLimit], "1") != "1" {
-			return
-		}
-		settled[run.GetUID()] = true
-		key := queue{e.Resource, run.group}
-		if last := newest[key]; last.Object != nil && newer(last, run) {
-			report("%s starts after %s, which is newer", e.Key, last.Key())
-		} else {
-			newest[key] = run
-		}
-	}}
+}
+
+type startOrder struct {
+	newest  map[[2]string]start   // the newest started run, by resource and group
+	settled map[types.UID]bool    // has started, or lost its place with its labels
+	arrived map[arrival]time.Time // when a watch first delivered a run intact
+}
+
+type arrival struct {
+	actor string
+	run   types.UID
+}
+
+type start struct {
+	groupRun
+
+	actor string
+}
+
+func (o startOrder) see(e apiserver.Exchange, report report) {
+	run := asGroupRun(e.Resource, e.After)
+	if !e.Committed() || run.group == "" || o.settled[run.GetUID()] {
+		return
+	}
+	if e.Before != nil && len(e.Before.GetLabels()) > 0 && len(run.GetLabels()) == 0 {
+		o.settled[run.GetUID()] = true
+	}
+	if !run.running || cmp.Or(run.GetAnnotations()[crds.AnnotationConcurrencyLimit], "1") != "1" {
+		return
+	}
+	o.settled[run.GetUID()] = true
+	key := [2]string{e.Resource, run.group}
+	if last := o.newest[key]; last.Object != nil && o.overtook(last, run) {
+		report("%s starts after %s, which is newer", e.Key, last.Key())
+	} else {
+		o.newest[key] = start{run, e.Actor}
+	}
+}
+
+// overtook reports whether first is newer than run, as far as its controller could know. The
+// server's clock can jump, and the event for a creation can be corrupt.
+func (o startOrder) overtook(first start, run groupRun) bool {
+	known := o.arrived[arrival{first.actor, run.GetUID()}]
+	return first.GetCreationTimestamp().After(run.GetCreationTimestamp().Time) &&
+		!known.IsZero() && known.Before(o.arrived[arrival{first.actor, first.GetUID()}])
 }
 
 // ownTasksAreNotSuperseded is I17c.
