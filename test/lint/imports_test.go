@@ -118,7 +118,7 @@ var table = map[string][]string{
 	"internal/testing/simulation/kubelet":   {"crds", "internal/testing/simulation/apiserver", "internal/testing/simulation/turnstile"},
 	// Features outside the reconcile path.
 	"internal/runs/cloudevents": {"crds", "crds/conversion", "indexer", "reconcile/call", "wire"},
-	"internal/runs/prune":       {"internal/yamlread", "crds", "fifo", "indexer", "reconcile", "reconcile/call", "wire", "internal/testing/simulation/apiserver"},
+	"internal/runs/prune":       {"internal/runs/reuse", "internal/yamlread", "crds", "fifo", "indexer", "reconcile", "reconcile/call", "wire", "internal/testing/simulation/apiserver"},
 	"internal/cli/lint":         {"crds/fields", "internal/yamlread", "crds", "crds/conversion", "crds/graph", "crds/reference", "crds/validation", "reconcile/variables", "webhook"},
 	"internal/cli/preflight":    {"crds", "crds/validation", "internal/cli/terminal", "internal/config", "internal/manager", "internal/settings", "reconcile/resolution"},
 	// 6: the process around the stages. Package main may import everything.

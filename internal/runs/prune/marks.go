@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/runs/reuse"
 	"millrace/internal/yamlread"
 	"millrace/wire"
 )
@@ -19,9 +20,6 @@ const (
 	nameLabelKey     = "resourceNameLabelKey"
 	historyProcessed = "historyLimitCheckProcessed"
 )
-
-// rerunOrigin is a status annotation that a rerun has once it has read its source.
-const rerunOrigin = "millrace.dev/origin"
 
 // marks are what a run's labels and annotations mean for cleanup.
 type marks struct {
@@ -57,7 +55,7 @@ func readMarks(o *wire.Object) *marks {
 	labels, annotations := run.Metadata.Labels, run.Metadata.Annotations
 	m := marks{nameLabel: annotations[annotationPrefix+nameLabelKey]}
 	m.name = labels[m.nameLabel]
-	if run.Status.Annotations[rerunOrigin] == "" {
+	if run.Status.Annotations[reuse.AnnotationOrigin] == "" { // a rerun has it once it has read its source
 		m.unreadSource = annotations[crds.AnnotationRerunOf]
 	}
 	parse := func(s setting, least int64) *int32 {
