@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/name"
 	"k8s.io/apimachinery/pkg/util/validation"
 
-	"millrace/internal/resolver/egress"
+	"millrace/internal/egress"
 	"millrace/internal/tracing"
 	"millrace/reconcile/taskrun"
 )

@@ -21,8 +21,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"millrace/crds"
-	"millrace/internal/resolver/egress"
-	"millrace/internal/resolver/registry"
+	"millrace/internal/egress"
+	"millrace/internal/registry"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 
 	"k8s.io/klog/v2"
 
-	"millrace/internal/resolver/egress"
+	"millrace/internal/egress"
 )
 
 // download runs a job and returns its document. c is nil unless the job reads a git repository.

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"millrace/crds"
-	"millrace/internal/resolver/egress"
+	"millrace/internal/egress"
 	"millrace/internal/resolver/git"
 )
 

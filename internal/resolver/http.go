@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"millrace/crds"
-	"millrace/internal/resolver/egress"
+	"millrace/internal/egress"
 )
 
 const maxHTTPBytes = 1 << 20

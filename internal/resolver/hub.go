@@ -11,7 +11,7 @@ import (
 
 	"github.com/hashicorp/go-version"
 
-	"millrace/internal/resolver/egress"
+	"millrace/internal/egress"
 	"millrace/internal/yamlread"
 )
 

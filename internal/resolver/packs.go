@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
-	"millrace/internal/resolver/egress"
+	"millrace/internal/egress"
 	"millrace/internal/resolver/git"
 )
 

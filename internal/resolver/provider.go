@@ -9,7 +9,7 @@ import (
 	"net/url"
 	"strings"
 
-	"millrace/internal/resolver/egress"
+	"millrace/internal/egress"
 )
 
 // A provider is one repository in the REST API of a git host.

@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"millrace/crds"
-	"millrace/internal/resolver/egress"
+	"millrace/internal/egress"
 	"millrace/reconcile/resolution"
 )
 

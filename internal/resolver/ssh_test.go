@@ -25,7 +25,7 @@ import (
 	"golang.org/x/crypto/ssh/knownhosts"
 	corev1 "k8s.io/api/core/v1"
 
-	"millrace/internal/resolver/egress"
+	"millrace/internal/egress"
 )
 
 func must[T any](value T, err error) T {

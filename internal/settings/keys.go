@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"millrace/internal/config/option"
-	"millrace/internal/runs/coschedule"
 	"millrace/internal/trust"
+	"millrace/reconcile/coschedule"
 	"millrace/reconcile/taskrun"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/defaulting"
-	"millrace/internal/runs/concurrency"
+	"millrace/reconcile/concurrency"
 	"millrace/reconcile/variables"
 )
 

@@ -10,8 +10,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/internal/runs/coschedule"
 	"millrace/reconcile/call"
+	"millrace/reconcile/coschedule"
 )
 
 // claimProtection keeps a deleted PVC for as long as a pod refers to it, even a completed one.

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"millrace/crds"
-	"millrace/internal/runs/concurrency"
 	"millrace/reconcile/call"
+	"millrace/reconcile/concurrency"
 	"millrace/reconcile/variables"
 )
 

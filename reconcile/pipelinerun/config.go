@@ -6,7 +6,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/defaulting"
-	"millrace/internal/runs/coschedule"
+	"millrace/reconcile/coschedule"
 	"millrace/reconcile/resolution"
 )
 

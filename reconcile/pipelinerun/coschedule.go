@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/internal/runs/coschedule"
+	"millrace/reconcile/coschedule"
 	"millrace/reconcile/variables"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"millrace/crds"
-	"millrace/internal/runs/concurrency"
+	"millrace/reconcile/concurrency"
 )
 
 // What is said of a run is said in Tekton's words where Tekton says it: people search

@@ -9,9 +9,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"millrace/crds"
-	"millrace/internal/runs/coschedule"
 	"millrace/internal/runs/reuse"
 	"millrace/reconcile"
+	"millrace/reconcile/coschedule"
 	"millrace/reconcile/resolution"
 )
 

@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
-	"millrace/internal/runs/coschedule"
+	"millrace/reconcile/coschedule"
 )
 
 // An objectCluster is a cluster that also stores PVCs and StatefulSets.

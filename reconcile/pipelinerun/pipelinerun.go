@@ -10,9 +10,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/runs/concurrency"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
+	"millrace/reconcile/concurrency"
 	"millrace/reconcile/internal/shell"
 	"millrace/reconcile/resolution"
 )

@@ -12,8 +12,8 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/reference"
-	"millrace/internal/runs/concurrency"
 	"millrace/reconcile"
+	"millrace/reconcile/concurrency"
 	"millrace/reconcile/resolution"
 	"millrace/reconcile/variables"
 )

@@ -15,10 +15,10 @@ import (
 	"millrace/crds"
 	"millrace/crds/defaulting"
 	"millrace/crds/validation"
-	"millrace/internal/runs/coschedule"
 	"millrace/internal/runs/reuse"
 	"millrace/internal/runs/runcopy"
 	"millrace/reconcile/call"
+	"millrace/reconcile/coschedule"
 	"millrace/reconcile/resolution"
 	"millrace/reconcile/variables"
 )

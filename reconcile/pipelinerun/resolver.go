@@ -11,8 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/runs/concurrency"
 	"millrace/reconcile/call"
+	"millrace/reconcile/concurrency"
 	"millrace/reconcile/resolution"
 )
 

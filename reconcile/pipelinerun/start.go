@@ -8,8 +8,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/runs/coschedule"
 	"millrace/reconcile/call"
+	"millrace/reconcile/coschedule"
 	"millrace/reconcile/frozen"
 	"millrace/reconcile/resolution"
 )

@@ -9,8 +9,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/internal/runs/coschedule"
 	"millrace/reconcile/call"
+	"millrace/reconcile/coschedule"
 )
 
 // observeTakeover recognizes a running PipelineRun that Tekton started, and finds its

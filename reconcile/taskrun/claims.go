@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/runs/coschedule"
+	"millrace/reconcile/coschedule"
 )
 
 // A workspace that is bound to a template gets a PersistentVolumeClaim of its own,

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"millrace/internal/runs/coschedule"
+	"millrace/reconcile/coschedule"
 )
 
 func TestRetryMountsTheClaimThatTektonCreated(t *testing.T) {

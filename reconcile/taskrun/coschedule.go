@@ -8,8 +8,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"millrace/internal/runs/coschedule"
 	"millrace/reconcile"
+	"millrace/reconcile/coschedule"
 )
 
 // coschedule places the pod as the parent run asked. A user's copy of a child has no

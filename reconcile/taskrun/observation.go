@@ -6,7 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/internal/runs/concurrency"
+	"millrace/reconcile/concurrency"
 	"millrace/reconcile/resolution"
 )
 

@@ -9,7 +9,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 
-	"millrace/internal/resolver/registry"
+	"millrace/internal/registry"
 )
 
 // pullSecrets are what the node would pull the run's images with: those of the pod

@@ -6,7 +6,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
-	"millrace/internal/runs/coschedule"
+	"millrace/reconcile/coschedule"
 )
 
 func TestChildOfAnEarlierReleaseMayBindSeveralPVCs(t *testing.T) {

@@ -15,8 +15,8 @@ import (
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 	corev1 "k8s.io/api/core/v1"
 
-	"millrace/internal/resolver/egress"
-	"millrace/internal/resolver/registry"
+	"millrace/internal/egress"
+	"millrace/internal/registry"
 )
 
 // How many images are remembered; each is a few hundred bytes.

@@ -11,7 +11,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/validation"
-	"millrace/internal/runs/concurrency"
+	"millrace/reconcile/concurrency"
 	"millrace/reconcile/resolution"
 	"millrace/reconcile/variables"
 )

@@ -11,9 +11,9 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/defaulting"
-	"millrace/internal/runs/concurrency"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
+	"millrace/reconcile/concurrency"
 	"millrace/reconcile/frozen"
 	"millrace/reconcile/internal/shell"
 	"millrace/reconcile/resolution"

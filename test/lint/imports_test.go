@@ -53,20 +53,20 @@ var table = map[string][]string{
 	"reconcile/variables":      {"internal/testing/intime", "crds/defaulting", "crds/expression", "crds/reference", "crds"},
 	"reconcile/internal/shell": {"reconcile", "reconcile/call", "crds"},
 	// The built-in resolvers.
-	"internal/resolver/egress":   {},
-	"internal/resolver/git":      {"internal/resolver/egress"},
-	"internal/resolver/registry": {"internal/resolver/egress"},
-	"internal/resolver":          {"internal/resolver/egress", "internal/resolver/git", "internal/resolver/registry", "internal/testing/remotes", "internal/yamlread", "reconcile/resolution", "crds"},
-	"internal/testing/remotes":   {},
+	"internal/egress":          {},
+	"internal/resolver/git":    {"internal/egress"},
+	"internal/registry":        {"internal/egress"},
+	"internal/resolver":        {"internal/egress", "internal/resolver/git", "internal/registry", "internal/testing/remotes", "internal/yamlread", "reconcile/resolution", "crds"},
+	"internal/testing/remotes": {},
 	// Optional features of runs.
-	"internal/runs/coschedule":  {"reconcile/call", "indexer", "wire", "crds/defaulting", "crds"},
-	"internal/runs/concurrency": {"reconcile", "reconcile/call", "reconcile/variables", "crds/validation", "crds", "indexer", "fifo", "wire"},
-	"internal/runs/runcopy":     {"internal/runs/concurrency"},
-	"internal/runs/reuse":       {"reconcile/variables", "crds/graph", "crds/reference", "crds"},
-	"internal/cli/rerun":        {"internal/runs/reuse", "internal/runs/coschedule", "reconcile/pipelinerun", "reconcile/resolution", "reconcile/variables", "crds/defaulting", "internal/cli/terminal", "internal/runs/runcopy", "reconcile/call", "crds"},
+	"reconcile/coschedule":  {"reconcile/call", "indexer", "wire", "crds/defaulting", "crds"},
+	"reconcile/concurrency": {"reconcile", "reconcile/call", "reconcile/variables", "crds/validation", "crds", "indexer", "fifo", "wire"},
+	"internal/runs/runcopy": {"reconcile/concurrency"},
+	"internal/runs/reuse":   {"reconcile/variables", "crds/graph", "crds/reference", "crds"},
+	"internal/cli/rerun":    {"internal/runs/reuse", "reconcile/coschedule", "reconcile/pipelinerun", "reconcile/resolution", "reconcile/variables", "crds/defaulting", "internal/cli/terminal", "internal/runs/runcopy", "reconcile/call", "crds"},
 	// 5
-	"reconcile/taskrun":     {"internal/runs/concurrency", "internal/runs/coschedule", "internal/resolver/egress", "internal/resolver/registry", "reconcile/internal/shell", "internal/testing/intime", "internal/testing/verdicts", "reconcile", "crds/conversion", "reconcile/call", "reconcile/frozen", "reconcile/resolution", "reconcile/variables", "crds/expression", "workqueue", "indexer", "fifo", "wire", "crds/validation", "crds/defaulting", "crds/graph", "crds/reference", "crds"},
-	"reconcile/pipelinerun": {"internal/runs/reuse", "internal/runs/runcopy", "internal/runs/concurrency", "internal/runs/coschedule", "reconcile/internal/shell", "internal/testing/verdicts", "reconcile", "crds/conversion", "reconcile/call", "reconcile/frozen", "reconcile/resolution", "reconcile/variables", "crds/expression", "workqueue", "indexer", "fifo", "wire", "crds/validation", "crds/defaulting", "crds/graph", "crds/reference", "crds"},
+	"reconcile/taskrun":     {"reconcile/concurrency", "reconcile/coschedule", "internal/egress", "internal/registry", "reconcile/internal/shell", "internal/testing/intime", "internal/testing/verdicts", "reconcile", "crds/conversion", "reconcile/call", "reconcile/frozen", "reconcile/resolution", "reconcile/variables", "crds/expression", "workqueue", "indexer", "fifo", "wire", "crds/validation", "crds/defaulting", "crds/graph", "crds/reference", "crds"},
+	"reconcile/pipelinerun": {"internal/runs/reuse", "internal/runs/runcopy", "reconcile/concurrency", "reconcile/coschedule", "reconcile/internal/shell", "internal/testing/verdicts", "reconcile", "crds/conversion", "reconcile/call", "reconcile/frozen", "reconcile/resolution", "reconcile/variables", "crds/expression", "workqueue", "indexer", "fifo", "wire", "crds/validation", "crds/defaulting", "crds/graph", "crds/reference", "crds"},
 	// The webhook's rules are pure, and so is the plan for its certificate.
 	"webhook":             {"webhook/certificate", "reconcile/variables", "crds/conversion", "crds/defaulting", "crds/fields", "crds/validation", "crds"}, // certificate, in a test
 	"webhook/certificate": {},
@@ -101,7 +101,7 @@ var table = map[string][]string{
 	"test/scale":                  {"internal/testing/audit"},
 	"internal/dryrun":             {"reconcile/resolution", "reconcile/call", "crds"},
 	"internal/trust":              {"reconcile/resolution", "crds/defaulting", "crds"},
-	"internal/settings":           {"internal/yamlread", "internal/runs/coschedule", "internal/trust", "internal/config/option", "reconcile/taskrun", "reconcile/pipelinerun", "crds", "transform"},
+	"internal/settings":           {"internal/yamlread", "reconcile/coschedule", "internal/trust", "internal/config/option", "reconcile/taskrun", "reconcile/pipelinerun", "crds", "transform"},
 	"internal/cli/terminal":       {},
 	"internal/tracing":            {"internal/hook", "internal/testing/tracetest", "indexer", "reflector", "fifo", "handler", "wire", "workqueue", "reconcile", "reconcile/taskrun", "reconcile/pipelinerun", "crds"}, // tracetest, fifo, handler: in tests
 	"internal/cli/why":            {"internal/guard", "internal/cli/terminal", "internal/inspect", "shard", "workqueue"},
@@ -123,12 +123,12 @@ var table = map[string][]string{
 	"internal/cli/preflight":    {"crds", "crds/validation", "internal/cli/terminal", "internal/config", "internal/manager", "internal/settings", "reconcile/resolution"},
 	// 6: the process around the stages. Package main may import everything.
 	"internal/testing/race": {},
-	"internal/config":       {"internal/testing/released", "internal/yamlread", "internal/resolver/egress", "internal/config/option", "internal/settings", "internal/tracing", "reconcile/taskrun", "shard"},
+	"internal/config":       {"internal/testing/released", "internal/yamlread", "internal/egress", "internal/config/option", "internal/settings", "internal/tracing", "reconcile/taskrun", "shard"},
 	"internal/runs":         {"crds", "reconcile/pipelinerun", "fifo", "handler", "indexer", "wire", "workqueue"},
 	"internal/leader":       {"internal/config", "internal/testing/race", "reconcile", "shard"},
 
 	"internal/manager/events": {"reconcile/call"},
-	"internal/manager": {"internal/dryrun", "internal/runs/cloudevents", "internal/runs/prune", "internal/manager/events", "reconcile/call", "internal/resolver", "internal/resolver/egress", "reconcile/resolution", "internal/config", "internal/guard", "internal/inspect", "internal/leader", "internal/metrics", "internal/runs", "internal/settings", "internal/tracing",
+	"internal/manager": {"internal/dryrun", "internal/runs/cloudevents", "internal/runs/prune", "internal/manager/events", "reconcile/call", "internal/resolver", "internal/egress", "reconcile/resolution", "internal/config", "internal/guard", "internal/inspect", "internal/leader", "internal/metrics", "internal/runs", "internal/settings", "internal/tracing",
 		"crds", "crds/defaulting", "crds/validation", "fifo", "handler", "indexer", "reconcile", "reconcile/pipelinerun", "reconcile/taskrun", "reflector", "shard", "transform", "webhook", "webhook/certificate", "wire", "workqueue"},
 	"internal/cli": {"internal/testing/released", "internal/cli/rerun", "internal/cli/lint", "internal/cli/preflight", "internal/runs/prune", "internal/cli/complete", "internal/cli/logs", "internal/cli/man", "internal/cli/why", "internal/config", "internal/config/option", "internal/leader", "internal/manager", "internal/settings",
 		"internal/inspect", "internal/runs", "internal/testing/simulation/apiserver", "crds", "fifo", "handler", "indexer", "reconcile", "reflector", "wire", "workqueue"}, // this line: in tests

@@ -15,9 +15,9 @@ import (
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
-	"millrace/internal/runs/coschedule"
 	"millrace/internal/runs/reuse"
 	"millrace/reconcile/call"
+	"millrace/reconcile/coschedule"
 	"millrace/reconcile/variables"
 )
 

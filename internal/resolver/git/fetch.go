@@ -21,7 +21,7 @@ import (
 
 	"github.com/go-git/go-git/v5/plumbing"
 
-	"millrace/internal/resolver/egress"
+	"millrace/internal/egress"
 )
 
 // A Remote is a repository together with the credentials for it.

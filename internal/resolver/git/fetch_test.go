@@ -13,7 +13,7 @@ import (
 
 	"github.com/go-git/go-git/v5/plumbing"
 
-	"millrace/internal/resolver/egress"
+	"millrace/internal/egress"
 )
 
 func band(pack []byte) string { return fmt.Sprintf("%04x\x01%s0000", len(pack)+5, pack) }

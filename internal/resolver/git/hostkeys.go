@@ -11,7 +11,7 @@ import (
 	"golang.org/x/crypto/ssh"
 	"golang.org/x/crypto/ssh/knownhosts"
 
-	"millrace/internal/resolver/egress"
+	"millrace/internal/egress"
 )
 
 // hostKeyCheck returns a callback that accepts only the keys that knownHosts lists for

@@ -7,7 +7,7 @@ import (
 	"net/url"
 	"strings"
 
-	"millrace/internal/resolver/egress"
+	"millrace/internal/egress"
 )
 
 // userAgent starts with "git/" because some hosts route by that prefix.

@@ -11,7 +11,7 @@ import (
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/format/packfile"
 
-	"millrace/internal/resolver/egress"
+	"millrace/internal/egress"
 )
 
 const (

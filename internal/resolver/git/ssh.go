@@ -14,7 +14,7 @@ import (
 
 	"golang.org/x/crypto/ssh"
 
-	"millrace/internal/resolver/egress"
+	"millrace/internal/egress"
 )
 
 // SSH is a repository that is served over SSH.

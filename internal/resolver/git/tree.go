@@ -10,7 +10,7 @@ import (
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/filemode"
 
-	"millrace/internal/resolver/egress"
+	"millrace/internal/egress"
 )
 
 // Limits on nested tags and on symbolic links.

@@ -7,7 +7,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"millrace/internal/runs/concurrency"
+	"millrace/reconcile/concurrency"
 )
 
 // LabelDashboardRerunOf names the run that the Tekton Dashboard copied.

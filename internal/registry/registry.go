@@ -16,7 +16,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/remote/transport"
 	"k8s.io/klog/v2"
 
-	"millrace/internal/resolver/egress"
+	"millrace/internal/egress"
 )
 
 // maxResponseBytes limits manifests, image configurations and compressed bundle layers.
