@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/klog/v2"
 
 	"millrace/crds"
 	"millrace/reconcile"
@@ -101,7 +102,6 @@ type Reconciler struct {
 	config  Config
 	parts   Parts
 	runs    shell.Runs[crds.PipelineRun, *crds.PipelineRun]
-	loop    shell.Loop[observation, Plan, Action]
 	memory  memory
 	settled reconcile.Settled
 
@@ -118,11 +118,6 @@ func New(config Config, parts Parts) *Reconciler {
 	}
 	if parts.Client != nil { // a Reconciler that only receives events needs none
 		r.runs.Get, r.runs.Patch = parts.Client.GetPipelineRun, parts.Client.PatchPipelineRun
-	}
-	r.loop = shell.Loop[observation, Plan, Action]{
-		Tracker: tracker, MaxPlans: maxPlans, Settled: r.isSettled, Observe: r.observe, Plan: r.nextPlan,
-		Do: r.do, Lookup: r.answer, Verb: verb, Finish: r.finish,
-		Planned: parts.Trace.Planned, Noop: parts.Trace.Noop,
 	}
 	return r
 }
@@ -149,8 +144,45 @@ const maxPlans = 10
 //
 // An error is trouble with the API server or the network, and asks for the key to
 // be tried again; a run that is wrong is no error but a condition of that run.
-func (r *Reconciler) Reconcile(ctx context.Context, key types.NamespacedName) (reconcile.Result, error) {
-	return r.loop.Reconcile(ctx, key)
+func (r *Reconciler) Reconcile(ctx context.Context, key types.NamespacedName) (result reconcile.Result, err error) {
+	uid, version, _ := r.parts.Caches.Known(key)
+	if r.isSettled(key, uid, version) {
+		return result, nil
+	}
+	if wait := r.runs.DeferIfDeleted(key, uid); wait > 0 {
+		return reconcile.Result{RequeueAfter: wait}, nil
+	}
+	o, err := r.observe(ctx, key)
+	if o == nil || err != nil {
+		return r.runs.NotObserved(key, uid), err
+	}
+	defer func() { r.finish(key, o, result) }()
+	for range maxPlans {
+		p := r.plan(ctx, key, o)
+		if replan, result, err := r.act(ctx, key, o, p); !replan || err != nil {
+			return result, err
+		}
+	}
+	return reconcile.Result{Requeue: true}, nil
+}
+
+// act performs a plan's actions in order, then its lookups, and stops at the first failure.
+// It returns replan if a response changed the observation.
+func (r *Reconciler) act(ctx context.Context, key types.NamespacedName, o *observation, p Plan) (replan bool, result reconcile.Result, err error) {
+	uid := o.Run.UID
+	for _, action := range p.Actions {
+		if replan, err = r.do(ctx, key, o, action); err != nil {
+			result, err = r.runs.WriteFailed(key, uid, verb(action), err)
+			return false, result, err
+		}
+		if replan {
+			return true, result, nil
+		}
+	}
+	if p.asks() {
+		return r.answer(ctx, key, o, p)
+	}
+	return false, reconcile.Result{RequeueAfter: p.Requeue}, nil
 }
 
 func (r *Reconciler) finish(key types.NamespacedName, o *observation, result reconcile.Result) {
@@ -162,13 +194,21 @@ func (r *Reconciler) isSettled(key types.NamespacedName, uid types.UID, resource
 	return r.settled.Is(key, resourceVersion) && !r.HasUnended(uid)
 }
 
-func (r *Reconciler) nextPlan(key types.NamespacedName, o *observation) (Plan, shell.Outline[Action]) {
+// plan calls the pure planner and reports the plan to the log and the trace hooks.
+func (r *Reconciler) plan(ctx context.Context, key types.NamespacedName, o *observation) Plan {
 	o.draw()
 	p := plan(*o, time.Now(), o.config)
 	if o.settles(p) {
 		r.settled.Add(key, o.Run.ResourceVersion)
 	}
-	return p, shell.Outline[Action]{Run: o.Run.UID, Actions: p.Actions, NeedsLookup: p.asks(), Requeue: p.Requeue}
+	klog.FromContext(ctx).V(4).Info("Planned", "plan", p)
+	if r.parts.Trace.Planned != nil {
+		r.parts.Trace.Planned(key, p)
+	}
+	if len(p.Actions) == 0 && !p.asks() && r.parts.Trace.Noop != nil {
+		r.parts.Trace.Noop(key)
+	}
+	return p
 }
 
 // draw takes the pipeline of a run that has begun apart, once for all of its plans, and

@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/klog/v2"
 
 	"millrace/crds"
 	"millrace/crds/defaulting"
@@ -270,7 +271,6 @@ type Reconciler struct {
 	config   Config
 	parts    Parts
 	runs     shell.Runs[crds.TaskRun, *crds.TaskRun]
-	loop     shell.Loop[observation, Plan, Action]
 	memory   memory
 	injector injector
 }
@@ -285,11 +285,6 @@ func New(config Config, parts Parts) *Reconciler {
 	}
 	if parts.Client != nil { // a Reconciler that only receives events needs none
 		r.runs.Get, r.runs.Patch = parts.Client.GetTaskRun, parts.Client.PatchTaskRun
-	}
-	r.loop = shell.Loop[observation, Plan, Action]{
-		Tracker: tracker, MaxPlans: maxPlans, Settled: r.isSettled, Observe: r.observeAndRecall, Plan: r.nextPlan,
-		Do: r.do, Lookup: r.answer, Verb: verb, Finish: r.memory.noteRefusal,
-		Planned: parts.Trace.Planned, Noop: parts.Trace.Noop,
 	}
 	return r
 }
@@ -317,14 +312,59 @@ const maxPlans = 6
 //
 // An error is trouble with the API server or the network, and asks for the key to
 // be tried again; a run that is wrong is no error but a condition of that run.
-func (r *Reconciler) Reconcile(ctx context.Context, key types.NamespacedName) (reconcile.Result, error) {
-	return r.loop.Reconcile(ctx, key)
+func (r *Reconciler) Reconcile(ctx context.Context, key types.NamespacedName) (result reconcile.Result, err error) {
+	uid, version, _ := r.parts.Caches.Known(key)
+	if r.isSettled(key, uid, version) {
+		return result, nil
+	}
+	if wait := r.runs.DeferIfDeleted(key, uid); wait > 0 {
+		return reconcile.Result{RequeueAfter: wait}, nil
+	}
+	o, err := r.observeAndRecall(ctx, key)
+	if o == nil || err != nil {
+		return r.runs.NotObserved(key, uid), err
+	}
+	defer func() { r.memory.noteRefusal(key, o, result) }()
+	for range maxPlans {
+		p := r.plan(ctx, key, o)
+		if replan, result, err := r.act(ctx, key, o, p); !replan || err != nil {
+			return result, err
+		}
+	}
+	return reconcile.Result{Requeue: true}, nil
 }
 
-func (r *Reconciler) nextPlan(key types.NamespacedName, o *observation) (Plan, shell.Outline[Action]) {
+// act performs a plan's actions in order, then its lookups, and stops at the first failure.
+// It returns replan if a response changed the observation.
+func (r *Reconciler) act(ctx context.Context, key types.NamespacedName, o *observation, p Plan) (replan bool, result reconcile.Result, err error) {
+	uid := o.Run.UID
+	for _, action := range p.Actions {
+		if replan, err = r.do(ctx, key, o, action); err != nil {
+			result, err = r.runs.WriteFailed(key, uid, verb(action), err)
+			return false, result, err
+		}
+		if replan {
+			return true, result, nil
+		}
+	}
+	if p.asks() {
+		return r.answer(ctx, key, o, p)
+	}
+	return false, reconcile.Result{RequeueAfter: p.Requeue}, nil
+}
+
+// plan calls the pure planner and reports the plan to the log and the trace hooks.
+func (r *Reconciler) plan(ctx context.Context, key types.NamespacedName, o *observation) Plan {
 	p := plan(*o, time.Now(), o.config)
 	if o.settles(p) {
 		r.memory.settle(key, o)
 	}
-	return p, shell.Outline[Action]{Run: o.Run.UID, Actions: p.Actions, NeedsLookup: p.asks(), Requeue: p.Requeue}
+	klog.FromContext(ctx).V(4).Info("Planned", "plan", p)
+	if r.parts.Trace.Planned != nil {
+		r.parts.Trace.Planned(key, p)
+	}
+	if len(p.Actions) == 0 && !p.asks() && r.parts.Trace.Noop != nil {
+		r.parts.Trace.Noop(key)
+	}
+	return p
 }

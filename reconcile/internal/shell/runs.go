@@ -15,18 +15,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/reconcile"
 	"millrace/reconcile/call"
 )
-
-// A Tracker knows when the cache of runs is behind the API server.
-type Tracker struct {
-	Gate  call.Gate
-	Cache reconcile.Cache
-	Known func(types.NamespacedName) (uid types.UID, resourceVersion string, ok bool)
-
-	absent call.Absent
-}
 
 // Run is *crds.TaskRun or *crds.PipelineRun.
 type Run[T any] interface {

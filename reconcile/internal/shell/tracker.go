@@ -1,0 +1,43 @@
+// Package shell holds the API reads and writes that the TaskRun and PipelineRun reconcilers
+// share. [Runs] reads and patches the run itself, and [Tracker] handles a stale cache.
+package shell
+
+import (
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/reconcile"
+	"millrace/reconcile/call"
+)
+
+// A Tracker knows when the cache of runs is behind the API server.
+type Tracker struct {
+	Gate  call.Gate
+	Cache reconcile.Cache
+	Known func(types.NamespacedName) (uid types.UID, resourceVersion string, ok bool)
+
+	absent call.Absent
+}
+
+// DeferIfDeleted returns how long to skip a run that is still cached although the API server
+// reported it as deleted. After that time, it makes the reconcile bypass the cache.
+func (t *Tracker) DeferIfDeleted(key types.NamespacedName, uid types.UID) time.Duration {
+	wait, recheck := t.absent.Look(key, uid, time.Now())
+	if recheck {
+		t.Gate.Doubt(key)
+	}
+	return wait
+}
+
+// NotObserved returns the result of a reconcile that could not read its run. A run that is
+// deleted but still cached is checked again later.
+func (t *Tracker) NotObserved(key types.NamespacedName, uid types.UID) reconcile.Result {
+	wait, _ := t.absent.Look(key, uid, time.Now())
+	return reconcile.Result{RequeueAfter: wait}
+}
+
+// WriteFailed returns the result of a reconcile whose write failed. verb names the write.
+func (t *Tracker) WriteFailed(key types.NamespacedName, uid types.UID, verb string, err error) (reconcile.Result, error) {
+	return call.Stopped(t.Gate, &t.absent, key, uid, verb, err)
+}
