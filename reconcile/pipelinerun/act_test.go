@@ -20,6 +20,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/testing/fakeapi"
 	"millrace/reconcile"
 )
 
@@ -68,7 +69,7 @@ func (c *cluster) Event(_ runtime.Object, eventType, reason, message string) {
 func (c *cluster) settle(crash func()) {
 	c.t.Helper()
 	for range 50 {
-		before := len(c.calls)
+		before := len(c.Calls)
 		result, err := c.rec.Reconcile(context.Background(), types.NamespacedName{Namespace: "default", Name: "run"})
 		c.thaw() // the caches catch up in time
 		if err != nil {
@@ -80,7 +81,7 @@ func (c *cluster) settle(crash func()) {
 			}
 			continue
 		}
-		if len(c.calls) == before && !result.Requeue {
+		if len(c.Calls) == before && !result.Requeue {
 			return
 		}
 	}
@@ -90,14 +91,14 @@ func (c *cluster) settle(crash func()) {
 func (c *cluster) run() *crds.PipelineRun {
 	c.t.Helper()
 	run := &crds.PipelineRun{}
-	check(json.Unmarshal(c.objects[crds.ResourcePipelineRuns]["run"], run))
+	check(json.Unmarshal(c.Objects[crds.ResourcePipelineRuns]["run"], run))
 	return run
 }
 
 func (c *cluster) taskRun(name string) *crds.TaskRun {
 	c.t.Helper()
 	run := &crds.TaskRun{}
-	raw := c.objects[crds.ResourceTaskRuns][name]
+	raw := c.Objects[crds.ResourceTaskRuns][name]
 	if raw == nil {
 		c.t.Fatalf("there is no TaskRun %s", name)
 	}
@@ -149,8 +150,8 @@ func TestCallsOfARunOfOneTask(t *testing.T) {
 		time.Sleep(time.Second)
 		c.settle(nil)
 		want := []string{"patch pipelinerun", "patch pipelinerun/status", "create taskrun run-a", "patch pipelinerun/status", "patch pipelinerun/status"}
-		if !slices.Equal(c.calls, want) {
-			t.Errorf("calls:\n%s", strings.Join(c.calls, "\n"))
+		if !slices.Equal(c.Calls, want) {
+			t.Errorf("calls:\n%s", strings.Join(c.Calls, "\n"))
 		}
 		if run := c.run(); !run.IsSuccessful() {
 			t.Errorf("the run ends with %+v", run.Succeeded())
@@ -184,15 +185,15 @@ func TestEventsTellOfEachCondition(t *testing.T) {
 // run ends as it would have, and no task has two runs: names follow from the run, and
 // what the server has already is adopted by the UID of its owner.
 func TestAnyCallMayFailAndNoTaskRunsTwice(t *testing.T) {
-	faults := map[string]fault{"lost request": lostRequest, "lost reply": lostReply, "conflict": conflict, "overload": overloaded, "forbidden": forbidden}
+	faults := map[string]fakeapi.Fault{"lost request": fakeapi.LostRequest, "lost reply": fakeapi.LostReply, "conflict": fakeapi.Conflicted, "overload": fakeapi.Overloaded, "forbidden": fakeapi.Forbidden}
 	for name, f := range faults {
 		for _, crash := range []bool{false, true} {
 			for n := range 12 {
 				t.Run(fmt.Sprintf("%s of call %d, crash %v", name, n, crash), func(t *testing.T) {
 					synctest.Test(t, func(t *testing.T) {
 						c := newCluster(t, twoTasks)
-						c.faults[n] = f
-						c.onFault = func() { c.frozen = true }
+						c.Faults[n] = f
+						c.OnFault = func() { c.frozen = true }
 						again := func() {
 							if crash {
 								c.restart()
@@ -209,8 +210,8 @@ func TestAnyCallMayFailAndNoTaskRunsTwice(t *testing.T) {
 						if run := c.run(); !run.IsSuccessful() || len(run.Status.ChildReferences) != 2 {
 							t.Errorf("the run ends with %+v and %+v", run.Succeeded(), run.Status.ChildReferences)
 						}
-						if len(c.objects[crds.ResourceTaskRuns]) != 2 || c.taskRun("run-a").UID != first {
-							t.Errorf("there are other TaskRuns than two: %d", len(c.objects[crds.ResourceTaskRuns]))
+						if len(c.Objects[crds.ResourceTaskRuns]) != 2 || c.taskRun("run-a").UID != first {
+							t.Errorf("there are other TaskRuns than two: %d", len(c.Objects[crds.ResourceTaskRuns]))
 						}
 						if got := second.Spec.Params[0].Value.StringVal; got != "x" {
 							t.Errorf("the second task was given %q", got)
@@ -231,12 +232,12 @@ func TestAStaleCacheMakesNoSecondChild(t *testing.T) {
 		made := c.taskRun("run-a").UID
 		// Somebody restores the run's status to what it was before the child.
 		c.patch(crds.ResourcePipelineRuns, "run", `{"status":{"childReferences":null}}`)
-		raw := c.objects[crds.ResourceTaskRuns]["run-a"]
-		c.remove(crds.ResourceTaskRuns, "run-a")
+		raw := c.Objects[crds.ResourceTaskRuns]["run-a"]
+		c.Remove(crds.ResourceTaskRuns, "run-a")
 		c.frozen = true
-		c.put(crds.ResourceTaskRuns, "run-a", raw) // on the server, not in the cache
+		c.Put(crds.ResourceTaskRuns, "run-a", raw) // on the server, not in the cache
 		c.settle(nil)
-		if c.taskRun("run-a").UID != made || len(c.objects[crds.ResourceTaskRuns]) != 1 {
+		if c.taskRun("run-a").UID != made || len(c.Objects[crds.ResourceTaskRuns]) != 1 {
 			t.Error("there is another child")
 		}
 		if refs := c.run().Status.ChildReferences; len(refs) != 1 || refs[0].Name != "run-a" {
@@ -280,7 +281,7 @@ func TestTheChildOfAnEarlierRunIsWaitedFor(t *testing.T) {
 					t.Errorf("the run is at %+v", run.Succeeded())
 				}
 				before := c.taskRun("run-a").UID
-				c.remove(crds.ResourceTaskRuns, "run-a")
+				c.Remove(crds.ResourceTaskRuns, "run-a")
 				c.settle(nil)
 				if c.taskRun("run-a").UID == before {
 					t.Error("the child is the earlier one")
@@ -295,7 +296,7 @@ func TestTheChildOfAnEarlierRunIsWaitedFor(t *testing.T) {
 func TestARunTooLargeForTheServerFailsClearly(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, strings.Replace(oneTask, "    tasks:", "    description: "+strings.Repeat("x", 3000)+"\n    tasks:", 1))
-		c.room = len(c.objects[crds.ResourcePipelineRuns]["run"]) + 2000 // for a status, but not for one with the pipeline in it
+		c.MaxBytes = len(c.Objects[crds.ResourcePipelineRuns]["run"]) + 2000 // for a status, but not for one with the pipeline in it
 		c.settle(nil)
 		run := c.run()
 		if !run.IsFailed() || !strings.Contains(run.Succeeded().Message, "too large") {
@@ -310,7 +311,7 @@ func TestAnUnreadableRunIsToldSo(t *testing.T) {
 		c := newCluster(t, strings.Replace(oneTask, "spec:", "spec:\n  timeouts: {pipeline: soon}", 1))
 		c.settle(nil)
 		var head Head
-		check(json.Unmarshal(c.objects[crds.ResourcePipelineRuns]["run"], &head))
+		check(json.Unmarshal(c.Objects[crds.ResourcePipelineRuns]["run"], &head))
 		if condition, ok := head.Status.Conditions.Get("Succeeded"); !ok || condition.Status != "False" || !strings.Contains(condition.Message, "soon") {
 			t.Errorf("the run is at %+v", condition)
 		}
@@ -393,14 +394,14 @@ func TestWhatIsSettledIsNotDecoded(t *testing.T) {
 		c.settle(nil)
 		c.ends("run-a", corev1.ConditionTrue, "Succeeded")
 		c.settle(nil)
-		decodes, calls := c.decodedPRs, len(c.calls)
+		decodes, calls := c.decodedPRs, len(c.Calls)
 		for range 3 {
 			c.settle(nil)
 		}
-		c.remove(crds.ResourceTaskRuns, "run-a")
+		c.Remove(crds.ResourceTaskRuns, "run-a")
 		c.settle(nil)
-		if c.decodedPRs != decodes || len(c.calls) != calls {
-			t.Errorf("%d decodes and %d calls for a run that is done", c.decodedPRs-decodes, len(c.calls)-calls)
+		if c.decodedPRs != decodes || len(c.Calls) != calls {
+			t.Errorf("%d decodes and %d calls for a run that is done", c.decodedPRs-decodes, len(c.Calls)-calls)
 		}
 	})
 }
@@ -480,7 +481,7 @@ spec:
 func TestARefusedClaimIsToldAndWaitedFor(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, withClaim)
-		c.refuseClaims = overQuota("persistentvolumeclaims")
+		c.ClaimError = overQuota("persistentvolumeclaims")
 		result, err := c.rec.Reconcile(t.Context(), runKey)
 		if err != nil || result.RequeueAfter == 0 {
 			t.Errorf("%+v, %v", result, err)
@@ -488,16 +489,16 @@ func TestARefusedClaimIsToldAndWaitedFor(t *testing.T) {
 		if message := c.run().Succeeded().Message; !strings.Contains(message, "exceeded quota: persistentvolumeclaims") {
 			t.Errorf("the run says %q", message)
 		}
-		if asked := len(c.calls) - len(slices.DeleteFunc(slices.Clone(c.calls), func(call string) bool { return call == "create claim" })); asked != 1 {
+		if asked := len(c.Calls) - len(slices.DeleteFunc(slices.Clone(c.Calls), func(call string) bool { return call == "create claim" })); asked != 1 {
 			t.Errorf("the claim was asked for %d times", asked)
 		}
 		if len(c.made) > 0 {
 			t.Errorf("%v were made without their volume", c.made)
 		}
-		c.refuseClaims = nil
+		c.ClaimError = nil
 		c.settle(nil)
-		if len(c.made) != 1 || len(c.claims) != 1 {
-			t.Errorf("made %v with claims %v", c.made, c.claims)
+		if len(c.made) != 1 || len(c.Claims) != 1 {
+			t.Errorf("made %v with claims %v", c.made, c.Claims)
 		}
 	})
 }
@@ -543,10 +544,10 @@ func TestResultsAreReadWhereTheEndWasSeen(t *testing.T) {
 		c := newCluster(t, twoTasks)
 		c.settle(nil)
 		old := *c.taskRun("run-a")
-		raw := c.objects[crds.ResourceTaskRuns]["run-a"]
-		c.remove(crds.ResourceTaskRuns, "run-a")
+		raw := c.Objects[crds.ResourceTaskRuns]["run-a"]
+		c.Remove(crds.ResourceTaskRuns, "run-a")
 		c.frozen = true
-		c.put(crds.ResourceTaskRuns, "run-a", raw)
+		c.Put(crds.ResourceTaskRuns, "run-a", raw)
 		c.patch(crds.ResourceTaskRuns, "run-a", `{"status":{"results":[{"name":"r","type":"string","value":"x"}]}}`)
 		c.ends("run-a", corev1.ConditionTrue, "Succeeded")
 		c.rec.parts.Caches.TaskRun = func(types.NamespacedName) (crds.TaskRun, bool, error) { return old, true, nil }
@@ -556,8 +557,8 @@ func TestResultsAreReadWhereTheEndWasSeen(t *testing.T) {
 		if run := c.run(); run.IsDone() {
 			t.Errorf("the run is at %+v", run.Succeeded())
 		}
-		if c.objects[crds.ResourceTaskRuns]["run-b"] == nil {
-			t.Errorf("the second task has not begun: %v", c.calls)
+		if c.Objects[crds.ResourceTaskRuns]["run-b"] == nil {
+			t.Errorf("the second task has not begun: %v", c.Calls)
 		}
 	})
 }
@@ -575,8 +576,8 @@ func TestResultsAreNotThoseOfAnOlderState(t *testing.T) {
 		if _, err := c.rec.Reconcile(t.Context(), runKey); err != nil {
 			t.Fatal(err)
 		}
-		if run := c.run(); run.IsDone() || c.objects[crds.ResourceTaskRuns]["run-b"] == nil {
-			t.Errorf("the run is at %+v: %v", run.Succeeded(), c.calls)
+		if run := c.run(); run.IsDone() || c.Objects[crds.ResourceTaskRuns]["run-b"] == nil {
+			t.Errorf("the run is at %+v: %v", run.Succeeded(), c.Calls)
 		}
 	})
 }
@@ -590,10 +591,10 @@ func TestHalfOfAMatrixWithoutItsLabelIsKnown(t *testing.T) {
 		c.patch(crds.ResourceTaskRuns, "run-a-0", `{"metadata":{"labels":null}}`)
 		c.patch(crds.ResourcePipelineRuns, "run", `{"status":{"childReferences":null}}`)
 		c.restart()
-		before := len(c.calls)
+		before := len(c.Calls)
 		c.settle(nil)
-		if refs := c.run().Status.ChildReferences; len(refs) != 2 || refs[0].Name != "run-a-0" || len(c.calls)-before > 1 {
-			t.Errorf("%+v after %v", refs, c.calls[before:])
+		if refs := c.run().Status.ChildReferences; len(refs) != 2 || refs[0].Name != "run-a-0" || len(c.Calls)-before > 1 {
+			t.Errorf("%+v after %v", refs, c.Calls[before:])
 		}
 	})
 }
@@ -603,8 +604,8 @@ func TestARunOfAnotherControllerIsNotRemembered(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, strings.Replace(oneTask, "spec:", "spec:\n  managedBy: example.dev/other", 1))
 		c.settle(nil)
-		if n := len(c.rec.memory.runs); n > 0 || len(c.calls) > 0 {
-			t.Errorf("%d runs are remembered, after %v", n, c.calls)
+		if n := len(c.rec.memory.runs); n > 0 || len(c.Calls) > 0 {
+			t.Errorf("%d runs are remembered, after %v", n, c.Calls)
 		}
 	})
 }
@@ -636,11 +637,11 @@ func TestAReconcileGetsAsFarAsToTellOfRefusals(t *testing.T) {
 			c.patch(crds.ResourceTaskRuns, name, `{"status":{"results":[{"name":"r","type":"string","value":"x"}]}}`)
 			c.ends(name, corev1.ConditionTrue, "Succeeded")
 		}
-		c.remove(crds.ResourceTaskRuns, "run-c")
+		c.Remove(crds.ResourceTaskRuns, "run-c")
 		c.refuse = overQuota("taskruns")
 		result, err := c.rec.Reconcile(t.Context(), runKey)
 		if err != nil || result.RequeueAfter == 0 {
-			t.Errorf("%+v, %v, after %v", result, err, c.calls)
+			t.Errorf("%+v, %v, after %v", result, err, c.Calls)
 		}
 		if message := c.run().Succeeded().Message; !strings.Contains(message, "exceeded quota: taskruns") {
 			t.Errorf("the run says %q", message)
@@ -658,7 +659,7 @@ func TestARequestOfAnEarlierRunIsWaitedFor(t *testing.T) {
 			t.Fatal(err)
 		}
 		var left string
-		for left = range c.objects[crds.ResourceResolutionRequests] {
+		for left = range c.Objects[crds.ResourceResolutionRequests] {
 			c.patch(crds.ResourceResolutionRequests, left, `{"metadata":{"ownerReferences":null}}`)
 		}
 		time.Sleep(time.Minute)
@@ -669,9 +670,9 @@ func TestARequestOfAnEarlierRunIsWaitedFor(t *testing.T) {
 		if message := c.run().Succeeded().Message; !strings.Contains(message, "waiting for its deletion") {
 			t.Errorf("the run says %q", message)
 		}
-		c.remove(crds.ResourceResolutionRequests, left)
-		if _, err := c.rec.Reconcile(t.Context(), runKey); err != nil || c.objects[crds.ResourceResolutionRequests][left] == nil {
-			t.Errorf("%v, after %v", err, c.calls)
+		c.Remove(crds.ResourceResolutionRequests, left)
+		if _, err := c.rec.Reconcile(t.Context(), runKey); err != nil || c.Objects[crds.ResourceResolutionRequests][left] == nil {
+			t.Errorf("%v, after %v", err, c.Calls)
 		}
 	})
 }
@@ -701,14 +702,14 @@ func TestAReferenceIsAppendedOnce(t *testing.T) {
 			c := newCluster(t, chain)
 			c.settle(nil)
 			for _, child := range []string{"run-a", "run-b", "run-c"} {
-				before := len(c.calls)
+				before := len(c.Calls)
 				c.ends(child, corev1.ConditionTrue, "Succeeded")
 				if c.frozen = meddle != ""; c.frozen {
 					c.patch(crds.ResourcePipelineRuns, "run", meddle)
 				}
 				c.settle(nil)
 				writes := 0
-				for _, call := range c.calls[before:] {
+				for _, call := range c.Calls[before:] {
 					if call == "patch pipelinerun/status" {
 						writes++
 					}
@@ -737,10 +738,10 @@ func TestARefusalOfWhatIsThereIsNoEnd(t *testing.T) {
 		c := newCluster(t, oneTask)
 		c.settle(nil)
 		c.patch(crds.ResourcePipelineRuns, "run", `{"status":{"childReferences":null}}`)
-		raw := c.objects[crds.ResourceTaskRuns]["run-a"]
-		c.remove(crds.ResourceTaskRuns, "run-a")
+		raw := c.Objects[crds.ResourceTaskRuns]["run-a"]
+		c.Remove(crds.ResourceTaskRuns, "run-a")
 		c.frozen = true
-		c.put(crds.ResourceTaskRuns, "run-a", raw) // on the server, not in the cache
+		c.Put(crds.ResourceTaskRuns, "run-a", raw) // on the server, not in the cache
 		c.refuse = apierrors.NewBadRequest("the webhook wants a label")
 		c.settle(nil)
 		if run := c.run(); run.IsDone() || len(run.Status.ChildReferences) != 1 {
@@ -761,10 +762,10 @@ func TestAChildThatNoCacheShowsIsStoppedToo(t *testing.T) {
 				c := newCluster(t, oneTask)
 				c.settle(nil)
 				seen := label != `{}` // who has lost its label is found by the cache alone
-				raw := must(jsonpatch.MergePatch(c.objects[crds.ResourceTaskRuns]["run-a"], []byte(label)))
-				c.remove(crds.ResourceTaskRuns, "run-a")
+				raw := must(jsonpatch.MergePatch(c.Objects[crds.ResourceTaskRuns]["run-a"], []byte(label)))
+				c.Remove(crds.ResourceTaskRuns, "run-a")
 				c.frozen = !seen
-				c.put(crds.ResourceTaskRuns, "run-a", raw)
+				c.Put(crds.ResourceTaskRuns, "run-a", raw)
 				// What was to name the child was refused, since somebody cancelled the run.
 				c.patch(crds.ResourcePipelineRuns, "run", `{"spec":{"status":"Cancelled"},"status":{"childReferences":null}}`)
 				c.gate.doubt = true
@@ -772,7 +773,7 @@ func TestAChildThatNoCacheShowsIsStoppedToo(t *testing.T) {
 					t.Fatal(err)
 				}
 				if child := c.taskRun("run-a"); child.Spec.Status != crds.TaskRunSpecStatusCancelled {
-					t.Errorf("the child was not asked to stop: %v", c.calls)
+					t.Errorf("the child was not asked to stop: %v", c.Calls)
 				}
 				if c.gate.doubt {
 					t.Error("it is in doubt still")
@@ -807,8 +808,8 @@ func TestARunThatIsCutShortAsksForItsChildren(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				c := newCluster(t, "{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run}, spec: {pipelineSpec: {tasks: ["+story.tasks+"]}}}")
 				c.settle(nil)
-				raw, others := c.objects[crds.ResourceTaskRuns][story.child], len(c.objects[crds.ResourceTaskRuns])-1
-				c.remove(crds.ResourceTaskRuns, story.child)
+				raw, others := c.Objects[crds.ResourceTaskRuns][story.child], len(c.Objects[crds.ResourceTaskRuns])-1
+				c.Remove(crds.ResourceTaskRuns, story.child)
 				c.patch(crds.ResourcePipelineRuns, "run", story.change)
 				if others == 1 {
 					other := "run-a"
@@ -822,7 +823,7 @@ func TestARunThatIsCutShortAsksForItsChildren(t *testing.T) {
 				}
 				c.restart()
 				c.frozen = true
-				c.put(crds.ResourceTaskRuns, story.child, raw)
+				c.Put(crds.ResourceTaskRuns, story.child, raw)
 				for range 5 {
 					if _, err := c.rec.Reconcile(t.Context(), types.NamespacedName{Namespace: "default", Name: "run"}); err != nil {
 						t.Fatal(err)
@@ -833,7 +834,7 @@ func TestARunThatIsCutShortAsksForItsChildren(t *testing.T) {
 					t.Errorf("the child is cancelled: %t, want %t", got, atOnce)
 				}
 				if run := c.run(); run.IsDone() != atOnce || len(run.Status.ChildReferences) != 1+others || len(run.Status.SkippedTasks) != 0 {
-					t.Errorf("before the child has ended: %+v\n%s", run.Status, strings.Join(c.calls, "\n"))
+					t.Errorf("before the child has ended: %+v\n%s", run.Status, strings.Join(c.Calls, "\n"))
 				}
 				c.thaw()
 				c.ends(story.child, corev1.ConditionFalse, "TaskRunCancelled")
@@ -857,21 +858,21 @@ func TestARunThatCannotGoOnStopsWhatNoCacheShows(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				c := newCluster(t, oneTask)
 				c.settle(nil)
-				raw := c.objects[crds.ResourceTaskRuns]["run-a"]
-				c.remove(crds.ResourceTaskRuns, "run-a")
+				raw := c.Objects[crds.ResourceTaskRuns]["run-a"]
+				c.Remove(crds.ResourceTaskRuns, "run-a")
 				c.patch(crds.ResourcePipelineRuns, "run", damage)
 				c.restart()
 				c.frozen = true
-				c.put(crds.ResourceTaskRuns, "run-a", raw)
-				c.calls = nil
+				c.Put(crds.ResourceTaskRuns, "run-a", raw)
+				c.Calls = nil
 				if _, err := c.rec.Reconcile(t.Context(), types.NamespacedName{Namespace: "default", Name: "run"}); err != nil {
 					t.Fatal(err)
 				}
 				if child := c.taskRun("run-a"); child.Spec.Status != crds.TaskRunSpecStatusCancelled {
-					t.Errorf("it was not asked to stop:\n%s", strings.Join(c.calls, "\n"))
+					t.Errorf("it was not asked to stop:\n%s", strings.Join(c.Calls, "\n"))
 				}
-				if end := slices.Index(c.calls, "patch pipelinerun/status"); end < slices.Index(c.calls, "cancel taskruns run-a") {
-					t.Errorf("the run ends before that, or not at all: %v", c.calls)
+				if end := slices.Index(c.Calls, "patch pipelinerun/status"); end < slices.Index(c.Calls, "cancel taskruns run-a") {
+					t.Errorf("the run ends before that, or not at all: %v", c.Calls)
 				}
 			})
 		})
@@ -881,7 +882,7 @@ func TestARunThatCannotGoOnStopsWhatNoCacheShows(t *testing.T) {
 func TestInvalidChildFailsTheRunAndLeavesItsSiblingRunning(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run}, spec: {pipelineSpec: {tasks: [{name: a, taskSpec: {steps: [{image: x}]}}, {name: b, taskSpec: {steps: [{image: x}]}}]}}}`)
-		c.faults[7] = badRequest // the creation of run-b
+		c.Faults[7] = fakeapi.BadRequest // the creation of run-b
 		for range 3 {
 			c.gate.doubt = true // the server is asked for children before the first is made
 			if _, err := c.rec.Reconcile(t.Context(), types.NamespacedName{Namespace: "default", Name: "run"}); err != nil {
@@ -892,10 +893,10 @@ func TestInvalidChildFailsTheRunAndLeavesItsSiblingRunning(t *testing.T) {
 			}
 		}
 		if reason := c.run().Succeeded().Reason; reason != string(crds.PipelineRunReasonCreateRunFailed) {
-			t.Fatalf("the run ends with %q:\n%s", reason, strings.Join(c.calls, "\n"))
+			t.Fatalf("the run ends with %q:\n%s", reason, strings.Join(c.Calls, "\n"))
 		}
 		if child := c.taskRun("run-a"); child.Spec.Status != "" {
-			t.Errorf("run-a was cancelled:\n%s", strings.Join(c.calls, "\n"))
+			t.Errorf("run-a was cancelled:\n%s", strings.Join(c.Calls, "\n"))
 		}
 	})
 }
@@ -921,9 +922,9 @@ func TestNoTaskBeginsOnTheWordOfAnOldCache(t *testing.T) {
 		"it is to stop": {func(c *cluster) {
 			c.patch(crds.ResourcePipelineRuns, "run", `{"spec":{"status":"StoppedRunFinally"}}`)
 		}, 2},
-		"it is gone": {func(c *cluster) { c.remove(crds.ResourcePipelineRuns, "run") }, 1},
+		"it is gone": {func(c *cluster) { c.Remove(crds.ResourcePipelineRuns, "run") }, 1},
 		"it is another of its name": {func(c *cluster) {
-			c.remove(crds.ResourcePipelineRuns, "run")
+			c.Remove(crds.ResourcePipelineRuns, "run")
 			c.apply(run)
 		}, 1},
 	} {
@@ -933,29 +934,29 @@ func TestNoTaskBeginsOnTheWordOfAnOldCache(t *testing.T) {
 				c.settle(nil)
 				c.restart()
 				c.settle(nil) // a task goes on, and nothing is to begin
-				if slices.Contains(c.calls, "get pipelineruns run") {
-					t.Errorf("it asks with nothing to begin: %v", c.calls)
+				if slices.Contains(c.Calls, "get pipelineruns run") {
+					t.Errorf("it asks with nothing to begin: %v", c.Calls)
 				}
-				c.calls = nil
+				c.Calls = nil
 				c.ends("run-a", corev1.ConditionTrue, "Succeeded")
 				c.frozen = true
 				story.change(c)
 				if _, err := c.rec.Reconcile(t.Context(), types.NamespacedName{Namespace: "default", Name: "run"}); err != nil {
 					t.Fatal(err)
 				}
-				if asked := slices.Index(c.calls, "get pipelineruns run"); asked != 0 {
-					t.Errorf("it begins with %v", c.calls)
+				if asked := slices.Index(c.Calls, "get pipelineruns run"); asked != 0 {
+					t.Errorf("it begins with %v", c.Calls)
 				}
 				if name == "it is gone" || name == "it is another of its name" {
-					if len(c.calls) != 1 {
-						t.Errorf("and then: %v", c.calls)
+					if len(c.Calls) != 1 {
+						t.Errorf("and then: %v", c.Calls)
 					}
 					return
 				}
 				c.thaw()
 				for _, child := range []string{"run-b", "run-c"} {
 					c.settle(nil)
-					if c.objects[crds.ResourceTaskRuns][child] != nil {
+					if c.Objects[crds.ResourceTaskRuns][child] != nil {
 						c.ends(child, corev1.ConditionTrue, "Succeeded")
 					}
 				}
@@ -963,8 +964,8 @@ func TestNoTaskBeginsOnTheWordOfAnOldCache(t *testing.T) {
 				if run := c.run(); len(c.made) != story.made || !run.IsDone() || len(run.Status.ChildReferences) != story.made {
 					t.Errorf("%v were made, %+v", c.made, run.Status)
 				}
-				if asked := slices.DeleteFunc(slices.Clone(c.calls), func(call string) bool { return call != "get pipelineruns run" }); len(asked) != 1 {
-					t.Errorf("it asks %d times: %v", len(asked), c.calls)
+				if asked := slices.DeleteFunc(slices.Clone(c.Calls), func(call string) bool { return call != "get pipelineruns run" }); len(asked) != 1 {
+					t.Errorf("it asks %d times: %v", len(asked), c.Calls)
 				}
 			})
 		})
@@ -1006,14 +1007,14 @@ func TestAGarbledAnswerConfirmsNothing(t *testing.T) {
 		c.ends("run-a", corev1.ConditionTrue, "Succeeded")
 		c.frozen = true
 		c.patch(crds.ResourcePipelineRuns, "run", `{"spec":{"status":"Cancelled"}}`)
-		c.calls, c.faults = nil, map[int]fault{0: garbled}
+		c.Calls, c.Faults = nil, map[int]fakeapi.Fault{0: fakeapi.Garbled}
 		if _, err := c.rec.Reconcile(t.Context(), types.NamespacedName{Namespace: "default", Name: "run"}); err == nil || reconcile.IsTerminal(err) {
 			t.Errorf("it ends with %v", err)
 		}
-		if !slices.Equal(c.calls, []string{"get pipelineruns run"}) {
-			t.Errorf("it asks, and then: %v", c.calls)
+		if !slices.Equal(c.Calls, []string{"get pipelineruns run"}) {
+			t.Errorf("it asks, and then: %v", c.Calls)
 		}
-		c.faults = nil
+		c.Faults = nil
 		c.settle(nil)
 		if run := c.run(); run.Succeeded().Reason != "Cancelled" || len(c.made) != 1 {
 			t.Errorf("%v were made, %+v", c.made, run.Succeeded())
@@ -1028,13 +1029,13 @@ func TestNothingIsMadeForARunThatTheServerHasNoMore(t *testing.T) {
 		c := newCluster(t, oneTask)
 		c.settle(nil)
 		c.frozen = true
-		c.remove(crds.ResourcePipelineRuns, "run") // and the cache does not know
+		c.Remove(crds.ResourcePipelineRuns, "run") // and the cache does not know
 		c.frozen = false
-		c.remove(crds.ResourceTaskRuns, "run-a")
+		c.Remove(crds.ResourceTaskRuns, "run-a")
 		c.frozen = true
 		c.gate.doubt = true
 		key := types.NamespacedName{Namespace: "default", Name: "run"}
-		asked := len(c.calls)
+		asked := len(c.Calls)
 		for range 10 { // each a reason to look: an event, and time that goes by
 			result, err := c.rec.Reconcile(t.Context(), key)
 			if err != nil || result.RequeueAfter <= 0 {
@@ -1042,10 +1043,10 @@ func TestNothingIsMadeForARunThatTheServerHasNoMore(t *testing.T) {
 			}
 			time.Sleep(result.RequeueAfter / 2)
 		}
-		if len(c.objects[crds.ResourceTaskRuns]) != 0 {
-			t.Errorf("%v were made for it: %v", c.objects[crds.ResourceTaskRuns], c.calls)
+		if len(c.Objects[crds.ResourceTaskRuns]) != 0 {
+			t.Errorf("%v were made for it: %v", c.Objects[crds.ResourceTaskRuns], c.Calls)
 		}
-		for _, call := range c.calls[asked:] {
+		for _, call := range c.Calls[asked:] {
 			if call != "get pipelineruns run" {
 				t.Errorf("%s, of a run that is gone", call)
 			}
@@ -1072,14 +1073,14 @@ spec:
     - {name: c, runAfter: [b], taskSpec: {steps: [{image: busybox}]}}
 `)
 		c.settle(nil)
-		c.remove(crds.ResourceTaskRuns, "run-a")
+		c.Remove(crds.ResourceTaskRuns, "run-a")
 		for _, name := range []string{"run-b", "run-c"} {
 			c.settle(nil)
 			c.ends(name, corev1.ConditionTrue, "Succeeded")
 			c.settle(nil)
 		}
-		if asked := slices.DeleteFunc(slices.Clone(c.calls), func(call string) bool { return call != "get taskruns run-a" }); len(asked) != 1 {
-			t.Errorf("it was asked for %d times in %v", len(asked), c.calls)
+		if asked := slices.DeleteFunc(slices.Clone(c.Calls), func(call string) bool { return call != "get taskruns run-a" }); len(asked) != 1 {
+			t.Errorf("it was asked for %d times in %v", len(asked), c.Calls)
 		}
 		if got := c.run().Succeeded(); got.Status != corev1.ConditionTrue {
 			t.Errorf("%+v", got)

@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
+	"millrace/internal/testing/fakeapi"
 	"millrace/reconcile/coschedule"
 )
 
@@ -68,7 +69,7 @@ func TestCleanupSurvivesACrashAtAnyCall(t *testing.T) {
 		for call := range 28 {
 			c := newObjectCluster(t, tc.mode, withClaim)
 			c.patch(crds.ResourcePipelineRuns, "run", fmt.Sprintf(`{"metadata":{"annotations":{%q:%q}}}`, crds.AnnotationAutoCleanupPVC, tc.annotation))
-			c.faults[call/2] = []fault{lostRequest, lostReply}[call%2]
+			c.Faults[call/2] = []fakeapi.Fault{fakeapi.LostRequest, fakeapi.LostReply}[call%2]
 			c.settle(c.restart)
 			got := []int{len(c.names(kindStatefulSet)), len(c.names(kindClaim))}
 			c.ends("run-a", corev1.ConditionTrue, "Succeeded")
@@ -85,7 +86,7 @@ func TestRejectedCleanupDoesNotBlockCompletion(t *testing.T) {
 	c := newObjectCluster(t, coschedule.PipelineRuns, withClaim)
 	c.settle(nil)
 	c.ends("run-a", corev1.ConditionTrue, "Succeeded")
-	c.faults[len(c.calls)+1] = forbidden
+	c.Faults[len(c.Calls)+1] = fakeapi.Forbidden
 	c.settle(nil)
 	if events := strings.Join(c.events, "\n"); !c.run().IsSuccessful() || !strings.Contains(events, "Warning CleanupFailed: cannot delete StatefulSet") {
 		t.Errorf("%+v\n%s", c.run().Succeeded(), events)

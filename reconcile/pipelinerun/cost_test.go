@@ -84,10 +84,10 @@ func (e *elsewhere) PatchPipelineRunStatus(_ context.Context, key types.Namespac
 	if !bytes.HasPrefix(patch, fmt.Appendf(nil, insists, e.runVersion())) {
 		return "", apierrors.NewConflict(schema.GroupResource{}, key.Name, errors.New("the object has been modified"))
 	}
-	e.version++
+	e.Version++
 	e.tell(crds.ResourcePipelineRuns, fmt.Appendf(nil,
-		`{"kind":"PipelineRun","metadata":{"name":"run","namespace":"default","uid":"pipelineruns-1","resourceVersion":"%d"}}`, e.version), fifo.Updated)
-	return strconv.Itoa(e.version), nil
+		`{"kind":"PipelineRun","metadata":{"name":"run","namespace":"default","uid":"pipelineruns-1","resourceVersion":"%d"}}`, e.Version), fifo.Updated)
+	return strconv.Itoa(e.Version), nil
 }
 
 // runVersion is the version of the run that the cache has: it learns of a write at once.

@@ -13,7 +13,7 @@ import (
 
 // comes is a child that a process was to make that has died since: the server acts now.
 func (c *cluster) comes(resource, kind, name string) {
-	c.insert(resource, name, []byte(`{"kind":"`+kind+`","metadata":{"name":"`+name+`","labels":{"tekton.dev/pipelineTask":"a"},
+	c.Insert(resource, name, []byte(`{"kind":"`+kind+`","metadata":{"name":"`+name+`","labels":{"tekton.dev/pipelineTask":"a"},
 		"ownerReferences":[{"controller":true,"kind":"PipelineRun","name":"run","uid":"`+string(c.run().UID)+`"}]}}`))
 }
 
@@ -31,7 +31,7 @@ func TestAChildThatComesAfterTheEndIsAskedToStop(t *testing.T) {
 			if !c.run().IsDone() || !c.rec.settled.Is(runKey, c.run().ResourceVersion) || c.rec.HasUnended(c.run().UID) {
 				t.Fatalf("the run is at %+v", c.run().Succeeded())
 			}
-			calls := len(c.calls)
+			calls := len(c.Calls)
 			c.comes(resource, kind, "run-a")
 			if !c.rec.HasUnended(c.run().UID) {
 				t.Errorf("%s: it has no child that goes on", kind)
@@ -39,7 +39,7 @@ func TestAChildThatComesAfterTheEndIsAskedToStop(t *testing.T) {
 			for range 3 {
 				c.settle(nil)
 			}
-			if made := c.calls[calls:]; len(made) != 1 || !strings.HasPrefix(made[0], "cancel "+resource) {
+			if made := c.Calls[calls:]; len(made) != 1 || !strings.HasPrefix(made[0], "cancel "+resource) {
 				t.Errorf("%s: the server is asked %q", kind, made)
 			}
 			c.patch(resource, "run-a", `{"status":{"conditions":[{"type":"Succeeded","status":"False","reason":"Cancelled"}]}}`)
@@ -47,8 +47,8 @@ func TestAChildThatComesAfterTheEndIsAskedToStop(t *testing.T) {
 			for range 3 {
 				c.settle(nil)
 			}
-			if c.decodedPRs-decodes > 1 || len(c.calls) != calls+1 {
-				t.Errorf("%s: when it had stopped the run was decoded %d times, and the server asked %q", kind, c.decodedPRs-decodes, c.calls[calls:])
+			if c.decodedPRs-decodes > 1 || len(c.Calls) != calls+1 {
+				t.Errorf("%s: when it had stopped the run was decoded %d times, and the server asked %q", kind, c.decodedPRs-decodes, c.Calls[calls:])
 			}
 		})
 	}
@@ -61,14 +61,14 @@ func TestAChildThatCameAndEndedIsNotLookedAt(t *testing.T) {
 		c.settle(nil)
 		c.ends("run-a", corev1.ConditionTrue, "Succeeded")
 		c.settle(nil)
-		decodes, calls := c.decodedPRs, slices.Clone(c.calls)
+		decodes, calls := c.decodedPRs, slices.Clone(c.Calls)
 		c.frozen = true
 		c.comes(crds.ResourceTaskRuns, crds.KindTaskRun, "run-b")
 		c.ends("run-b", corev1.ConditionTrue, "Succeeded")
 		c.thaw()
 		c.settle(nil)
-		if c.decodedPRs != decodes || !slices.Equal(c.calls, calls) {
-			t.Errorf("%d decodes, and %q", c.decodedPRs-decodes, c.calls[len(calls):])
+		if c.decodedPRs != decodes || !slices.Equal(c.Calls, calls) {
+			t.Errorf("%d decodes, and %q", c.decodedPRs-decodes, c.Calls[len(calls):])
 		}
 	})
 }

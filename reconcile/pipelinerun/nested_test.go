@@ -21,13 +21,13 @@ import (
 func (c *cluster) settleAll() {
 	c.t.Helper()
 	for range 100 {
-		before := len(c.calls)
-		for _, name := range slices.Sorted(maps.Keys(c.objects[crds.ResourcePipelineRuns])) {
+		before := len(c.Calls)
+		for _, name := range slices.Sorted(maps.Keys(c.Objects[crds.ResourcePipelineRuns])) {
 			if _, err := c.rec.Reconcile(context.Background(), types.NamespacedName{Namespace: "default", Name: name}); err != nil {
 				c.t.Fatal(err)
 			}
 		}
-		if len(c.calls) == before {
+		if len(c.Calls) == before {
 			return
 		}
 	}
@@ -37,9 +37,9 @@ func (c *cluster) settleAll() {
 func (c *cluster) pipelineRun(name string) *crds.PipelineRun {
 	c.t.Helper()
 	run := &crds.PipelineRun{}
-	raw := c.objects[crds.ResourcePipelineRuns][name]
+	raw := c.Objects[crds.ResourcePipelineRuns][name]
 	if raw == nil {
-		c.t.Fatalf("there is no PipelineRun %s among %v", name, slices.Sorted(maps.Keys(c.objects[crds.ResourcePipelineRuns])))
+		c.t.Fatalf("there is no PipelineRun %s among %v", name, slices.Sorted(maps.Keys(c.Objects[crds.ResourcePipelineRuns])))
 	}
 	check(json.Unmarshal(raw, run))
 	return run
@@ -129,7 +129,7 @@ func TestAPipelineWithinItselfEnds(t *testing.T) {
 			c := newCluster(t, append(one.pipelines, outerRun)...)
 			c.settleAll()
 			var said []string
-			for name := range c.objects[crds.ResourcePipelineRuns] {
+			for name := range c.Objects[crds.ResourcePipelineRuns] {
 				if condition := c.pipelineRun(name).Succeeded(); condition.Status == corev1.ConditionFalse {
 					said = append(said, condition.Reason+condition.Message)
 				}
@@ -155,7 +155,7 @@ func TestPipelinesAreWithinEachOtherSoDeepAndNoDeeper(t *testing.T) {
 			if got := c.run().Succeeded(); got.Status != want {
 				t.Errorf("%d deep: %+v", depth, got)
 			}
-			if n := len(c.objects[crds.ResourcePipelineRuns]); n != depth+1 {
+			if n := len(c.Objects[crds.ResourcePipelineRuns]); n != depth+1 {
 				t.Errorf("%d deep: %d runs", depth, n)
 			}
 		})

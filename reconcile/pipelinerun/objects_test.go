@@ -27,7 +27,7 @@ type objectCluster struct {
 func newObjectCluster(t *testing.T, mode string, documents ...string) objectCluster {
 	t.Helper()
 	c := objectCluster{newCluster(t, documents...), mode}
-	c.objects[kindClaim], c.objects[kindStatefulSet] = map[string][]byte{}, map[string][]byte{}
+	c.Objects[kindClaim], c.Objects[kindStatefulSet] = map[string][]byte{}, map[string][]byte{}
 	c.restart()
 	return c
 }
@@ -39,7 +39,7 @@ func (c objectCluster) restart() {
 	c.rec = New(Config{Alpha: true, Coschedule: coschedule.Config{Mode: c.mode}}, parts)
 }
 
-func (c objectCluster) names(kind string) []string { return slices.Sorted(maps.Keys(c.objects[kind])) }
+func (c objectCluster) names(kind string) []string { return slices.Sorted(maps.Keys(c.Objects[kind])) }
 
 func (c objectCluster) CreateClaim(ctx context.Context, claim *corev1.PersistentVolumeClaim) error {
 	claim.Finalizers = []string{claimProtection}
@@ -51,23 +51,23 @@ func (c objectCluster) GetObject(_ context.Context, kind string, key types.Names
 }
 
 func (c objectCluster) CreateObject(_ context.Context, kind string, object metav1.Object) error {
-	done, err := c.enter("create %s", kind)
+	done, err := c.Begin("create "+kind, nil)
 	if !done {
 		return err
 	}
-	if c.objects[kind][object.GetName()] != nil {
+	if c.Objects[kind][object.GetName()] != nil {
 		return apierrors.NewAlreadyExists(schema.GroupResource{}, object.GetName())
 	}
-	c.objects[kind][object.GetName()] = must(jsonpatch.MergePatch(must(json.Marshal(object)), fmt.Appendf(nil, `{"kind":%q}`, kind)))
+	c.Objects[kind][object.GetName()] = must(jsonpatch.MergePatch(must(json.Marshal(object)), fmt.Appendf(nil, `{"kind":%q}`, kind)))
 	return err
 }
 
 func (c objectCluster) PatchObject(_ context.Context, object *metav1.PartialObjectMetadata, metadata map[string]any) error {
-	done, err := c.enter("write %s", object.Kind)
+	done, err := c.Begin("write "+object.Kind, nil)
 	if !done {
 		return err
 	}
-	stored := c.objects[object.Kind]
+	stored := c.Objects[object.Kind]
 	stored[object.Name] = must(jsonpatch.MergePatch(stored[object.Name], must(json.Marshal(map[string]any{"metadata": metadata}))))
 	var now metav1.PartialObjectMetadata
 	check(json.Unmarshal(stored[object.Name], &now))

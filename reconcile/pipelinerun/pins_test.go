@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"millrace/crds"
+	"millrace/internal/testing/fakeapi"
 	"millrace/reconcile/resolution"
 )
 
@@ -64,10 +65,10 @@ func (c *remoteCluster) verify(_ context.Context, d resolution.Document) (resolu
 }
 
 func (c *remoteCluster) PatchRequestStatus(_ context.Context, request *crds.ResolutionRequest) error {
-	done, err := c.enter("patch resolutionrequest/status")
+	done, err := c.Begin("patch resolutionrequest/status", nil)
 	if done {
-		stored := c.objects[crds.ResourceResolutionRequests][request.Name]
-		c.put(crds.ResourceResolutionRequests, request.Name, must(jsonpatch.MergePatch(stored, must(json.Marshal(map[string]any{"status": request.Status})))))
+		stored := c.Objects[crds.ResourceResolutionRequests][request.Name]
+		c.Put(crds.ResourceResolutionRequests, request.Name, must(jsonpatch.MergePatch(stored, must(json.Marshal(map[string]any{"status": request.Status})))))
 	}
 	return err
 }
@@ -85,12 +86,12 @@ func (c *remoteCluster) taskOf(child string) string {
 }
 
 func TestChildrenUseThePinnedTaskDespiteACrash(t *testing.T) {
-	for _, f := range []fault{lostRequest, lostReply} {
+	for _, f := range []fakeapi.Fault{fakeapi.LostRequest, fakeapi.LostReply} {
 		for call := range 12 {
 			c := newRemoteCluster(t, "run")
-			c.faults[call] = f
+			c.Faults[call] = f
 			c.settle(c.restart)
-			clear(c.faults)
+			clear(c.Faults)
 			c.commit = 0
 			c.restart()
 			c.ends("run-a", "True", "Succeeded")
@@ -162,9 +163,9 @@ func TestRerunVerifiesItsPipelineAgain(t *testing.T) {
 		c.apply(fmt.Sprintf(remoteRun, "run", "", crds.AnnotationRerunOf+": first"))
 		c.patch(crds.ResourcePipelineRuns, "run", `{"spec":{"status":"PipelineRunPending"}}`)
 		c.complete("run")
-		c.remove(crds.ResourcePipelineRuns, "first")
+		c.Remove(crds.ResourcePipelineRuns, "first")
 		for _, pin := range sourcePins {
-			c.remove(crds.ResourceResolutionRequests, pin)
+			c.Remove(crds.ResourceResolutionRequests, pin)
 		}
 		c.patch(crds.ResourcePipelineRuns, "run", `{"spec":{"status":null}}`)
 
@@ -195,7 +196,7 @@ func TestRerunInheritsMetadata(t *testing.T) {
 		c := newObjectCluster(t, "", pipeline, "{kind: PipelineRun, metadata: {name: first, labels: {trigger: push}, annotations: {chains.tekton.dev/signed: 'true'}}, spec: {"+test.spec+"}}")
 		c.complete("first", "a")
 		if test.deleted {
-			c.remove(crds.ResourcePipelines, "p")
+			c.Remove(crds.ResourcePipelines, "p")
 		}
 		c.apply("{kind: PipelineRun, metadata: {name: run, annotations: {" + crds.AnnotationRerunOf + ": first}}, spec: {" + test.spec + "}}")
 		c.complete("run")

@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/internal/testing/fakeapi"
 )
 
 const rerunPipeline = `
@@ -75,7 +76,7 @@ func failedRelease(t *testing.T) objectCluster {
 	if got := c.complete("first", "test-1", "lint"); got != "clone lint notify report test-0 test-1 test-2" {
 		t.Fatalf("the source ran %s: %+v", got, c.pipelineRun("first").Succeeded())
 	}
-	c.remove(crds.ResourcePipelines, "release")
+	c.Remove(crds.ResourcePipelines, "release")
 	return c
 }
 
@@ -83,7 +84,7 @@ func TestRerunReusesSucceededTasksDespiteACrash(t *testing.T) {
 	for call := range 26 {
 		c := failedRelease(t)
 		c.apply(releaseRun("run", "first"))
-		c.faults[len(c.calls)+call] = lostReply
+		c.Faults[len(c.Calls)+call] = fakeapi.LostReply
 		ran := c.complete("run")
 		if ran != "deploy notify test-1" {
 			t.Fatalf("crash at call %d: ran %s: %+v", call, ran, c.run().Succeeded())
@@ -109,9 +110,9 @@ func TestRerunOutlivesItsSource(t *testing.T) {
 	c := failedRelease(t)
 	c.apply(releaseRun("second", "first") + "  status: PipelineRunPending\n")
 	c.complete("second")
-	c.remove(crds.ResourcePipelineRuns, "first")
+	c.Remove(crds.ResourcePipelineRuns, "first")
 	for _, name := range c.names(crds.ResourceTaskRuns) {
-		c.remove(crds.ResourceTaskRuns, name)
+		c.Remove(crds.ResourceTaskRuns, name)
 	}
 	c.patch(crds.ResourcePipelineRuns, "second", `{"spec":{"status":null}}`)
 	if got := c.complete("second", "deploy"); got != "deploy notify test-1" {
@@ -136,10 +137,10 @@ func TestRerunIsRejectedBeforeAnythingRuns(t *testing.T) {
 		return func(c objectCluster) { c.patch(crds.ResourcePipelineRuns, name, patch) }
 	}
 	for want, change := range map[string]func(objectCluster){
-		"does not exist":                                  func(c objectCluster) { c.remove(crds.ResourcePipelineRuns, "first") },
-		`workspace "w" has been deleted`:                  func(c objectCluster) { clear(c.objects[kindClaim]) },
-		`"clone" has been deleted and may have succeeded`: func(c objectCluster) { c.remove(crds.ResourceTaskRuns, "first-clone") },
-		`"test" has been deleted and may have succeeded`:  func(c objectCluster) { c.remove(crds.ResourceTaskRuns, "first-test-0") },
+		"does not exist":                                  func(c objectCluster) { c.Remove(crds.ResourcePipelineRuns, "first") },
+		`workspace "w" has been deleted`:                  func(c objectCluster) { clear(c.Objects[kindClaim]) },
+		`"clone" has been deleted and may have succeeded`: func(c objectCluster) { c.Remove(crds.ResourceTaskRuns, "first-clone") },
+		`"test" has been deleted and may have succeeded`:  func(c objectCluster) { c.Remove(crds.ResourceTaskRuns, "first-test-0") },
 		`"report" has not completed`: func(c objectCluster) {
 			c.patch(crds.ResourceTaskRuns, "first-report", `{"status":{"conditions":null}}`)
 		},

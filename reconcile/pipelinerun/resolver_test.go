@@ -45,7 +45,7 @@ func TestRemoteTasksAreCheckedBeforeAnyChildStarts(t *testing.T) {
 			return resolution.Verdict{Condition: &crds.Condition{Type: "Verified", Status: corev1.ConditionTrue}}, nil
 		}
 		c.settle(nil)
-		got, children := c.run().Status.Conditions, len(c.objects[crds.ResourceTaskRuns])
+		got, children := c.run().Status.Conditions, len(c.Objects[crds.ResourceTaskRuns])
 		if len(got) != 2 || got[0].Reason != reason || (got[1].Status == corev1.ConditionFalse) != (test.verdict.Condition != nil) || children != test.children {
 			t.Errorf("%s: got %d children and %+v", reason, children, got)
 		}

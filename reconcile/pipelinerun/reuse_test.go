@@ -121,10 +121,10 @@ spec:
 func TestRerunNeedsNoRecordOfAProvenFailure(t *testing.T) {
 	c := rerunInput(t, "dashboard-rerun")
 	c.complete("src", "test")
-	c.remove(crds.ResourceTaskRuns, "src-test")
+	c.Remove(crds.ResourceTaskRuns, "src-test")
 	c.rerun("src", "second")
 	wantText(t, c.complete("second"), "test")
-	c.remove(crds.ResourceTaskRuns, "src-build")
+	c.Remove(crds.ResourceTaskRuns, "src-build")
 	c.rerun("src", "run")
 	wantText(t, c.complete("run")+c.run().Succeeded().Reason, "RerunUnavailable")
 }
@@ -146,7 +146,7 @@ func TestCopyOfARerunRunsEveryTask(t *testing.T) {
 					c.patch(crds.ResourcePipelineRuns, "second", `{"metadata":{"annotations":{"`+crds.AnnotationReuseRequest+`":null}}}`)
 				}
 				if deleted {
-					c.remove(crds.ResourcePipelineRuns, "src")
+					c.Remove(crds.ResourcePipelineRuns, "src")
 				}
 				c.copyRun("second", "third", test.labels, nil)
 				wantText(t, c.complete("third", "test"), "build test")
@@ -163,7 +163,7 @@ func TestPendingRerunOfAnEarlierReleaseStillReuses(t *testing.T) {
 	c := failedRelease(t)
 	c.apply(releaseRun("run", "first") + "  status: PipelineRunPending\n")
 	c.complete("run")
-	c.remove(crds.ResourcePipelineRuns, "first")
+	c.Remove(crds.ResourcePipelineRuns, "first")
 	c.patch(crds.ResourcePipelineRuns, "run", fmt.Sprintf(`{"metadata":{"annotations":{%q:null}},"spec":{"status":null},"status":{"annotations":{%q:null,%q:%q}}}`,
 		crds.AnnotationReuseRequest, reuse.AnnotationRepeated, reuse.AnnotationReused,
 		`{"clone":[{"pipelineRun":"first","name":"first-clone","reason":"Succeeded","results":[{"name":"r","value":"bsd"}]}],`+

@@ -3,8 +3,6 @@ package pipelinerun
 import (
 	"context"
 	"encoding/json"
-	"errors"
-	"fmt"
 	"maps"
 	"net/http"
 	"slices"
@@ -13,75 +11,53 @@ import (
 	"time"
 
 	jsonpatch "gopkg.in/evanphx/json-patch.v4"
-	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/apimachinery/pkg/watch"
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
 	"millrace/fifo"
 	"millrace/indexer"
+	"millrace/internal/testing/fakeapi"
 	"millrace/reconcile/call"
 	"millrace/wire"
 )
 
-// server is an API server, as far as this package uses one: resource versions with
-// optimistic locking, merge and JSON patches, names that are taken. Behind each of its
-// resources is the cache of the real chain, which learns of a write at once, unless a
-// test freezes it.
+// server adds the methods of Client to the fake API server. Each resource has a real indexer,
+// which sees every write at once unless a test freezes it.
 type server struct {
-	t       testing.TB
-	version int
-	uids    int
-	objects map[string]map[string][]byte // resource, name
-	caches  map[string]*indexer.Indexer
-	scan    map[string]*wire.Scanner
+	*fakeapi.Server
+
+	t      testing.TB
+	caches map[string]*indexer.Indexer
+	scan   map[string]*wire.Scanner
 
 	ofTask, ofCustom, ofPipeline Children
 	frozen                       bool     // the caches learn of nothing until thawed
 	late                         []func() // what they have to learn then
-	calls                        []string
-	faults                       map[int]fault // by the number of the call, from 0
-	onFault                      func()        // called before the faulted call is acted on
-	refuse                       error         // the answer to the creation of children, if set
-	refuseClaims                 error         // likewise, of claims
-	room                         int           // bytes that a PipelineRun may have, if set
+	refuse                       error    // the answer to the creation of children, if set
 	decodedPRs                   int
 	decodedTRs                   int
-	claims                       map[string]bool
 	made                         []string      // TaskRuns, in their order
 	inServer                     time.Duration // of the thread, in calls
 	largestStatus                int
 	appends                      int // JSON patches of the status
 }
 
-// A fault is what becomes of one call.
-type fault int
-
-const (
-	lostRequest fault = iota + 1 // never arrives
-	lostReply                    // is done, and nobody learns of it
-	conflict                     // somebody else was quicker
-	overloaded                   // 429
-	forbidden
-	garbled // is answered with what is no object
-	badRequest
-)
-
-var errLost = errors.New("connection reset by peer")
-
 func newServer(tb testing.TB, documents ...string) *server {
 	tb.Helper()
-	s := &server{t: tb, objects: map[string]map[string][]byte{}, caches: map[string]*indexer.Indexer{}, scan: map[string]*wire.Scanner{}, faults: map[int]fault{}, claims: map[string]bool{}}
+	s := &server{Server: fakeapi.New(), t: tb, caches: map[string]*indexer.Indexer{}, scan: map[string]*wire.Scanner{}}
+	eventTypes := map[watch.EventType]fifo.DeltaType{watch.Added: fifo.Added, watch.Modified: fifo.Updated, watch.Deleted: fifo.Deleted}
+	s.OnEvent = func(resource string, event watch.EventType, raw []byte) { s.tell(resource, raw, eventTypes[event]) }
 	for resource, facets := range map[string][]wire.Facet{
 		crds.ResourcePipelineRuns: InnerFacets().List(), crds.ResourcePipelines: nil, crds.ResourceTasks: nil,
 		crds.ResourceResolutionRequests: nil,
 		crds.ResourceTaskRuns:           TaskRunFacets().List(), crds.ResourceCustomRuns: CustomRunFacets().List(),
 	} {
-		s.objects[resource] = map[string][]byte{}
 		s.caches[resource] = indexer.New(resource)
 		s.scan[resource] = wire.NewScanner(facets...)
 	}
@@ -91,7 +67,6 @@ func newServer(tb testing.TB, documents ...string) *server {
 	for _, document := range documents {
 		s.apply(document)
 	}
-	s.calls = nil
 	return s
 }
 
@@ -104,36 +79,12 @@ func (s *server) apply(document string) {
 	}
 	var object metav1.PartialObjectMetadata
 	check(json.Unmarshal(raw, &object))
-	s.insert(resourceOf[object.Kind], object.Name, raw)
+	s.Insert(resourceOf[object.Kind], object.Name, raw)
 }
 
 var resourceOf = map[string]string{
 	crds.KindPipelineRun: crds.ResourcePipelineRuns, crds.KindPipeline: crds.ResourcePipelines, crds.KindTask: crds.ResourceTasks,
 	crds.KindTaskRun: crds.ResourceTaskRuns, crds.KindCustomRun: crds.ResourceCustomRuns,
-}
-
-func (s *server) insert(resource, name string, raw []byte) {
-	s.uids++
-	s.put(resource, name, must(jsonpatch.MergePatch(raw, fmt.Appendf(nil, `{"metadata":{"namespace":"default","uid":"%s-%d","generation":1,"creationTimestamp":%q}}`,
-		resource, s.uids, time.Now().UTC().Format(time.RFC3339)))))
-}
-
-// put stores an object under a new resource version, and tells the cache.
-func (s *server) put(resource, name string, raw []byte) {
-	s.version++
-	raw = must(jsonpatch.MergePatch(raw, fmt.Appendf(nil, `{"metadata":{"resourceVersion":"%d"}}`, s.version)))
-	kind := fifo.Updated
-	if s.objects[resource][name] == nil {
-		kind = fifo.Added
-	}
-	s.objects[resource][name] = raw
-	s.tell(resource, raw, kind)
-}
-
-func (s *server) remove(resource, name string) {
-	raw := s.objects[resource][name]
-	delete(s.objects[resource], name)
-	s.tell(resource, raw, fifo.Deleted)
 }
 
 func (s *server) tell(resource string, raw []byte, kind fifo.DeltaType) {
@@ -159,10 +110,10 @@ func (s *server) thaw() {
 // patch is somebody else's merge patch, on the object and its status.
 func (s *server) patch(resource, name, patch string) {
 	s.t.Helper()
-	if s.objects[resource][name] == nil {
-		s.t.Fatalf("there is no %s %s among %v", resource, name, slices.Sorted(maps.Keys(s.objects[resource])))
+	if s.Objects[resource][name] == nil {
+		s.t.Fatalf("there is no %s %s among %v", resource, name, slices.Sorted(maps.Keys(s.Objects[resource])))
 	}
-	s.put(resource, name, must(jsonpatch.MergePatch(s.objects[resource][name], []byte(patch))))
+	s.Put(resource, name, must(jsonpatch.MergePatch(s.Objects[resource][name], []byte(patch))))
 }
 
 // caught is what the reconciler reads.
@@ -190,48 +141,8 @@ func (s *server) cachesOf() Caches {
 	}
 }
 
-// enter counts a call and says what becomes of it: done tells whether the server
-// is to act, err what the caller gets.
-func (s *server) enter(format string, args ...any) (done bool, err error) {
-	n := len(s.calls)
-	s.calls = append(s.calls, fmt.Sprintf(format, args...))
-	if s.faults[n] != 0 && s.onFault != nil {
-		s.onFault()
-	}
-	switch s.faults[n] {
-	case lostRequest:
-		return false, errLost
-	case lostReply:
-		return true, errLost
-	case conflict:
-		return false, apierrors.NewConflict(schema.GroupResource{}, "x", errors.New("the object has been modified"))
-	case overloaded:
-		return false, apierrors.NewTooManyRequests("slow down", 1)
-	case forbidden:
-		return false, apierrors.NewForbidden(schema.GroupResource{}, "x", errors.New("not for you"))
-	case badRequest:
-		return false, apierrors.NewBadRequest("invalid spec")
-	case garbled:
-		return false, &call.UnreadableError{Err: errors.New("unexpected end of JSON input")}
-	default:
-		return true, nil
-	}
-}
-
 func read[T any](s *server, resource string, key types.NamespacedName) (*T, error) {
-	if done, err := s.enter("get %s %s", resource, key.Name); !done || err != nil {
-		return nil, err
-	}
-	raw, ok := s.objects[resource][key.Name]
-	if !ok {
-		return nil, notFound(resource, key.Name)
-	}
-	object := new(T)
-	return object, json.Unmarshal(raw, object)
-}
-
-func notFound(resource, name string) error {
-	return apierrors.NewNotFound(schema.GroupResource{Group: crds.Group, Resource: resource}, name)
+	return fakeapi.Get[T](s.Server, "get "+resource+" "+key.Name, resource, key.Name)
 }
 
 func (s *server) GetPipelineRun(_ context.Context, key types.NamespacedName) (*crds.PipelineRun, error) {
@@ -268,21 +179,21 @@ func (s *server) ListPipelineRuns(_ context.Context, run types.NamespacedName) (
 
 // list is what has the label of a run.
 func list[T any](s *server, resource string, run types.NamespacedName) ([]T, error) {
-	if done, err := s.enter("list %s of %s", resource, run.Name); !done || err != nil {
+	if done, err := s.Begin("list "+resource+" of "+run.Name, nil); !done || err != nil {
 		return nil, err
 	}
 	var items []T
 	var unreadable error
-	for _, name := range slices.Sorted(maps.Keys(s.objects[resource])) {
+	for _, name := range slices.Sorted(maps.Keys(s.Objects[resource])) {
 		var meta metav1.PartialObjectMetadata
-		if err := json.Unmarshal(s.objects[resource][name], &meta); err != nil {
+		if err := json.Unmarshal(s.Objects[resource][name], &meta); err != nil {
 			return nil, err
 		}
 		if meta.Labels[labelPipelineRun] != run.Name {
 			continue
 		}
 		var item T
-		if err := json.Unmarshal(s.objects[resource][name], &item); err != nil {
+		if err := json.Unmarshal(s.Objects[resource][name], &item); err != nil {
 			unreadable = &call.UnreadableError{Err: err}
 			continue
 		}
@@ -292,7 +203,7 @@ func list[T any](s *server, resource string, run types.NamespacedName) ([]T, err
 }
 
 func (s *server) PatchPipelineRun(_ context.Context, key types.NamespacedName, patch []byte) (string, error) {
-	return s.merge("patch pipelinerun", key, patch)
+	return s.change("patch pipelinerun", key, fakeapi.MergePatch(patch))
 }
 
 func (s *server) PatchPipelineRunStatus(_ context.Context, key types.NamespacedName, kind types.PatchType, patch []byte) (string, error) {
@@ -306,41 +217,14 @@ func (s *server) PatchPipelineRunStatus(_ context.Context, key types.NamespacedN
 			return changed, err
 		})
 	}
-	return s.merge("patch pipelinerun/status", key, patch)
-}
-
-func (s *server) merge(verb string, key types.NamespacedName, patch []byte) (string, error) {
-	return s.change(verb, key, func(raw []byte) ([]byte, error) {
-		var asked, has metav1.PartialObjectMetadata
-		check(json.Unmarshal(patch, &asked))
-		check(json.Unmarshal(raw, &has))
-		if asked.ResourceVersion != has.ResourceVersion {
-			return nil, apierrors.NewConflict(schema.GroupResource{}, key.Name, errors.New("the object has been modified"))
-		}
-		return jsonpatch.MergePatch(raw, patch)
-	})
+	return s.change("patch pipelinerun/status", key, fakeapi.MergePatch(patch))
 }
 
 func (s *server) change(verb string, key types.NamespacedName, change func(raw []byte) ([]byte, error)) (string, error) {
 	defer s.timed(threadTime())
-	done, err := s.enter("%s", verb)
-	if !done {
-		return "", err
-	}
-	raw := s.objects[crds.ResourcePipelineRuns][key.Name]
-	if raw == nil {
-		return "", notFound(crds.ResourcePipelineRuns, key.Name)
-	}
-	changed, refused := change(raw)
-	if refused != nil {
-		return "", refused
-	}
-	if s.room > 0 && len(changed) > s.room {
-		return "", apierrors.NewInternalError(errors.New("etcdserver: request is too large"))
-	}
-	s.largestStatus = max(s.largestStatus, len(changed))
-	s.put(crds.ResourcePipelineRuns, key.Name, changed)
-	return strconv.Itoa(s.version), err
+	version, err := s.Update(verb, nil, crds.ResourcePipelineRuns, key.Name, change)
+	s.largestStatus = max(s.largestStatus, len(s.Objects[crds.ResourcePipelineRuns][key.Name]))
+	return version, err
 }
 
 func (s *server) GetRequest(_ context.Context, key types.NamespacedName) (*crds.ResolutionRequest, error) {
@@ -367,34 +251,20 @@ func (s *server) CreatePipelineRun(_ context.Context, run *crds.PipelineRun) (st
 func (s *server) create(verb, resource, name string, object any) (string, error) {
 	raw := must(json.Marshal(object)) // which is not the server's work
 	defer s.timed(threadTime())
-	done, err := s.enter("%s %s", verb, name)
+	done, err := s.Begin(verb+" "+name, nil)
 	switch {
 	case !done:
 		return "", err
 	case s.refuse != nil:
 		return "", s.refuse
-	case s.objects[resource][name] != nil:
+	case s.Objects[resource][name] != nil:
 		return "", apierrors.NewAlreadyExists(schema.GroupResource{Group: crds.Group, Resource: resource}, name)
 	}
-	s.insert(resource, name, raw)
+	s.Insert(resource, name, raw)
 	if resource == crds.ResourceTaskRuns {
 		s.made = append(s.made, name)
 	}
-	return strconv.Itoa(s.version), err
-}
-
-func (s *server) CreateClaim(_ context.Context, claim *corev1.PersistentVolumeClaim) error {
-	done, err := s.enter("create claim")
-	switch {
-	case !done:
-		return err
-	case s.refuseClaims != nil:
-		return s.refuseClaims
-	case s.claims[claim.Name]:
-		return apierrors.NewAlreadyExists(schema.GroupResource{Resource: "persistentvolumeclaims"}, claim.Name)
-	}
-	s.claims[claim.Name] = true
-	return err
+	return strconv.Itoa(s.Version), err
 }
 
 func (s *server) CancelTaskRun(_ context.Context, key types.NamespacedName, uid types.UID, version, message string) (string, error) {
@@ -410,24 +280,15 @@ func (s *server) EndPipelineRun(_ context.Context, key types.NamespacedName, uid
 }
 
 func (s *server) cancel(resource string, key types.NamespacedName, uid types.UID, version, status, message string) (string, error) {
-	done, err := s.enter("cancel %s %s", resource, key.Name)
-	if !done {
-		return "", err
-	}
-	raw := s.objects[resource][key.Name]
-	if raw == nil {
-		return "", notFound(resource, key.Name)
-	}
-	var has metav1.PartialObjectMetadata
-	check(json.Unmarshal(raw, &has))
-	if has.UID != uid {
-		return "", apierrors.NewInvalid(schema.GroupKind{}, key.Name, field.ErrorList{field.Invalid(field.NewPath("metadata", "uid"), uid, "field is immutable")})
-	}
-	if has.ResourceVersion != version {
-		return "", apierrors.NewConflict(schema.GroupResource{Resource: resource}, key.Name, errors.New("the object has been modified"))
-	}
-	s.put(resource, key.Name, must(jsonpatch.MergePatch(raw, must(json.Marshal(map[string]any{"spec": map[string]any{"status": status, "statusMessage": message}})))))
-	return strconv.Itoa(s.version), err
+	return s.Update("cancel "+resource+" "+key.Name, nil, resource, key.Name, func(raw []byte) ([]byte, error) {
+		switch current := fakeapi.Metadata(raw); {
+		case current.UID != uid:
+			return nil, apierrors.NewInvalid(schema.GroupKind{}, key.Name, field.ErrorList{field.Invalid(field.NewPath("metadata", "uid"), uid, "field is immutable")})
+		case current.ResourceVersion != version:
+			return nil, fakeapi.Conflict(resource, key.Name)
+		}
+		return fakeapi.Merge(raw, must(json.Marshal(map[string]any{"spec": map[string]any{"status": status, "statusMessage": message}}))), nil
+	})
 }
 
 // timed counts the thread's time since then as the server's.

@@ -66,8 +66,8 @@ func TestAReconcileAsksForTheSettingsOnce(t *testing.T) {
 	c := newCluster(t, oneTask)
 	c.rec.parts.Settings = func(*Config) { asked++ }
 	_, err := c.rec.Reconcile(context.Background(), types.NamespacedName{Namespace: "default", Name: "run"})
-	if err != nil || len(c.calls) < 2 || asked != 1 {
-		t.Errorf("asked %d times for %q: %v", asked, c.calls, err)
+	if err != nil || len(c.Calls) < 2 || asked != 1 {
+		t.Errorf("asked %d times for %q: %v", asked, c.Calls, err)
 	}
 }
 

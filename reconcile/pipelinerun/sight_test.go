@@ -19,10 +19,10 @@ func TestASightKnowsWhatHasChangedSince(t *testing.T) {
 		for range random.IntN(3) {
 			name := fmt.Sprintf("run-%d", random.IntN(12))
 			switch {
-			case s.objects[crds.ResourceTaskRuns][name] == nil:
-				s.insert(crds.ResourceTaskRuns, name, fmt.Appendf(nil, `{"kind":"TaskRun","metadata":{"name":%q,"ownerReferences":[{"controller":true,"kind":"PipelineRun","name":"run","uid":"u-run"}]}}`, name))
+			case s.Objects[crds.ResourceTaskRuns][name] == nil:
+				s.Insert(crds.ResourceTaskRuns, name, fmt.Appendf(nil, `{"kind":"TaskRun","metadata":{"name":%q,"ownerReferences":[{"controller":true,"kind":"PipelineRun","name":"run","uid":"u-run"}]}}`, name))
 			case random.IntN(3) == 0:
-				s.remove(crds.ResourceTaskRuns, name)
+				s.Remove(crds.ResourceTaskRuns, name)
 			default:
 				s.patch(crds.ResourceTaskRuns, name, fmt.Sprintf(`{"status":{"conditions":[{"type":"Succeeded","status":"Unknown","reason":"r%d"}]}}`, round))
 			}

@@ -116,7 +116,7 @@ func TestCustomTaskTimeoutIsPerAttempt(t *testing.T) {
 			time.Sleep(5 * time.Second)
 			c.settleAll()
 			var run crds.CustomRun
-			check(json.Unmarshal(c.objects[crds.ResourceCustomRuns]["run-nap"], &run))
+			check(json.Unmarshal(c.Objects[crds.ResourceCustomRuns]["run-nap"], &run))
 			if run.Spec.Status != "" || run.Spec.Retries != 3 || run.Spec.Timeout.Duration != 4*time.Second || c.run().IsDone() {
 				t.Fatalf("attempt %d: spec %s", attempt, text(run.Spec))
 			}

@@ -5,13 +5,14 @@ import (
 	"testing"
 
 	"millrace/crds"
+	"millrace/internal/testing/fakeapi"
 	"millrace/wire"
 )
 
 func TestChildDeletedBeforeItIsRecordedIsNotRepeated(t *testing.T) {
 	c := newCluster(t, oneTask)
-	c.faults[3] = lostRequest // the status write after the create
-	c.settle(func() { c.remove(crds.ResourceTaskRuns, "run-a") })
+	c.Faults[3] = fakeapi.LostRequest // the status write after the create
+	c.settle(func() { c.Remove(crds.ResourceTaskRuns, "run-a") })
 	if got := c.run().Succeeded(); len(c.made) != 1 || got.Reason != "Failed" || !strings.Contains(got.Message, `"run-a" was deleted`) {
 		t.Errorf("created %v: %+v", c.made, got)
 	}
@@ -22,10 +23,10 @@ func TestChildDeletedBeforeItIsRecordedIsNotRepeated(t *testing.T) {
 
 func TestChildWithALostCreateResponseIsNotRepeatedOnceSeen(t *testing.T) {
 	c := newCluster(t, oneTask)
-	c.faults[2] = lostReply // the create
+	c.Faults[2] = fakeapi.LostReply // the create
 	c.settle(func() {
-		c.rec.ChildSeen(crds.KindTaskRun, must(wire.NewScanner().Scan(wire.JSON, c.objects[crds.ResourceTaskRuns]["run-a"])))
-		c.remove(crds.ResourceTaskRuns, "run-a")
+		c.rec.ChildSeen(crds.KindTaskRun, must(wire.NewScanner().Scan(wire.JSON, c.Objects[crds.ResourceTaskRuns]["run-a"])))
+		c.Remove(crds.ResourceTaskRuns, "run-a")
 	})
 	if got := c.run().Succeeded(); len(c.made) != 1 || got.Reason != "Failed" || !strings.Contains(got.Message, `"run-a" was deleted`) {
 		t.Errorf("created %v: %+v", c.made, got)
@@ -34,7 +35,7 @@ func TestChildWithALostCreateResponseIsNotRepeatedOnceSeen(t *testing.T) {
 
 func TestChildWithALostCreateRequestIsCreatedAgain(t *testing.T) {
 	c := newCluster(t, oneTask)
-	c.faults[2] = lostRequest // the create
+	c.Faults[2] = fakeapi.LostRequest // the create
 	c.settle(nil)
 	if got := c.run().Succeeded(); len(c.made) != 1 || got.Reason != "Running" || len(c.rec.unrecorded.runs) > 0 {
 		t.Errorf("created %v: %+v, still remembered: %v", c.made, got, c.rec.unrecorded.runs)

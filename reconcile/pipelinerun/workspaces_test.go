@@ -82,7 +82,7 @@ spec:
 		source, cache := claim("source", "src"), claim("cache", "big")
 		for name, want := range map[string]string{"run-both": source + "," + cache, "run-none": "", "run-within-one": source} {
 			run := &crds.TaskRun{}
-			check(json.Unmarshal(c.objects[crds.ResourceTaskRuns][name], run))
+			check(json.Unmarshal(c.Objects[crds.ResourceTaskRuns][name], run))
 			if got := run.Annotations[annotationClaims]; got != want {
 				t.Errorf("%s is told of %q, want %q", name, got, want)
 			}

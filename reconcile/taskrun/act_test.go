@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
+	"millrace/internal/testing/fakeapi"
 	"millrace/reconcile"
 )
 
@@ -70,7 +71,7 @@ func (c *cluster) key() types.NamespacedName {
 // or a requeue brings the key back. crash, if not nil, is called after each error.
 func (c *cluster) settle(crash func()) {
 	for range 50 {
-		before := len(c.server.calls)
+		before := len(c.server.Calls)
 		result, err := c.rec.Reconcile(context.Background(), c.key())
 		c.server.frozen = nil // the caches catch up in time
 		if err != nil {
@@ -82,7 +83,7 @@ func (c *cluster) settle(crash func()) {
 			}
 			continue
 		}
-		if len(c.server.calls) == before && !result.Requeue {
+		if len(c.server.Calls) == before && !result.Requeue {
 			if c.rec.memory.get(c.key()).retryAt.After(time.Now()) {
 				time.Sleep(result.RequeueAfter) // nothing but time helps
 				continue
@@ -232,7 +233,7 @@ func (s scenario) cluster(t *testing.T) *cluster {
 // Whatever becomes of any one call, the run ends as it would have, with one pod
 // for each attempt, and the pod gone or kept as it would have been.
 func TestAnyCallMayGoWrong(t *testing.T) {
-	faults := map[string]fault{"lost request": lostRequest, "lost reply": lostReply, "conflict": conflict, "overload": overloaded}
+	faults := map[string]fakeapi.Fault{"lost request": fakeapi.LostRequest, "lost reply": fakeapi.LostReply, "conflict": fakeapi.Conflicted, "overload": fakeapi.Overloaded}
 	for _, s := range scenarios() {
 		calls := callsOf(t, s)
 		for name, kind := range faults {
@@ -252,16 +253,16 @@ func callsOf(t *testing.T, s scenario) (calls int) {
 	synctest.Test(t, func(t *testing.T) {
 		c := s.cluster(t)
 		s.play(c, func() { c.settle(nil) })
-		calls = len(c.server.calls)
+		calls = len(c.server.Calls)
 	})
 	return calls
 }
 
-func playWithFault(t *testing.T, s scenario, n int, kind fault, crash bool) {
+func playWithFault(t *testing.T, s scenario, n int, kind fakeapi.Fault, crash bool) {
 	t.Helper()
 	c := s.cluster(t)
-	c.server.faults[n] = kind
-	c.server.onFault = c.server.freeze // the caches learn of it only later
+	c.server.Faults[n] = kind
+	c.server.OnFault = c.server.freeze // the caches learn of it only later
 	settle := func() {
 		var onError func()
 		if crash {
@@ -291,8 +292,8 @@ func TestOneStepCostsFiveCalls(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		scenarios()[0].play(c, func() { c.settle(nil) })
-		if len(c.server.calls) != 5 {
-			t.Errorf("calls: %v", c.server.calls)
+		if len(c.server.Calls) != 5 {
+			t.Errorf("calls: %v", c.server.Calls)
 		}
 	})
 }
@@ -302,7 +303,7 @@ func TestDoneIsDone(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		scenarios()[0].play(c, func() { c.settle(nil) })
-		before, calls := string(c.server.raw), len(c.server.calls)
+		before, calls := string(c.server.raw), len(c.server.Calls)
 		for _, change := range []func(){
 			func() { c.kubelet(ended(1)) },
 			func() { delete(c.server.pods, "run-pod") },
@@ -312,8 +313,8 @@ func TestDoneIsDone(t *testing.T) {
 			change()
 			c.settle(nil)
 		}
-		if string(c.server.raw) != before || len(c.server.calls) != calls {
-			t.Errorf("calls after the end: %v", c.server.calls[calls:])
+		if string(c.server.raw) != before || len(c.server.Calls) != calls {
+			t.Errorf("calls after the end: %v", c.server.Calls[calls:])
 		}
 	})
 }
@@ -323,7 +324,7 @@ func TestDoneIsDone(t *testing.T) {
 func TestUnknownStatusFieldsSurvive(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
-		c.server.put(must(merge(c.server.raw, []byte(`{"status":{"fromTheFuture":{"a":1}}}`))))
+		c.server.put(fakeapi.Merge(c.server.raw, []byte(`{"status":{"fromTheFuture":{"a":1}}}`)))
 		scenarios()[0].play(c, func() { c.settle(nil) })
 		var got struct {
 			Status map[string]any `json:"status"`
@@ -341,18 +342,18 @@ func TestUnknownStatusFieldsSurvive(t *testing.T) {
 func TestRunTooLargeForItsStatusFails(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, fmt.Sprintf(oneStepThat, strings.Repeat("x", 4000)))
-		c.server.room = len(c.server.raw) + 2000
+		c.server.MaxBytes = len(c.server.raw) + 2000
 		c.settle(nil)
 		condition := c.server.run.Succeeded()
 		if condition.Reason != string(crds.TaskRunReasonFailedValidation) || !strings.Contains(condition.Message, "request is too large") {
 			t.Errorf("Succeeded is %+v", condition)
 		}
-		if c.server.uids != 0 || len(c.server.calls) != 2 {
-			t.Errorf("%d pods, calls %v", c.server.uids, c.server.calls)
+		if c.server.uids != 0 || len(c.server.Calls) != 2 {
+			t.Errorf("%d pods, calls %v", c.server.uids, c.server.Calls)
 		}
 
 		c = newCluster(t, oneStep)
-		c.server.room = len(c.server.raw)
+		c.server.MaxBytes = len(c.server.raw)
 		if _, err := c.rec.Reconcile(context.Background(), c.key()); !reconcile.IsTerminal(err) || c.gate.doubt {
 			t.Errorf("%v, in doubt %v", err, c.gate.doubt)
 		}
@@ -368,7 +369,7 @@ func TestUnreadableRunFails(t *testing.T) {
 		if _, err := c.rec.Reconcile(context.Background(), c.key()); err != nil {
 			t.Fatal(err)
 		}
-		body := must(json.Marshal(c.server.calls[0].body))
+		body := must(json.Marshal(c.server.Bodies[0]))
 		var got struct {
 			Status struct{ Conditions []crds.Condition }
 		}
@@ -377,8 +378,8 @@ func TestUnreadableRunFails(t *testing.T) {
 			t.Errorf("patch is %s", body)
 		}
 		c.settle(nil)
-		if len(c.server.calls) != 1 {
-			t.Errorf("written again: %v", c.server.calls[1:])
+		if len(c.server.Calls) != 1 {
+			t.Errorf("written again: %v", c.server.Calls[1:])
 		}
 	})
 }
@@ -387,7 +388,7 @@ func TestUnreadableRunFails(t *testing.T) {
 func TestNotOurBusiness(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for name, change := range map[string]func(c *cluster){
-			"gone": func(c *cluster) { c.server.run = nil },
+			"gone": func(c *cluster) { c.server.removeRun() },
 			"deleting": func(c *cluster) {
 				now := metav1.Now()
 				c.server.run.DeletionTimestamp = &now
@@ -401,8 +402,8 @@ func TestNotOurBusiness(t *testing.T) {
 		} {
 			c := newCluster(t, oneStep)
 			change(c)
-			if result, err := c.rec.Reconcile(context.Background(), c.key()); err != nil || result != (reconcile.Result{}) || len(c.server.calls) > 0 {
-				t.Errorf("%s: %v %v %v", name, result, err, c.server.calls)
+			if result, err := c.rec.Reconcile(context.Background(), c.key()); err != nil || result != (reconcile.Result{}) || len(c.server.Calls) > 0 {
+				t.Errorf("%s: %v %v %v", name, result, err, c.server.Calls)
 			}
 		}
 	})
@@ -427,9 +428,9 @@ func TestReadErrorsAreRetried(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.gate.doubt = true
-		c.server.faults[0] = lostRequest
+		c.server.Faults[0] = fakeapi.LostRequest
 		_, err := c.rec.Reconcile(context.Background(), c.key())
-		if !errors.Is(err, errLost) || !c.gate.doubt {
+		if !errors.Is(err, fakeapi.ErrLost) || !c.gate.doubt {
 			t.Errorf("err %v, in doubt %v", err, c.gate.doubt)
 		}
 	})
@@ -439,18 +440,15 @@ func TestReadErrorsAreRetried(t *testing.T) {
 func TestAfterALostReplyTheServerIsAsked(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
-		c.server.faults[0] = lostReply
-		c.server.onFault = c.server.freeze
-		if _, err := c.rec.Reconcile(context.Background(), c.key()); !errors.Is(err, errLost) {
+		c.server.Faults[0] = fakeapi.LostReply
+		c.server.OnFault = c.server.freeze
+		if _, err := c.rec.Reconcile(context.Background(), c.key()); !errors.Is(err, fakeapi.ErrLost) {
 			t.Fatal(err)
 		}
 		if _, err := c.rec.Reconcile(context.Background(), c.key()); err != nil {
 			t.Fatal(err)
 		}
-		var verbs []string
-		for _, call := range c.server.calls {
-			verbs = append(verbs, call.verb)
-		}
+		verbs := c.server.Calls
 		want := []string{"patch taskrun/status", "get taskrun", "get pod", "create pod", "mark pod ready"}
 		if !slices.Equal(verbs, want) || c.gate.doubt {
 			t.Errorf("calls %v, want %v; still in doubt: %v", verbs, want, c.gate.doubt)
@@ -466,7 +464,7 @@ func TestResultsTooLargeForTheRunFailIt(t *testing.T) {
 		c.settle(nil)
 		c.kubelet(running())
 		c.settle(nil)
-		c.server.room = len(c.server.raw) + 2000
+		c.server.MaxBytes = len(c.server.raw) + 2000
 		status := ended(0)
 		status.ContainerStatuses[0].State.Terminated.Message = `[{"key":"r","value":"` + strings.Repeat("x", 3000) + `","type":1},{"key":"StartedAt","value":"2000-01-01T00:00:00.000Z","type":3}]`
 		c.kubelet(status)
@@ -493,7 +491,7 @@ func TestOldNewsOfARunMakesNoPod(t *testing.T) {
 			clear(c.server.pods)
 			clear(old.pods)
 			if gone {
-				c.server.run = nil
+				c.server.removeRun()
 			}
 			c.restart()
 			c.server.frozen = old
@@ -515,7 +513,7 @@ func TestWhatWasSeenIsNotForgotten(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.settle(nil)
 		c.kubelet(running())
-		c.server.faults[len(c.server.calls)] = lostRequest
+		c.server.Faults[len(c.server.Calls)] = fakeapi.LostRequest
 		if _, err := c.rec.Reconcile(context.Background(), c.key()); err == nil {
 			t.Fatal("the write was not lost")
 		}
@@ -596,7 +594,7 @@ func TestARequestOfAnEarlierRunIsWaitedFor(t *testing.T) {
 		}
 		c.server.request = nil
 		if _, err := c.rec.Reconcile(t.Context(), c.key()); err != nil || c.server.request == nil {
-			t.Errorf("%v, after %v", err, c.server.calls)
+			t.Errorf("%v, after %v", err, c.server.Calls)
 		}
 	})
 }
@@ -611,7 +609,7 @@ func TestARunThatHasChangedBeforeItsPodIsDeletedIsReadAnew(t *testing.T) {
 		c.kubelet(running())
 		c.settle(nil)
 		c.server.freeze()
-		c.server.put(must(merge(c.server.raw, []byte(`{"metadata":{"annotations":{"a":"b"}}}`))))
+		c.server.put(fakeapi.Merge(c.server.raw, []byte(`{"metadata":{"annotations":{"a":"b"}}}`)))
 		time.Sleep(11 * time.Second)
 		if result := c.reconcile(); !result.Requeue || c.pod() == nil || !c.gate.doubt {
 			t.Fatalf("%+v, in doubt: %t, the pod is there: %t", result, c.gate.doubt, c.pod() != nil)

@@ -11,7 +11,7 @@ func TestRetryMountsTheClaimThatTektonCreated(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, retriedWithAClaim)
 		c.settle(nil)
-		run, claims := c.server.run, c.server.claims
+		run, claims := c.server.run, c.server.Claims
 		ours, tektons := coschedule.ClaimName(run.UID, run.Spec.Workspaces[0]), coschedule.TektonClaimName(run.UID, run.Spec.Workspaces[0])
 		claims[tektons] = claims[ours]
 		delete(claims, ours)

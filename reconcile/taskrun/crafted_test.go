@@ -59,8 +59,8 @@ func TestRunOfNobodyIsTektonsWhereOursHaveAName(t *testing.T) {
 func TestRunOfOthersCostsNoCall(t *testing.T) {
 	c := newCluster(t, "metadata: {name: run}\nspec: {managedBy: others, taskRef: {name: not-there}}\nstatus: {taskSpec: {steps: [{image: x}]}, startTime: 2026-01-01T00:00:00Z}")
 	c.settle(nil)
-	if len(c.server.calls) > 0 {
-		t.Error(c.server.calls)
+	if len(c.server.Calls) > 0 {
+		t.Error(c.server.Calls)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"millrace/internal/testing/fakeapi"
 	"millrace/reconcile"
 )
 
@@ -31,8 +32,8 @@ func TestListsOfSecretsAreTakenAsTheyAre(t *testing.T) {
 	if n := strings.Count(fmt.Sprint(pod.Spec.Containers[0].Args), "-basic-git"); n != 1 {
 		t.Errorf("the secret is named %d times", n)
 	}
-	for _, call := range c.server.calls {
-		if call.verb == "get secret " {
+	for _, call := range c.server.Calls {
+		if call == "get secret " {
 			t.Error("a secret without a name is asked for; a client answers that for ever with an error")
 		}
 	}
@@ -44,8 +45,8 @@ func (c *cluster) reads(secret string) int { return c.asked("get secret " + secr
 // asked is how often the server was asked for that.
 func (c *cluster) asked(verb string) int {
 	n := 0
-	for _, call := range c.server.calls {
-		if call.verb == verb {
+	for _, call := range c.server.Calls {
+		if call == verb {
 			n++
 		}
 	}
@@ -66,7 +67,7 @@ func (c *cluster) reconcile() reconcile.Result {
 func TestForbiddenSecretIsTold(t *testing.T) {
 	c := newCluster(t, "metadata: {name: run}\nspec: {serviceAccountName: builder, taskSpec: {steps: [{name: a, image: x, script: x}]}}")
 	c.server.accounts = map[string]*corev1.ServiceAccount{"builder": {ObjectMeta: metav1.ObjectMeta{Name: "builder"}, Secrets: []corev1.ObjectReference{{Name: "git"}}}}
-	c.server.faults[0] = forbidden
+	c.server.Faults[0] = fakeapi.Forbidden
 	result := c.reconcile()
 	said := c.server.run.Succeeded()
 	if said.Status != corev1.ConditionUnknown || said.Reason != "Pending" || !strings.Contains(said.Message, `RBAC permission to get the Secrets that ServiceAccount "builder" lists: not for you`) {
@@ -85,10 +86,10 @@ func TestForbiddenSecretFailsTheRunAfterTheGrace(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, "metadata: {name: run}\nspec: {serviceAccountName: builder, taskSpec: {steps: [{name: a, image: x, script: x}]}}")
 		c.server.accounts = map[string]*corev1.ServiceAccount{"builder": {ObjectMeta: metav1.ObjectMeta{Name: "builder"}, Secrets: []corev1.ObjectReference{{Name: "git"}}}}
-		c.server.faults[0] = forbidden
+		c.server.Faults[0] = fakeapi.Forbidden
 		c.reconcile()
 		time.Sleep(rejectionGrace)
-		c.server.faults[len(c.server.calls)+1] = forbidden // the call after the read of the run
+		c.server.Faults[len(c.server.Calls)+1] = fakeapi.Forbidden // the call after the read of the run
 		c.reconcile()
 		if got := c.server.run.Succeeded(); got.Reason != "PodCreationFailed" || !strings.Contains(got.Message, "RBAC permission") {
 			t.Errorf("%+v", got)

@@ -127,8 +127,8 @@ spec:
 			result, err := rec.Reconcile(ctx, types.NamespacedName{Namespace: "default", Name: "run"})
 			fmt.Fprintln(&told, result, err)
 		}
-		for _, c := range s.calls {
-			fmt.Fprintf(&told, "%s %s\n", c.verb, must(yaml.Marshal(c.body)))
+		for i, call := range s.Calls {
+			fmt.Fprintf(&told, "%s %s\n", call, must(yaml.Marshal(s.Bodies[i])))
 		}
 		told.Write(s.raw)
 		if !strings.Contains(told.String(), "get secret pull") || !strings.Contains(told.String(), "-basic-git") {
@@ -181,7 +181,7 @@ func TestTaskOf1500KB(t *testing.T) {
 	for size, fits := range map[int]bool{1_500_000: true, limit - 300: false} {
 		synctest.Test(t, func(t *testing.T) {
 			c := newCluster(t, "metadata: {name: run}\nspec: {taskRef: {name: large}, params: [{name: x, value: as-long-as-}]}")
-			c.server.room = limit
+			c.server.MaxBytes = limit
 			task := &crds.Task{Spec: crds.TaskSpec{Params: crds.ParamSpecs{{Name: "x"}}, Steps: []crds.Step{{Name: "a", Image: "x"}}}}
 			task.Name = "large"
 			const line = "echo $(params.x) $HOME # and so on and on\n"
@@ -198,8 +198,8 @@ func TestTaskOf1500KB(t *testing.T) {
 			if condition.Reason != string(crds.TaskRunReasonFailedValidation) || !strings.Contains(condition.Message, "too large") || c.server.run.Status.TaskSpec != nil {
 				t.Errorf("%d bytes: %s %s", size, condition.Reason, condition.Message)
 			}
-			if c.server.uids != 0 || len(c.server.calls) > 3 {
-				t.Errorf("%d bytes: %d pods, %d calls", size, c.server.uids, len(c.server.calls))
+			if c.server.uids != 0 || len(c.server.Calls) > 3 {
+				t.Errorf("%d bytes: %d pods, %d calls", size, c.server.uids, len(c.server.Calls))
 			}
 		})
 	}

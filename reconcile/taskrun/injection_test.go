@@ -46,7 +46,7 @@ func TestAutoModeFallsBack(t *testing.T) {
 				time.Sleep(6 * time.Second)
 				c.settle(nil)
 				if usesImageVolume(c.pod()) || len(c.pod().Spec.InitContainers) != 1 || c.asked("create pod") != 2 {
-					t.Fatalf("want a second pod with an init container; calls: %s", verbs(c.server.calls))
+					t.Fatalf("want a second pod with an init container; calls: %s", verbs(c.server.Calls))
 				}
 				for namespace, want := range map[string]Mode{"default": ModeInitContainer, "other": tc.elsewhere} {
 					if got, _ := c.rec.injector.mode(ModeAuto, namespace, time.Now()); got != want {

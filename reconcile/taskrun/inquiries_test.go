@@ -26,28 +26,28 @@ func TestNewsOfARunDoNotHaveEventsReadAgain(t *testing.T) {
 		c.settle(nil)
 		c.scheduled()
 		c.settle(nil)
-		begun := len(c.server.calls)
+		begun := len(c.server.Calls)
 		time.Sleep(8 * time.Second)
 		c.settle(nil) // until its own writes are no news
-		if got, want := verbs(c.server.calls[begun:]), "list events, patch taskrun/status"; got != want {
+		if got, want := verbs(c.server.Calls[begun:]), "list events, patch taskrun/status"; got != want {
 			t.Fatalf("a pod that takes its time costs %s, and not %s", got, want)
 		}
 		for range 44 * 20 {
 			time.Sleep(50 * time.Millisecond)
 			c.reconcile()
 		}
-		if got, want := verbs(c.server.calls[begun+2:]), "list events"; got != want {
+		if got, want := verbs(c.server.Calls[begun+2:]), "list events"; got != want {
 			t.Errorf("in 44 seconds it costs %s, and not %s", got, want)
 		}
 		if said := c.server.run.Succeeded().Message; !strings.Contains(said, c.server.warning) {
 			t.Errorf("the run says %q", said)
 		}
-		begun = len(c.server.calls)
+		begun = len(c.server.Calls)
 		c.kubelet(running())
 		c.settle(nil)
 		c.kubelet(ended(0))
 		c.settle(nil)
-		if got, want := verbs(c.server.calls[begun:]), "patch taskrun/status, patch taskrun/status"; got != want || c.rec.memory.get(c.key()).events != (inquiry{}) {
+		if got, want := verbs(c.server.Calls[begun:]), "patch taskrun/status, patch taskrun/status"; got != want || c.rec.memory.get(c.key()).events != (inquiry{}) {
 			t.Errorf("then it costs %s, and not %s, and remembered are %v", got, want, c.rec.memory.get(c.key()))
 		}
 	})
@@ -131,10 +131,4 @@ func TestAnInquiryEndsWithItsRun(t *testing.T) {
 	})
 }
 
-func verbs(calls []received) string {
-	all := make([]string, len(calls))
-	for i, call := range calls {
-		all[i] = call.verb
-	}
-	return strings.Join(all, ", ")
-}
+func verbs(calls []string) string { return strings.Join(calls, ", ") }

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/testing/fakeapi"
 )
 
 // An attempt may have been seen to begin, and its pod have gone, before anything of
@@ -60,7 +61,7 @@ func TestAClaimIsLostBeforeThePodBeginsByTheServersPodAlone(t *testing.T) {
 			if begun {
 				c.kubelet(running())
 			}
-			clear(c.server.claims)
+			clear(c.server.Claims)
 			time.Sleep(10 * time.Second)
 			c.reconcile()
 			attempts, reason := len(c.server.run.Status.RetriesStatus), c.server.run.Succeeded().Reason
@@ -91,18 +92,18 @@ func TestAPodThatBeginsBeforeItIsDeletedIsNotRetried(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				c := newCluster(t, retriedWithAClaim)
 				c.settle(nil)
-				clear(c.server.claims)
+				clear(c.server.Claims)
 				time.Sleep(10 * time.Second)
-				before := len(c.server.calls)
+				before := len(c.server.Calls)
 				c.server.freeze()
 				// get claim, get pod, get taskrun; then the pod is deleted
-				c.server.faults[before+3] = late
-				c.server.onFault = func() {
+				c.server.Faults[before+3] = fakeapi.Delayed
+				c.server.OnFault = func() {
 					c.pod().UID = uid
 					c.kubelet(running())
 				}
 				if result := c.reconcile(); !result.Requeue || c.pod() == nil {
-					t.Fatalf("%+v, the pod is %v, and these were the calls: %v", result, c.pod(), c.server.calls[before:])
+					t.Fatalf("%+v, the pod is %v, and these were the calls: %v", result, c.pod(), c.server.Calls[before:])
 				}
 				c.settle(nil)
 				if reason := c.server.run.Succeeded().Reason; reason != string(crds.TaskRunReasonRunning) || len(c.server.run.Status.RetriesStatus) != 0 {
@@ -120,7 +121,7 @@ func TestAPodThatOnlyTheCacheHasIsLookedForWithItsRun(t *testing.T) {
 		c := newCluster(t, retriedWithAClaim)
 		c.settle(nil)
 		c.server.freeze()
-		clear(c.server.claims)
+		clear(c.server.Claims)
 		clear(c.server.pods)
 		time.Sleep(10 * time.Second)
 		if result := c.reconcile(); !result.Requeue || !c.gate.doubt {
@@ -151,7 +152,7 @@ spec:
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			c := newCluster(t, run)
-			c.server.claims["src"] = true
+			c.server.Claims["src"] = true
 			c.settle(nil)
 			c.kubelet(waits)
 			time.Sleep(time.Minute)
@@ -159,7 +160,7 @@ spec:
 			if c.server.run.IsDone() || c.asked("get claim") != 1 {
 				t.Errorf("it waits, %s: %d claims are looked for, and it is %+v", name, c.asked("get claim"), c.server.run.Succeeded())
 			}
-			delete(c.server.claims, "src")
+			delete(c.server.Claims, "src")
 			c.reconcile()
 			if reason := c.server.run.Succeeded().Reason; reason != string(crds.TaskRunReasonClaimLost) {
 				t.Errorf("it waits, %s: without its own claim it is %s", name, reason)

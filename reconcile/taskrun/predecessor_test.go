@@ -44,15 +44,15 @@ func inTheWay(t *testing.T, goes time.Duration, says string) {
 	for until := time.Now().Add(goes); time.Now().Before(until); time.Sleep(250 * time.Millisecond) {
 		c.settle(nil)
 	}
-	if got := verbs(c.server.calls); got != says {
+	if got := verbs(c.server.Calls); got != says {
 		t.Fatalf("while a pod is in the way it costs %q, and not %q", got, says)
 	}
 	delete(c.server.pods, first.Name)
-	begun := len(c.server.calls)
+	begun := len(c.server.Calls)
 	c.settle(nil)
 	c.kubelet(ended(0))
 	c.settle(nil)
-	if got, want := verbs(c.server.calls[begun:]), "patch taskrun/status, create pod, mark pod ready, patch taskrun/status"; got != want {
+	if got, want := verbs(c.server.Calls[begun:]), "patch taskrun/status, create pod, mark pod ready, patch taskrun/status"; got != want {
 		t.Errorf("when it has gone it costs %q, and not %q", got, want)
 	}
 	if pod := c.pod(); pod == nil || pod.UID == first.UID || c.server.run.Succeeded().Status != corev1.ConditionTrue {

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
+	"millrace/internal/testing/fakeapi"
 )
 
 const withProbedSidecar = oneStep + "    sidecars: [{name: db, image: db, readinessProbe: {tcpSocket: {port: 1}}}]\n"
@@ -91,7 +92,7 @@ func TestClientWithoutReadyMarkerGetsNativeSidecars(t *testing.T) {
 func TestPodNameAppearsAfterThePod(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
-		c.server.faults[1] = lostRequest // the create
+		c.server.Faults[1] = fakeapi.LostRequest // the create
 		if _, err := c.rec.Reconcile(t.Context(), c.key()); err == nil || !c.server.run.HasStarted() || c.server.run.Status.PodName != "" {
 			t.Fatalf("without a pod: error %v, status %+v", err, c.server.run.Status)
 		}
@@ -164,8 +165,8 @@ func TestRunOfTheFirstReleaseFinishes(t *testing.T) {
 			c.report(status)
 		}
 		c.wantCondition(crds.TaskRunReasonSuccessful, "")
-		if len(c.server.run.Status.Sidecars) != 1 || slices.ContainsFunc(c.server.calls, func(r received) bool { return r.verb != "patch taskrun/status" }) {
-			t.Errorf("want one sidecar and only status writes, got %+v", c.server.calls)
+		if len(c.server.run.Status.Sidecars) != 1 || slices.ContainsFunc(c.server.Calls, func(call string) bool { return call != "patch taskrun/status" }) {
+			t.Errorf("want one sidecar and only status writes, got %+v", c.server.Calls)
 		}
 	})
 }

@@ -15,8 +15,8 @@ func TestNewsOfARunDoNotHaveARefusedPodTriedAgain(t *testing.T) {
 		c.server.refuse = statusError(403, "Forbidden", `pods "run-pod" is forbidden: exceeded quota: compute`)
 		begun := time.Now()
 		tries := func() (n int) {
-			for _, call := range c.server.calls {
-				if strings.HasPrefix(call.verb, "create pod") {
+			for _, call := range c.server.Calls {
+				if strings.HasPrefix(call, "create pod") {
 					n++
 				}
 			}
@@ -27,7 +27,7 @@ func TestNewsOfARunDoNotHaveARefusedPodTriedAgain(t *testing.T) {
 			time.Sleep(50 * time.Millisecond)
 		}
 		if n := tries(); n < 4 || n > 30 {
-			t.Errorf("in %s the pod was asked for %d times: %q", time.Since(begun), n, c.server.calls)
+			t.Errorf("in %s the pod was asked for %d times: %q", time.Since(begun), n, c.server.Calls)
 		}
 		c.server.refuse = nil
 		c.settle(nil)

@@ -35,7 +35,7 @@ func TestLastingRejectionFailsTheRun(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			c := newCluster(t, "{metadata: {name: run}, spec: {workspaces: [{name: w, volumeClaimTemplate: {spec: {}}}], taskSpec: {steps: [{image: x, script: echo}]}}}")
 			if test.claim {
-				c.server.refuseClaims = test.err
+				c.server.ClaimError = test.err
 			} else {
 				c.server.refuse = test.err
 			}

@@ -42,8 +42,8 @@ func TestRemoteStepActionKeepsProvenance(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, files := newCluster(t, remoteRun), map[string]string{}
 		c.rec.parts.Resolution = fetchFrom(files)
-		if c.settle(nil); len(c.server.calls) > 0 {
-			t.Errorf("a new fetch caused API calls: %v", c.server.calls)
+		if c.settle(nil); len(c.server.Calls) > 0 {
+			t.Errorf("a new fetch caused API calls: %v", c.server.Calls)
 		}
 		time.Sleep(5 * time.Second)
 		c.settleAt(crds.TaskRunReasonResolvingTaskRef)

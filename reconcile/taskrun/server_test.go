@@ -10,24 +10,24 @@ import (
 	"strconv"
 	"time"
 
-	jsonpatch "gopkg.in/evanphx/json-patch.v4"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/watch"
 
 	"millrace/crds"
+	"millrace/internal/testing/fakeapi"
 )
 
-// server is an API server with one TaskRun, as far as this package uses one:
-// resource versions with optimistic locking, merge patches, UID preconditions,
-// names that are taken. It is also the caches, which are therefore never stale
-// unless a test freezes them.
+// server adds pods and the methods of Client to the fake API server. It holds one TaskRun.
+// It is also the caches, which are therefore never stale unless a test freezes them.
 type server struct {
+	*fakeapi.Server
+
 	admit func(*corev1.Pod) error // may change or reject a new pod
 
-	version    int // of the run
 	podVersion int
 	uids       int
 
@@ -47,41 +47,22 @@ type server struct {
 
 	decodes    int // of the run, from the cache
 	podDecodes int
-	calls      []received
 	request    *crds.ResolutionRequest
-	faults     map[int]fault // by the number of the call, from 0
-	onFault    func()        // called before the faulted call is acted on
-	refuse     error         // the answer to the creation of pods, if set
-	claims     map[string]bool
+	refuse     error // the answer to the creation of pods, if set
 
 	forbidSecrets bool
 	inject        []corev1.Container // added to each new pod, as by a service mesh
-
-	refuseClaims error // the answer to the creation of claims, if set
-	room         int   // bytes that a run may have, if set
 }
-
-type received struct {
-	verb string
-	body any
-}
-
-// A fault is what becomes of one call.
-type fault int
-
-const (
-	lostRequest fault = iota + 1 // never arrives
-	lostReply                    // is done, and nobody learns of it
-	conflict                     // somebody else was quicker
-	overloaded                   // 429
-	forbidden
-	late // is done after what onFault does
-)
-
-var errLost = errors.New("connection reset by peer")
 
 func newServer(run *crds.TaskRun) *server {
-	s := &server{tasks: map[string]*crds.Task{}, steps: map[string]*crds.StepAction{}, pods: map[string]*corev1.Pod{}, claims: map[string]bool{}, faults: map[int]fault{}}
+	s := &server{Server: fakeapi.New(), tasks: map[string]*crds.Task{}, steps: map[string]*crds.StepAction{}, pods: map[string]*corev1.Pod{}}
+	s.OnEvent = func(_ string, event watch.EventType, raw []byte) {
+		s.run, s.raw = nil, raw
+		if event != watch.Deleted {
+			s.run = &crds.TaskRun{}
+			_ = json.Unmarshal(raw, s.run) // some tests store a run that does not decode
+		}
+	}
 	run.UID = "11111111-2222-3333-4444-555555555555"
 	if run.Name == "" {
 		run.Name = run.GenerateName + "abcde"
@@ -96,61 +77,26 @@ func newServer(run *crds.TaskRun) *server {
 
 func (s *server) store(run *crds.TaskRun) { s.put(must(json.Marshal(run))) }
 
-// put stores the bytes of the run under a new resource version. run is what can
-// be decoded of them.
-func (s *server) put(raw []byte) {
-	s.version++
-	s.raw = must(merge(raw, fmt.Appendf(nil, `{"metadata":{"resourceVersion":"%d"}}`, s.version)))
-	s.run = &crds.TaskRun{}
-	_ = json.Unmarshal(s.raw, s.run)
-}
+// runSlot is the name under which the fake API server stores the only run.
+const runSlot = "x"
+
+func (s *server) put(raw []byte) { s.Put(crds.ResourceTaskRuns, runSlot, raw) }
+
+func (s *server) removeRun() { s.Remove(crds.ResourceTaskRuns, runSlot) }
 
 // user changes the spec of the run by a merge patch, as kubectl would.
 func (s *server) user(patch []byte) {
-	s.put(must(merge(s.raw, patch)))
+	s.put(fakeapi.Merge(s.raw, patch))
 	s.run.Generation++
 	s.store(s.run)
 }
 
-func merge(object, patch []byte) ([]byte, error) { return jsonpatch.MergePatch(object, patch) }
-
-// enter counts a call and says what becomes of it: done tells whether the server
-// is to act, err what the caller gets.
-func (s *server) enter(verb string, body any) (done bool, err error) {
-	n := len(s.calls)
-	s.calls = append(s.calls, received{verb, body})
-	if s.faults[n] != 0 && s.onFault != nil {
-		s.onFault()
-	}
-	switch s.faults[n] {
-	case lostRequest:
-		return false, errLost
-	case lostReply:
-		return true, errLost
-	case conflict:
-		return false, apierrors.NewConflict(schema.GroupResource{}, "x", errors.New("the object has been modified"))
-	case overloaded:
-		return false, apierrors.NewTooManyRequests("slow down", 1)
-	case forbidden:
-		return false, statusError(http.StatusForbidden, metav1.StatusReasonForbidden, "not for you")
-	default:
-		return true, nil
-	}
-}
-
-func (s *server) GetTaskRun(_ context.Context, key types.NamespacedName) (*crds.TaskRun, error) {
-	if done, err := s.enter("get taskrun", nil); !done || err != nil {
-		return nil, err
-	}
-	if s.run == nil {
-		return nil, notFound("taskruns.tekton.dev", key.Name)
-	}
-	run := &crds.TaskRun{}
-	return run, json.Unmarshal(s.raw, run)
+func (s *server) GetTaskRun(context.Context, types.NamespacedName) (*crds.TaskRun, error) {
+	return fakeapi.Get[crds.TaskRun](s.Server, "get taskrun", crds.ResourceTaskRuns, runSlot)
 }
 
 func (s *server) GetTask(_ context.Context, key types.NamespacedName) (*crds.Task, error) {
-	if done, err := s.enter("get task", nil); !done || err != nil {
+	if done, err := s.Begin("get task", nil); !done || err != nil {
 		return nil, err
 	}
 	task, ok := s.tasks[key.Name]
@@ -161,7 +107,7 @@ func (s *server) GetTask(_ context.Context, key types.NamespacedName) (*crds.Tas
 }
 
 func (s *server) GetStepAction(_ context.Context, key types.NamespacedName) (*crds.StepAction, error) {
-	if done, err := s.enter("get stepaction", nil); !done || err != nil {
+	if done, err := s.Begin("get stepaction", nil); !done || err != nil {
 		return nil, err
 	}
 	action, ok := s.steps[key.Name]
@@ -172,7 +118,7 @@ func (s *server) GetStepAction(_ context.Context, key types.NamespacedName) (*cr
 }
 
 func (s *server) GetRequest(_ context.Context, key types.NamespacedName) (*crds.ResolutionRequest, error) {
-	if done, err := s.enter("get resolutionrequest", nil); !done || err != nil {
+	if done, err := s.Begin("get resolutionrequest", nil); !done || err != nil {
 		return nil, err
 	}
 	if s.request == nil || s.request.Name != key.Name {
@@ -182,7 +128,7 @@ func (s *server) GetRequest(_ context.Context, key types.NamespacedName) (*crds.
 }
 
 func (s *server) CreateRequest(_ context.Context, request *crds.ResolutionRequest) error {
-	if done, err := s.enter("create resolutionrequest", request); !done || err != nil {
+	if done, err := s.Begin("create resolutionrequest", request); !done || err != nil {
 		return err
 	}
 	if s.request != nil && s.request.Name == request.Name {
@@ -194,14 +140,14 @@ func (s *server) CreateRequest(_ context.Context, request *crds.ResolutionReques
 }
 
 func (s *server) GetServiceAccount(_ context.Context, key types.NamespacedName) (*corev1.ServiceAccount, error) {
-	if done, err := s.enter("get serviceaccount", nil); !done || err != nil {
+	if done, err := s.Begin("get serviceaccount", nil); !done || err != nil {
 		return nil, err
 	}
 	return nil, notFound("serviceaccounts", key.Name)
 }
 
 func (s *server) GetSecret(_ context.Context, key types.NamespacedName) (*corev1.Secret, error) {
-	if done, err := s.enter("get secret "+key.Name, nil); !done || err != nil {
+	if done, err := s.Begin("get secret "+key.Name, nil); !done || err != nil {
 		return nil, err
 	}
 	if s.forbidSecrets {
@@ -215,7 +161,7 @@ func (s *server) GetSecret(_ context.Context, key types.NamespacedName) (*corev1
 }
 
 func (s *server) ReadLog(_ context.Context, pod types.NamespacedName, container string, _ int64) ([]byte, error) {
-	if done, err := s.enter("read log of "+container, nil); !done || err != nil {
+	if done, err := s.Begin("read log of "+container, nil); !done || err != nil {
 		return nil, err
 	}
 	if s.pods[pod.Name] == nil {
@@ -225,14 +171,14 @@ func (s *server) ReadLog(_ context.Context, pod types.NamespacedName, container 
 }
 
 func (s *server) Warning(context.Context, string, types.UID) (string, error) {
-	if done, err := s.enter("list events", nil); !done || err != nil {
+	if done, err := s.Begin("list events", nil); !done || err != nil {
 		return "", err
 	}
 	return s.warning, nil
 }
 
 func (s *server) GetPod(_ context.Context, key types.NamespacedName) (*corev1.Pod, error) {
-	if done, err := s.enter("get pod", nil); !done || err != nil {
+	if done, err := s.Begin("get pod", nil); !done || err != nil {
 		return nil, err
 	}
 	pod, ok := s.pods[key.Name]
@@ -258,31 +204,15 @@ func (s *server) patch(verb string, patch []byte) (string, error) {
 	var body map[string]any
 	check(json.Unmarshal(patch, &body))
 	metadata := body["metadata"].(map[string]any)
-	version := metadata["resourceVersion"]
 	delete(metadata, "resourceVersion")
 	if len(metadata) == 0 {
 		delete(body, "metadata")
 	}
-	done, err := s.enter(verb, body)
-	if !done {
-		return "", err
-	}
-	if s.run == nil {
-		return "", notFound("taskruns.tekton.dev", "x")
-	}
-	if version != strconv.Itoa(s.version) {
-		return "", apierrors.NewConflict(schema.GroupResource{}, "x", errors.New("the object has been modified"))
-	}
-	if changed := must(merge(s.raw, patch)); s.room > 0 && len(changed) > s.room {
-		return "", apierrors.NewInternalError(errors.New("etcdserver: request is too large"))
-	} else if string(changed) != string(must(merge(s.raw, []byte("{}")))) {
-		s.put(changed)
-	}
-	return strconv.Itoa(s.version), err
+	return s.Update(verb, body, crds.ResourceTaskRuns, runSlot, fakeapi.MergePatch(patch))
 }
 
 func (s *server) CreatePod(_ context.Context, pod *corev1.Pod) (*corev1.Pod, error) {
-	done, err := s.enter("create pod", pod)
+	done, err := s.Begin("create pod", pod)
 	if !done {
 		return nil, err
 	}
@@ -310,27 +240,6 @@ func (s *server) CreatePod(_ context.Context, pod *corev1.Pod) (*corev1.Pod, err
 	return made.DeepCopy(), nil
 }
 
-func (s *server) HasClaim(_ context.Context, key types.NamespacedName) (bool, error) {
-	if done, err := s.enter("get claim", nil); !done || err != nil {
-		return false, err
-	}
-	return s.claims[key.Name], nil
-}
-
-func (s *server) CreateClaim(_ context.Context, claim *corev1.PersistentVolumeClaim) error {
-	done, err := s.enter("create claim", claim)
-	switch {
-	case !done || err != nil:
-		return err
-	case s.refuseClaims != nil:
-		return s.refuseClaims
-	case s.claims[claim.Name]:
-		return apierrors.NewAlreadyExists(schema.GroupResource{Resource: "persistentvolumeclaims"}, claim.Name)
-	}
-	s.claims[claim.Name] = true
-	return nil
-}
-
 func (s *server) setPod(pod *corev1.Pod) {
 	s.podVersion++
 	pod.ResourceVersion = strconv.Itoa(s.podVersion)
@@ -342,7 +251,7 @@ func (s *server) DeletePod(_ context.Context, key types.NamespacedName, uid type
 	if version != "" {
 		options["resourceVersion"] = version
 	}
-	done, err := s.enter("delete pod", options)
+	done, err := s.Begin("delete pod", options)
 	if pod := s.pods[key.Name]; done && version != "" && pod != nil && pod.ResourceVersion != version {
 		return "", apierrors.NewConflict(schema.GroupResource{Resource: "pods"}, key.Name, errors.New("it has changed"))
 	}
@@ -353,7 +262,7 @@ func (s *server) DeletePod(_ context.Context, key types.NamespacedName, uid type
 }
 
 func (s *server) StopPod(_ context.Context, key types.NamespacedName, uid types.UID) (string, error) {
-	done, err := s.enter("stop pod", map[string]any{"uid": string(uid)})
+	done, err := s.Begin("stop pod", map[string]any{"uid": string(uid)})
 	if pod := s.pods[key.Name]; done && pod != nil && pod.UID == uid {
 		pod.Status.Phase = corev1.PodFailed
 		s.setPod(pod)
@@ -461,7 +370,7 @@ func check(err error) {
 }
 
 func (s *server) MarkPodReady(_ context.Context, key types.NamespacedName, uid types.UID) (string, error) {
-	done, err := s.enter("mark pod ready", nil)
+	done, err := s.Begin("mark pod ready", nil)
 	pod := s.pods[key.Name]
 	if !done || pod == nil || pod.UID != uid {
 		return "", err

@@ -54,7 +54,7 @@ func TestAReconcileAsksForTheSettingsOnce(t *testing.T) {
 	asked := 0
 	c := newCluster(t, oneStep)
 	c.rec.parts.Settings = func(*Config) { asked++ }
-	if _, err := c.rec.Reconcile(context.Background(), c.key()); err != nil || len(c.server.calls) < 2 || asked != 1 {
-		t.Errorf("asked %d times for %q: %v", asked, c.server.calls, err)
+	if _, err := c.rec.Reconcile(context.Background(), c.key()); err != nil || len(c.server.Calls) < 2 || asked != 1 {
+		t.Errorf("asked %d times for %q: %v", asked, c.server.Calls, err)
 	}
 }

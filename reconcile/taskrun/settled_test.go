@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/internal/testing/fakeapi"
 )
 
 // Once a run and its pod have ended nothing that happens to them, and no resync,
@@ -17,14 +18,14 @@ func TestWhatIsSettledIsNotDecoded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		scenarios()[0].play(c, func() { c.settle(nil) })
-		decodes, calls := c.server.decodes, len(c.server.calls)
+		decodes, calls := c.server.decodes, len(c.server.Calls)
 		for range 3 { // resyncs
 			c.settle(nil)
 		}
 		delete(c.server.pods, "run-pod")
 		c.settle(nil)
-		if c.server.decodes != decodes || len(c.server.calls) != calls {
-			t.Errorf("%d decodes and %d calls for a run that is done", c.server.decodes-decodes, len(c.server.calls)-calls)
+		if c.server.decodes != decodes || len(c.server.Calls) != calls {
+			t.Errorf("%d decodes and %d calls for a run that is done", c.server.decodes-decodes, len(c.server.Calls)-calls)
 		}
 		c.server.user([]byte(`{"metadata":{"labels":{"a":"b"}}}`))
 		c.settle(nil)
@@ -32,7 +33,7 @@ func TestWhatIsSettledIsNotDecoded(t *testing.T) {
 		if n := c.server.decodes - decodes; n != 1 {
 			t.Errorf("%d decodes for a change of the run", n)
 		}
-		c.server.run = nil
+		c.server.removeRun()
 		c.settle(nil)
 		if n := c.rec.memory.count(isSettled); n != 0 {
 			t.Errorf("%d runs are remembered that are not there", n)
@@ -111,7 +112,7 @@ func TestSomebodyElsesPodHasNothingDecoded(t *testing.T) {
 			c.reconcile()
 		}
 		if c.server.decodes != decodes || c.server.podDecodes != pods || c.asked("stop pod") != 0 {
-			t.Errorf("%d decodes of the run, %d of the pod, for what happens to somebody else's: %v", c.server.decodes-decodes, c.server.podDecodes-pods, c.server.calls)
+			t.Errorf("%d decodes of the run, %d of the pod, for what happens to somebody else's: %v", c.server.decodes-decodes, c.server.podDecodes-pods, c.server.Calls)
 		}
 		c.server.frozen = nil // theirs has gone, and ours is shown at last
 		c.settle(nil)
@@ -159,8 +160,8 @@ func TestAPodThatBeginsInTheLastMomentIsKept(t *testing.T) {
 		c.rec.parts.Settings = func(to *Config) { to.KeepPodOnCancel = true }
 		c.settle(nil)
 		c.server.user([]byte(`{"spec":{"status":"TaskRunCancelled"}}`))
-		c.server.faults[len(c.server.calls)+2] = late // after the pod and the run were asked for
-		c.server.onFault = func() { c.kubelet(running()) }
+		c.server.Faults[len(c.server.Calls)+2] = fakeapi.Delayed // after the pod and the run were asked for
+		c.server.OnFault = func() { c.kubelet(running()) }
 		c.settle(nil)
 		if c.server.pods["run-pod"] == nil || c.asked("delete pod") != 1 || c.asked("stop pod") != 1 {
 			t.Errorf("the pod is there: %t, after %d deletions, and was stopped %d times", c.server.pods["run-pod"] != nil, c.asked("delete pod"), c.asked("stop pod"))

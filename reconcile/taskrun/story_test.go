@@ -305,10 +305,10 @@ func (w *world) happen(m moment) {
 		pod.DeletionTimestamp, pod.DeletionGracePeriodSeconds = &until, m.Deleting
 	}
 	if m.ClaimsGone {
-		clear(w.server.claims)
+		clear(w.server.Claims)
 	}
 	w.server.refuse = answerOf(m.Refuse, w.server.refuse)
-	w.server.refuseClaims = answerOf(m.RefuseClaims, w.server.refuseClaims)
+	w.server.ClaimError = answerOf(m.RefuseClaims, w.server.ClaimError)
 	w.reconcile(m.At, m.Say)
 }
 
@@ -324,16 +324,16 @@ func answerOf(status *metav1.Status, before error) error {
 }
 
 func (w *world) reconcile(at, say string) {
-	w.server.calls, w.events = nil, nil
+	w.server.Calls, w.events = nil, nil
 	fmt.Fprintf(&w.out, "%s after its creation: %s\n", at, say)
 	key := types.NamespacedName{Namespace: "default", Name: w.server.run.Name}
 	w.tellPlan(key)
 	w.events = nil
 	result, err := w.rec.Reconcile(context.Background(), key)
-	for _, c := range w.server.calls {
-		fmt.Fprintf(&w.out, "-> %s\n", c.verb)
-		if c.body != nil {
-			w.out.WriteString(indent(string(must(yaml.Marshal(c.body)))))
+	for i, call := range w.server.Calls {
+		fmt.Fprintf(&w.out, "-> %s\n", call)
+		if body := w.server.Bodies[i]; body != nil {
+			w.out.WriteString(indent(string(must(yaml.Marshal(body)))))
 		}
 	}
 	for _, e := range w.events {
@@ -353,7 +353,7 @@ func (w *world) reconcile(at, say string) {
 func (w *world) tellPlan(key types.NamespacedName) {
 	o := must(w.rec.observe(context.Background(), key))
 	w.rec.memory.update(key, func(a *activeRun) { a.secrets = cachedSecrets{} }) // the reconcile itself is told of below
-	w.server.calls = nil
+	w.server.Calls = nil
 	before := string(must(yaml.Marshal(o.Run))) + string(must(yaml.Marshal(o.Pod))) + string(must(yaml.Marshal(o.Task)))
 	first := plan(*o, time.Now(), w.rec.config)
 	second := plan(*o, time.Now(), w.rec.config)
