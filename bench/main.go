@@ -37,6 +37,7 @@ import (
 
 	"millrace/bench/peer"
 	"millrace/bench/server"
+	"millrace/internal/testing/benchreport"
 	"millrace/wire"
 )
 
@@ -93,7 +94,7 @@ func run(ctx context.Context, args []string) error {
 		}
 	}
 	if *docs != "" {
-		return writeDocs(*docs, all)
+		return benchreport.UpdatePage(*docs, func(page []byte) ([]byte, error) { return withTable(page, all) })
 	}
 	return nil
 }

@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"millrace/internal/testing/benchreport"
 )
 
 // measuring is one run of the command.
@@ -138,7 +140,7 @@ func (m metric) taken(numbers []float64) (number, spread float64) {
 	}
 	numbers = slices.Sorted(slices.Values(numbers))
 	least, most := numbers[0], numbers[len(numbers)-1]
-	number = median(numbers)
+	number = benchreport.Median(numbers)
 	if m.noisy {
 		number = least
 	}
@@ -146,11 +148,6 @@ func (m metric) taken(numbers []float64) (number, spread float64) {
 		spread = (most - least) / number
 	}
 	return number, spread
-}
-
-func median(sorted []float64) float64 {
-	n := len(sorted)
-	return (sorted[(n-1)/2] + sorted[n/2]) / 2
 }
 
 // ratio is ours by theirs; NaN where theirs is nothing.

@@ -1,20 +1,18 @@
 package main
 
 import (
-	"bytes"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"math"
-	"os"
 	"runtime"
 	"strconv"
 	"strings"
-	"unicode/utf8"
+
+	"millrace/internal/testing/benchreport"
 )
 
-// header is the columns of the table, of which the first and the last are words.
+const numberColumns = 3 // ours, client-go's and the ratio
+
 func header() []string {
 	return []string{"id", "ours", "client-go's", "ratio", "unit", "target", "verdict"}
 }
@@ -61,39 +59,18 @@ func spread(part float64) string {
 	return fmt.Sprintf(" ±%.0f%%", part*50)
 }
 
-// table prints rows aligned, with colours if they are to be looked at.
+// table prints the rows aligned. With colours, met targets are green and missed ones red.
 func table(w io.Writer, rows []row, colours bool) {
-	lines := make([][]string, 1+len(rows))
-	lines[0] = header()
-	for i, r := range rows {
-		lines[1+i] = r.cells()
+	t := benchreport.Table{Rows: [][]string{header()}, NumberColumns: numberColumns}
+	for _, r := range rows {
+		t.Rows = append(t.Rows, r.cells())
 	}
-	widths := make([]int, len(header()))
-	for _, line := range lines {
-		for i, cell := range line {
-			widths[i] = max(widths[i], utf8.RuneCountInString(cell))
-		}
-	}
-	for i, line := range lines {
-		var b strings.Builder
-		for j, cell := range line {
-			b.WriteString(padded(cell, widths[j], j > 0 && j < 4))
-			b.WriteString("  ")
-		}
-		text := strings.TrimRight(b.String(), " ")
+	for i, line := range t.Lines() {
 		if colours && i > 0 {
-			text = coloured(text, rows[i-1].met())
+			line = coloured(line, rows[i-1].met())
 		}
-		_, _ = fmt.Fprintln(w, text)
+		_, _ = fmt.Fprintln(w, line)
 	}
-}
-
-func padded(cell string, width int, right bool) string {
-	space := strings.Repeat(" ", width-utf8.RuneCountInString(cell))
-	if right {
-		return space + cell
-	}
-	return cell + space
 }
 
 func coloured(text string, good bool) string {
@@ -118,11 +95,7 @@ func writeResults(path string, rows []row) error {
 	for i, r := range rows {
 		list[i] = result{r.id, r.ours, known(r.peer), known(r.ratio()), r.unit, r.targetText()}
 	}
-	raw, err := json.MarshalIndent(list, "", "  ")
-	if err != nil {
-		return fmt.Errorf("write results: %w", err)
-	}
-	return os.WriteFile(path, append(raw, '\n'), 0o644)
+	return benchreport.WriteJSON(path, list)
 }
 
 func known(n float64) *float64 {
@@ -137,54 +110,26 @@ const (
 	endTable   = "<!-- end of the table -->"
 )
 
-// writeDocs puts the rows into a page, into the table between the markers. Lines of rows
-// that were not measured stay as they are.
-func writeDocs(path string, rows []row) error {
-	page, err := os.ReadFile(path)
-	if err != nil {
-		return err
-	}
-	page, err = withTable(page, rows)
-	if err != nil {
-		return fmt.Errorf("%s: %w", path, err)
-	}
-	return os.WriteFile(path, page, 0o644)
-}
-
+// withTable updates the table in a page. Rows that were not measured keep their values.
 func withTable(page []byte, rows []row) ([]byte, error) {
-	before, rest, found := bytes.Cut(page, []byte(beginTable))
-	old, after, ends := bytes.Cut(rest, []byte(endTable))
-	if !found || !ends {
-		return nil, errors.New("no markers for the table: " + beginTable)
-	}
-	var b bytes.Buffer
-	b.Write(before)
-	fmt.Fprintf(&b, "%s\n\nMeasured with %s on %d cores (%s/%s).\n\n", beginTable, runtime.Version(), runtime.NumCPU(), runtime.GOOS, runtime.GOARCH)
-	b.WriteString(line(header()))
-	b.WriteString(line([]string{"---", "--:", "--:", "--:", "---", "---", "---"}))
-	lines := linesOf(old)
-	for _, r := range rows {
-		lines[r.id] = line(r.cells())
-	}
-	for _, e := range experiments() {
-		for _, m := range e.metrics {
-			b.WriteString(lines[m.id])
+	return benchreport.ReplaceSection(page, beginTable, endTable, func(current string) string {
+		byID := map[string][]string{}
+		for line := range strings.Lines(current) {
+			if cells := strings.Split(strings.Trim(line, "| \n"), " | "); len(cells) == len(header()) {
+				byID[cells[0]] = cells
+			}
 		}
-	}
-	b.WriteString("\n" + endTable)
-	b.Write(after)
-	return b.Bytes(), nil
-}
-
-func line(cells []string) string { return "| " + strings.Join(cells, " | ") + " |\n" }
-
-// linesOf are the lines of a table, by what is in the first column.
-func linesOf(table []byte) map[string]string {
-	lines := map[string]string{}
-	for each := range strings.Lines(string(table)) {
-		if cells := strings.Split(each, " | "); len(cells) == len(header()) {
-			lines[strings.TrimPrefix(cells[0], "| ")] = each
+		for _, r := range rows {
+			byID[r.id] = r.cells()
 		}
-	}
-	return lines
+		t := benchreport.Table{Rows: [][]string{header()}, NumberColumns: numberColumns}
+		for _, e := range experiments() {
+			for _, m := range e.metrics {
+				if cells, ok := byID[m.id]; ok {
+					t.Rows = append(t.Rows, cells)
+				}
+			}
+		}
+		return fmt.Sprintf("\n\nMeasured with %s on %d cores (%s/%s).\n\n%s\n", runtime.Version(), runtime.NumCPU(), runtime.GOOS, runtime.GOARCH, t.Markdown())
+	})
 }

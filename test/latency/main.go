@@ -30,6 +30,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"millrace/internal/testing/audit"
+	"millrace/internal/testing/benchreport"
 )
 
 func namespaces() schema.GroupVersionResource {
@@ -218,22 +219,18 @@ func runDone(o *unstructured.Unstructured) (bool, error) {
 }
 
 func report(all []*contender) {
-	fmt.Printf("%-20s  %8s  %8s  %8s  %14s  %s\n", "create→Succeeded", "median", "min", "max", "over the pod", "over its container")
-	pod, container := median(all[0].took), median(all[1].took)
+	ms := func(format string, d time.Duration) string { return fmt.Sprintf(format+" ms", d.Milliseconds()) }
+	table := benchreport.Table{Rows: [][]string{{"create→Succeeded", "median", "min", "max", "over the pod", "over its container"}}, NumberColumns: 5}
+	pod, container := benchreport.Median(all[0].took), benchreport.Median(all[1].took)
 	for i, c := range all {
-		m := median(c.took)
-		more := ""
+		median := benchreport.Median(c.took)
+		row := []string{c.name, ms("%d", median), ms("%d", slices.Min(c.took)), ms("%d", slices.Max(c.took)), "", ""}
 		if i > 1 {
-			more = fmt.Sprintf("%+11d ms  %+15d ms", (m - pod).Milliseconds(), (m - container).Milliseconds())
+			row[4], row[5] = ms("%+d", median-pod), ms("%+d", median-container)
 		}
-		fmt.Printf("%-20s  %5d ms  %5d ms  %5d ms  %s\n", c.name, m.Milliseconds(),
-			slices.Min(c.took).Milliseconds(), slices.Max(c.took).Milliseconds(), more)
+		table.Rows = append(table.Rows, row)
 	}
-}
-
-func median(d []time.Duration) time.Duration {
-	sorted := slices.Sorted(slices.Values(d))
-	return (sorted[(len(sorted)-1)/2] + sorted[len(sorted)/2]) / 2
+	fmt.Print(table)
 }
 
 func reportCalls(log, ns string, runs int) error {

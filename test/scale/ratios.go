@@ -1,6 +1,10 @@
 package main
 
-import "slices"
+import (
+	"slices"
+
+	"millrace/internal/testing/benchreport"
+)
 
 // addRatios compares the parts of one benchmark run with each other.
 func addRatios(measured []result) {
@@ -35,8 +39,7 @@ func median(rounds int, measure func() (numbers, error)) (numbers, error) {
 	}
 	n := numbers{}
 	for id, all := range values {
-		slices.Sort(all)
-		n[id] = all[len(all)/2]
+		n[id] = benchreport.Median(all)
 		if id == "events-final-missing" {
 			n[id] = slices.Max(all)
 		}

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -9,7 +8,8 @@ import (
 	"math"
 	"os"
 	"slices"
-	"strings"
+
+	"millrace/internal/testing/benchreport"
 )
 
 // A result is what a part has measured.
@@ -23,7 +23,7 @@ type result struct {
 
 // report prints the table, and keeps the numbers and shows them where it is told to.
 func report(w io.Writer, o options, measured []result) error {
-	printTable(w, cells(measured))
+	_, _ = fmt.Fprint(w, cells(measured))
 	if o.results == "" {
 		return nil
 	}
@@ -32,20 +32,13 @@ func report(w io.Writer, o options, measured []result) error {
 		return err
 	}
 	all := merge(known, measured)
-	if err := writeResults(o.results, all); err != nil {
+	if err := benchreport.WriteJSON(o.results, all); err != nil {
 		return err
 	}
 	if o.page == "" {
 		return nil
 	}
-	page, err := os.ReadFile(o.page)
-	if err != nil {
-		return err
-	}
-	if page, err = withTable(page, all); err != nil {
-		return fmt.Errorf("%s: %w", o.page, err)
-	}
-	return os.WriteFile(o.page, page, 0o644)
+	return benchreport.UpdatePage(o.page, func(page []byte) ([]byte, error) { return withTable(page, all) })
 }
 
 // merge has the new numbers of a part in place of its old ones, and the parts in their
@@ -77,14 +70,6 @@ func readResults(path string) (all []result, err error) {
 	return all, nil
 }
 
-func writeResults(path string, all []result) error {
-	raw, err := json.MarshalIndent(all, "", "  ")
-	if err != nil {
-		return err
-	}
-	return os.WriteFile(path, append(raw, '\n'), 0o644)
-}
-
 const (
 	beginTable = "<!-- the table: written by `make bench-scale`, do not edit -->"
 	endTable   = "<!-- end of the table of bench-scale -->"
@@ -92,36 +77,14 @@ const (
 
 // withTable puts the table into a page, in place of the one between the markers.
 func withTable(page []byte, all []result) ([]byte, error) {
-	before, rest, found := bytes.Cut(page, []byte(beginTable))
-	_, after, ends := bytes.Cut(rest, []byte(endTable))
-	if !found || !ends {
-		return nil, errors.New("no markers for the table: " + beginTable)
-	}
-	var b bytes.Buffer
-	b.Write(before)
-	b.WriteString(beginTable + "\n")
-	if len(all) > 0 {
-		writeTable(&b, all)
-	}
-	b.WriteString(endTable)
-	b.Write(after)
-	return b.Bytes(), nil
-}
-
-// writeTable writes it in Markdown.
-func writeTable(b *bytes.Buffer, all []result) {
-	took := 0.0
-	for _, r := range all {
-		took += r.Took
-	}
-	fmt.Fprintf(b, "\nMeasured on %d cores, in %.0f minutes.\n\n", all[0].Cores, math.Ceil(took/60))
-	lines := cells(all)
-	rule := append(make([]string, 0, len(all)+3), "---")
-	for range all {
-		rule = append(rule, "--:")
-	}
-	for _, line := range slices.Insert(lines, 1, append(rule, "---", "---")) {
-		fmt.Fprintf(b, "| %s |\n", strings.Join(line, " | "))
-	}
-	b.WriteByte('\n')
+	return benchreport.ReplaceSection(page, beginTable, endTable, func(string) string {
+		if len(all) == 0 {
+			return "\n"
+		}
+		took := 0.0
+		for _, r := range all {
+			took += r.Took
+		}
+		return fmt.Sprintf("\n\nMeasured on %d cores, in %.0f minutes.\n\n%s\n", all[0].Cores, math.Ceil(took/60), cells(all).Markdown())
+	})
 }

@@ -2,11 +2,11 @@ package main
 
 import (
 	"fmt"
-	"io"
 	"math"
 	"strconv"
 	"strings"
-	"unicode/utf8"
+
+	"millrace/internal/testing/benchreport"
 )
 
 // A row is one quantity, of each part that measures it.
@@ -107,7 +107,7 @@ func within(n float64) string {
 
 // cells are the table as text: a line for the head, and one for each row that a part
 // has measured.
-func cells(measured []result) [][]string {
+func cells(measured []result) benchreport.Table {
 	head := append(make([]string, 0, len(measured)+3), "")
 	for _, r := range measured {
 		head = append(head, r.Title)
@@ -135,26 +135,5 @@ func cells(measured []result) [][]string {
 			lines = append(lines, append(line, row.target.text, verdict))
 		}
 	}
-	return lines
-}
-
-// printTable prints the table aligned, numbers to the right.
-func printTable(w io.Writer, lines [][]string) {
-	widths := make([]int, len(lines[0]))
-	for _, line := range lines {
-		for i, cell := range line {
-			widths[i] = max(widths[i], utf8.RuneCountInString(cell))
-		}
-	}
-	for _, line := range lines {
-		var b strings.Builder
-		for i, cell := range line {
-			space := strings.Repeat(" ", widths[i]-utf8.RuneCountInString(cell))
-			if number := i > 0 && i < len(line)-2; number {
-				cell, space = space+cell, ""
-			}
-			b.WriteString(cell + space + "  ")
-		}
-		_, _ = fmt.Fprintln(w, strings.TrimRight(b.String(), " "))
-	}
+	return benchreport.Table{Rows: lines, NumberColumns: len(measured)}
 }

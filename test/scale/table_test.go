@@ -17,8 +17,7 @@ func someResults() []result {
 }
 
 func TestTheTableIsAligned(t *testing.T) {
-	var b bytes.Buffer
-	printTable(&b, cells(someResults()))
+	got := cells(someResults()).String()
 	want := strings.TrimPrefix(`
                          1,000 TaskRuns  50,000 completed  target
 TaskRuns per second                41.3                 –  ≥ 30       met
@@ -30,8 +29,8 @@ TaskRun queue wait, p50        ≤ 100 µs                 –
 Idle memory                           –           161 MiB  ≤ 160 MiB  missed
 Recovery from SIGTERM                 –             4.2 s  ≤ 5 s      met
 `, "\n")
-	if b.String() != want {
-		t.Errorf("the table is\n%s", &b)
+	if got != want {
+		t.Errorf("the table is\n%s", got)
 	}
 }
 
