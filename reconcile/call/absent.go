@@ -7,18 +7,15 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// AbsentFor is how long a run is left alone that the server has no more, though the
-// cache has it still. The end of it is on its way; should it not be (whoever answered
-// was mistaken), the run is looked at again then.
+// AbsentFor is how long to skip a run that is deleted but still cached. If the delete event has not
+// arrived by then, the run is checked again.
 const AbsentFor = 10 * time.Second
 
-// Absent remembers such runs. A cache that is behind shows one as if it were at work,
-// and whoever believed that would make its children again; one that catches up has the
-// run's past told event by event, each of them a reason to write what nobody can be told.
-// It may be used by any goroutine, and its zero value remembers nothing.
+// Absent tracks runs that are deleted but still cached. Reconciling such a run would recreate its
+// children and attempt writes that must fail. The zero value is ready for concurrent use.
 type Absent struct {
-	mu sync.Mutex
-	of map[types.NamespacedName]absence
+	mu    sync.Mutex
+	byKey map[types.NamespacedName]absence
 }
 
 type absence struct {
@@ -26,42 +23,41 @@ type absence struct {
 	until time.Time
 }
 
-// Note takes note that the server has no such run any more, of which the cache has uid.
+// Note records that the API server returned NotFound for the cached run with this UID.
 func (a *Absent) Note(key types.NamespacedName, uid types.UID, now time.Time) {
 	if uid == "" {
-		return // the cache knows as much
+		return // the run is not cached either
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.of == nil {
-		a.of = map[types.NamespacedName]absence{}
+	if a.byKey == nil {
+		a.byKey = map[types.NamespacedName]absence{}
 	}
-	a.of[key] = absence{uid, now.Add(AbsentFor)}
+	a.byKey[key] = absence{uid, now.Add(AbsentFor)}
 }
 
-// Look is asked before each look at a run of which the cache has uid. It tells how long
-// to leave the run alone, and when that is over, that the server is to be asked first:
-// the cache has not come to the run's end.
-func (a *Absent) Look(key types.NamespacedName, uid types.UID, now time.Time) (wait time.Duration, ask bool) {
+// Look returns how long to skip the cached run with this UID. After that time, recheck is true and
+// the caller must read the run from the API server.
+func (a *Absent) Look(key types.NamespacedName, uid types.UID, now time.Time) (wait time.Duration, recheck bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	last, noted := a.of[key]
+	entry, ok := a.byKey[key]
 	switch {
-	case !noted:
+	case !ok:
 		return 0, false
-	case last.uid != uid:
-		delete(a.of, key)
+	case entry.uid != uid:
+		delete(a.byKey, key)
 		return 0, false
-	case last.until.After(now):
-		return last.until.Sub(now), false
+	case entry.until.After(now):
+		return entry.until.Sub(now), false
 	default:
 		return 0, true
 	}
 }
 
-// Found takes note that the server has the run.
+// Found records that the run exists on the API server.
 func (a *Absent) Found(key types.NamespacedName) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	delete(a.of, key)
+	delete(a.byKey, key)
 }

@@ -10,7 +10,7 @@ import (
 // A run that the server has no more is left alone for a while, in which its end comes
 // to be known. Where it does not, the server is asked before each look, and not one that
 // was made anew under its name is meant.
-func TestARunThatIsGoneIsLeftAloneForAWhile(t *testing.T) {
+func TestDeletedRunIsSkippedThenRechecked(t *testing.T) {
 	var a Absent
 	key, now := types.NamespacedName{Namespace: "ci", Name: "build"}, time.Unix(0, 0)
 	look := func(what string, uid types.UID, at time.Time, wantWait time.Duration, wantAsk bool) {
@@ -32,7 +32,7 @@ func TestARunThatIsGoneIsLeftAloneForAWhile(t *testing.T) {
 	look("another run of its name", "u2", now, 0, false)
 	a.Note(key, "u1", now)
 	look("its end is known", "", now, 0, false)
-	if len(a.of) != 0 {
-		t.Errorf("remembered: %v", a.of)
+	if len(a.byKey) != 0 {
+		t.Errorf("remembered: %v", a.byKey)
 	}
 }

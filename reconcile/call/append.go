@@ -6,45 +6,41 @@ import (
 	"reflect"
 )
 
-// An operation is one of a JSON patch.
-type operation struct {
+type patchOperation struct {
 	Op    string `json:"op"`
 	Path  string `json:"path"`
 	Value any    `json:"value,omitempty"`
 }
 
-// StatusAppend is the JSON patch (RFC 6902) that does what StatusPatch does, for a status
-// of which a list has grown: it has what was put behind and not the list, so that the
-// hundredth element costs what the first did. nil tells that there is no such list, or
-// that something else has changed which a JSON patch cannot say without a look at what
-// the server has.
+// StatusAppend returns a JSON patch (RFC 6902) that sends only the elements appended to a status
+// list, so its size does not grow with the list. A list counts as appended to only if it shares its
+// backing array with the old list. The patch is nil if no list grew, or if another change needs a
+// merge.
 //
-// To a status of another version than this the server says that it is invalid, and
-// means the patch: then ask it by StatusPatch, which gets a conflict, or the reason.
-//
-// A list has grown if it begins with the array that it was, and not with a copy.
+// The API server rejects a stale patch as Invalid. Retry with [StatusPatch] to get a Conflict or
+// the real reason.
 func StatusAppend[T any](before, after T, resourceVersion string) ([]byte, error) {
-	was, is := reflect.ValueOf(before), reflect.ValueOf(after)
-	operations := []operation{{"test", "/metadata/resourceVersion", resourceVersion}}
-	appends := false
-	for i := range was.NumField() {
-		old, now, path := was.Field(i), is.Field(i), "/status/"+fieldName(was.Type().Field(i))
+	oldStatus, newStatus := reflect.ValueOf(before), reflect.ValueOf(after)
+	operations := []patchOperation{{"test", "/metadata/resourceVersion", resourceVersion}}
+	appended := false
+	for i := range oldStatus.NumField() {
+		old, updated, path := oldStatus.Field(i), newStatus.Field(i), "/status/"+jsonName(oldStatus.Type().Field(i))
 		switch {
-		case grown(old, now):
-			appends = true
-			for at := old.Len(); at < now.Len(); at++ {
-				operations = append(operations, operation{"add", path + "/-", now.Index(at).Interface()})
+		case wasAppendedTo(old, updated):
+			appended = true
+			for j := old.Len(); j < updated.Len(); j++ {
+				operations = append(operations, patchOperation{"add", path + "/-", updated.Index(j).Interface()})
 			}
-		case alike(old, now):
-		case empty(now):
-			operations = append(operations, operation{Op: "remove", Path: path})
-		case now.Kind() == reflect.Slice || empty(old):
-			operations = append(operations, operation{"add", path, now.Interface()})
+		case equalFields(old, updated):
+		case isEmpty(updated):
+			operations = append(operations, patchOperation{Op: "remove", Path: path})
+		case updated.Kind() == reflect.Slice || isEmpty(old):
+			operations = append(operations, patchOperation{"add", path, updated.Interface()})
 		default:
-			return nil, nil // part of it may be unknown here
+			return nil, nil // replacing the object could drop unknown fields
 		}
 	}
-	if !appends {
+	if !appended {
 		return nil, nil
 	}
 	patch, err := json.Marshal(operations)
@@ -54,6 +50,6 @@ func StatusAppend[T any](before, after T, resourceVersion string) ([]byte, error
 	return patch, nil
 }
 
-func grown(was, is reflect.Value) bool {
-	return was.Kind() == reflect.Slice && was.Len() > 0 && is.Len() > was.Len() && was.Pointer() == is.Pointer()
+func wasAppendedTo(before, after reflect.Value) bool {
+	return before.Kind() == reflect.Slice && before.Len() > 0 && after.Len() > before.Len() && before.Pointer() == after.Pointer()
 }

@@ -10,8 +10,8 @@ import (
 	"millrace/crds"
 )
 
-// Claim 3: what was put behind a list is in the patch, and not the list.
-func TestAnAppendSaysWhatIsNew(t *testing.T) {
+// Guarantee 3: the patch holds the appended elements, not the whole list.
+func TestStatusAppendSendsOnlyNewElements(t *testing.T) {
 	refs := []crds.ChildStatusReference{{Name: "a"}, {Name: "b"}, {Name: "c"}}
 	before := crds.PipelineRunStatus{ChildReferences: refs[:1], SkippedTasks: []crds.SkippedTask{{Name: "s"}}, Conditions: crds.Conditions{{Type: "Succeeded", Reason: "Started"}}}
 	after := before
@@ -50,7 +50,7 @@ func TestAnAppendSaysWhatIsNew(t *testing.T) {
 }
 
 // The hundredth element costs what the second did.
-func TestAnAppendIsAsLongAsWhatIsAppended(t *testing.T) {
+func TestStatusAppendSizeIsIndependentOfListLength(t *testing.T) {
 	refs := make([]crds.ChildStatusReference, 200)
 	for i := range refs {
 		refs[i].Name = fmt.Sprintf("run-%03d", i)
@@ -68,7 +68,7 @@ func TestAnAppendIsAsLongAsWhatIsAppended(t *testing.T) {
 }
 
 // A patch that would have to guess what the server has is not made.
-func TestWhatIsNoAppendIsLeftToAMerge(t *testing.T) {
+func TestStatusAppendReturnsNilForOtherChanges(t *testing.T) {
 	refs := []crds.ChildStatusReference{{Name: "a"}, {Name: "b"}}
 	one := crds.PipelineRunStatus{ChildReferences: refs[:1], ObservedGeneration: 1, Annotations: map[string]string{"a": "1"}}
 	for name, change := range map[string]func(*crds.PipelineRunStatus){

@@ -13,9 +13,8 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// Get reads one object of a kind as JSON. One that is no T is an *UnreadableError. What is
-// of another kind, or of none, is trouble, and for another try: no server keeps such a
-// thing there.
+// Get reads one object as JSON. It returns an *UnreadableError if the object does not decode as T.
+// A response of another kind is a transient error, because it cannot be the stored object.
 func Get[T any](ctx context.Context, request *rest.Request, kind string) (*T, error) {
 	raw, err := Body(request.MaxRetries(0).SetHeader("Accept", runtime.ContentTypeJSON).Do(ctx))
 	if err != nil {
@@ -24,15 +23,15 @@ func Get[T any](ctx context.Context, request *rest.Request, kind string) (*T, er
 	return decode[T](raw, kind)
 }
 
-// decode looks at the kind first: what has only the metadata of a run would be taken for
-// one that has not begun.
+// decode checks the kind first, because a metadata-only response would decode as a run that has not
+// started.
 func decode[T any](raw []byte, kind string) (*T, error) {
-	var is metav1.TypeMeta
-	if err := json.Unmarshal(raw, &is); err != nil {
+	var typeMeta metav1.TypeMeta
+	if err := json.Unmarshal(raw, &typeMeta); err != nil {
 		return nil, fmt.Errorf("decode the answer: %w", err)
 	}
-	if is.Kind != kind {
-		return nil, fmt.Errorf("decode the answer: its kind is %q, and not %s", is.Kind, kind)
+	if typeMeta.Kind != kind {
+		return nil, fmt.Errorf("decode the answer: its kind is %q, and not %s", typeMeta.Kind, kind)
 	}
 	object := new(T)
 	if err := unmarshal(raw, object); err != nil {
@@ -50,9 +49,8 @@ func unmarshal(raw []byte, into any) error {
 	return json.Unmarshal(raw, into)
 }
 
-// List reads objects of a kind, all of them in one answer. If some are no T, the error is
-// an *UnreadableError, and the others are returned beside it. What is of another kind is
-// trouble, as for Get, and none is returned.
+// List reads objects without pagination. If some do not decode as T, it returns the rest with an
+// *UnreadableError. An item of another kind fails the whole list, as in Get.
 func List[T any](ctx context.Context, request *rest.Request, kind string) ([]T, error) {
 	list, err := Get[struct {
 		Items []json.RawMessage `json:"items"`
@@ -77,8 +75,8 @@ func List[T any](ctx context.Context, request *rest.Request, kind string) ([]T, 
 	return items, nil
 }
 
-// Body is the answer's bytes, or the error that they tell of: Raw alone does not
-// read what the server says, and only knows its status code.
+// Body returns the response body, or the API server's Status error. Result.Raw alone reports only
+// the HTTP status code.
 func Body(result rest.Result) ([]byte, error) {
 	raw, err := result.Raw()
 	if err != nil {
@@ -87,29 +85,29 @@ func Body(result rest.Result) ([]byte, error) {
 	return raw, nil
 }
 
-// onlyMetadata asks for the answer without spec and status, which nobody reads.
-const onlyMetadata = runtime.ContentTypeJSON + ";as=PartialObjectMetadata;g=meta.k8s.io;v=v1," + runtime.ContentTypeJSON
+// acceptMetadata requests a response without spec and status.
+const acceptMetadata = runtime.ContentTypeJSON + ";as=PartialObjectMetadata;g=meta.k8s.io;v=v1," + runtime.ContentTypeJSON
 
-// Write sends a body in JSON, and returns the resource version that came of it.
+// Write sends a JSON body and returns the object's new resourceVersion.
 func Write(ctx context.Context, request *rest.Request, body []byte) (resourceVersion string, err error) {
-	raw, err := Body(request.MaxRetries(0).SetHeader("Accept", onlyMetadata).Body(body).Do(ctx))
+	raw, err := Body(request.MaxRetries(0).SetHeader("Accept", acceptMetadata).Body(body).Do(ctx))
 	if err != nil {
 		return "", err
 	}
-	var answer metav1.PartialObjectMetadata
-	if err := json.Unmarshal(raw, &answer); err != nil {
+	var response metav1.PartialObjectMetadata
+	if err := json.Unmarshal(raw, &response); err != nil {
 		return "", fmt.Errorf("decode the answer to a write: %w", err)
 	}
-	return answer.ResourceVersion, nil
+	return response.ResourceVersion, nil
 }
 
-// Find takes an object from the cache, or from the server where the cache has none:
-// what is created together with its run may reach its cache later than the run did.
-// none is why there is no object, for good; trouble is for another try.
+// Find reads an object from the cache, and on a miss from the API server, because an object created
+// together with its run may be cached later than the run. A missing or undecodable object is
+// reported as permanent, and any other error as transient.
 func Find[T any](
 	ctx context.Context, key types.NamespacedName,
 	cache func(types.NamespacedName) (T, bool, error), server func(context.Context, types.NamespacedName) (*T, error),
-) (object *T, none, trouble error) {
+) (object *T, permanent, transient error) {
 	cached, ok, err := cache(key)
 	if ok && err != nil {
 		return nil, err, nil

@@ -17,7 +17,7 @@ func statusError(code int32, reason metav1.StatusReason, message string) error {
 }
 
 // Errors are sorted by whether the write may have been done.
-func TestErrorsAreOfThreeSorts(t *testing.T) {
+func TestErrorClassification(t *testing.T) {
 	for name, c := range map[string]struct {
 		err             error
 		doubted, answer bool
@@ -41,7 +41,7 @@ func TestErrorsAreOfThreeSorts(t *testing.T) {
 }
 
 // What a server says of a UID that is no more depends on what it was asked.
-func TestACallOnWhatIsGoneIsNoError(t *testing.T) {
+func TestUnlessGoneIgnoresDeletedObjects(t *testing.T) {
 	pod := schema.GroupKind{Kind: "Pod"}
 	immutable := func(name string) error {
 		return apierrors.NewInvalid(pod, "a", field.ErrorList{field.Invalid(field.NewPath("metadata", name), "another", "field is immutable")})

@@ -10,8 +10,8 @@ import (
 	"millrace/reconcile"
 )
 
-// Gate keeps a key from being reconciled before the caches have seen what its
-// last reconcile wrote. *reconcile.Gate is one.
+// Gate delays a key's reconcile until the caches have observed its previous writes. *reconcile.Gate
+// implements it.
 type Gate interface {
 	Wrote(key types.NamespacedName, cache reconcile.Cache, resourceVersion string)
 	Doubt(key types.NamespacedName)
@@ -19,10 +19,9 @@ type Gate interface {
 	Clear(key types.NamespacedName)
 }
 
-// Stopped is how a reconcile of the run of that UID ends whose write has failed. After a
-// conflict its view was stale, and the event that says so is on its way, or is here; what
-// is not found is the run, and it is left alone. All else is Failed's.
-func Stopped(gate Gate, absent *Absent, key types.NamespacedName, uid types.UID, what string, err error) (reconcile.Result, error) {
+// Stopped returns the result of a reconcile whose write failed. A Conflict requeues the run,
+// NotFound marks it as deleted, and [Failed] handles all other errors.
+func Stopped(gate Gate, absent *Absent, key types.NamespacedName, uid types.UID, action string, err error) (reconcile.Result, error) {
 	switch {
 	case apierrors.IsConflict(err):
 		return reconcile.Result{Requeue: true}, nil
@@ -30,26 +29,25 @@ func Stopped(gate Gate, absent *Absent, key types.NamespacedName, uid types.UID,
 		absent.Note(key, uid, time.Now())
 		return reconcile.Result{RequeueAfter: AbsentFor}, nil
 	default:
-		return reconcile.Result{}, Failed(gate, key, what, err)
+		return reconcile.Result{}, Failed(gate, key, action, err)
 	}
 }
 
-// Judged keeps in known an answer that no other try would change: what it means for the
-// run is for another plan to say. A second one is an error, as all others are.
-func Judged(known *error, err error) (again bool, _ error) {
-	if err == nil || *known != nil || !Unstorable(err) {
+// Judged stores the first [Unstorable] error in rejection and tells the caller to plan again with
+// that error as input. It returns every other error, including a second rejection.
+func Judged(rejection *error, err error) (replan bool, _ error) {
+	if err == nil || *rejection != nil || !Unstorable(err) {
 		return false, err
 	}
-	*known = err
+	*rejection = err
 	return true, nil
 }
 
-// Failed is the error that a reconcile of the key ends with after a write has failed;
-// what says what was being done. A write of which nobody knows whether it was done puts
-// the key in doubt; one that the server would refuse again is terminal, but for a right
-// that may be given back.
-func Failed(gate Gate, key types.NamespacedName, what string, err error) error {
-	err = fmt.Errorf("%s: %w", what, err)
+// Failed wraps the error of a failed write with the name of the action. If the outcome is unknown,
+// the key's next reconcile bypasses the cache. A rejection is terminal unless it is a 401 or 403,
+// because permissions can be restored.
+func Failed(gate Gate, key types.NamespacedName, action string, err error) error {
+	err = fmt.Errorf("%s: %w", action, err)
 	if InDoubt(err) {
 		gate.Doubt(key)
 	}

@@ -12,8 +12,8 @@ import (
 	"millrace/reconcile"
 )
 
-// Claim 5.
-func TestHowAReconcileEndsAfterAFailedWrite(t *testing.T) {
+// Guarantee 5: both reconcilers share these rules.
+func TestReconcileResultAfterFailedWrite(t *testing.T) {
 	runs := schema.GroupResource{Group: "tekton.dev", Resource: "taskruns"}
 	key := types.NamespacedName{Namespace: "ci", Name: "build"}
 	for what, c := range map[string]struct {
@@ -47,7 +47,7 @@ func TestHowAReconcileEndsAfterAFailedWrite(t *testing.T) {
 }
 
 // What no other try would change is for another plan to judge, once.
-func TestAnAnswerIsJudgedOnce(t *testing.T) {
+func TestOnlyFirstRejectionTriggersReplan(t *testing.T) {
 	var known error
 	tooLarge := apierrors.NewRequestEntityTooLargeError("etcdserver: request is too large")
 	if again, err := Judged(&known, errors.New("connection reset")); again || err == nil || known != nil {

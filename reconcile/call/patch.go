@@ -13,22 +13,20 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 )
 
-// Same compares two statuses by what the server would store of them.
+// Same reports whether two statuses have the same JSON encoding.
 func Same[T any](a, b T) bool {
 	rawA, errA := json.Marshal(a)
 	rawB, errB := json.Marshal(b)
 	return errA == nil && errB == nil && bytes.Equal(rawA, rawB)
 }
 
-// StatusPatch is the JSON merge patch (RFC 7386) that turns one status into the
-// other on the object of exactly that resource version: it names only what
-// changed, so that fields which this program does not know survive, and a write
-// based on a stale view is refused.
+// StatusPatch returns a JSON merge patch (RFC 7386) of the changed status fields, with a
+// resourceVersion precondition.
 //
-// Fields that are the same are not encoded, and a list is sent as it is: else each
-// child of a large PipelineRun would cost a look at all the others.
+// It skips unchanged fields and sends a changed list without diffing it. Otherwise the cost of
+// recording one child would grow with the size of the PipelineRun.
 func StatusPatch[T any](before, after T, resourceVersion string) ([]byte, error) {
-	was, is := reflect.ValueOf(before), reflect.ValueOf(after)
+	oldStatus, newStatus := reflect.ValueOf(before), reflect.ValueOf(after)
 	metadata, err := json.Marshal(map[string]string{"resourceVersion": resourceVersion})
 	if err != nil {
 		return nil, err
@@ -36,9 +34,9 @@ func StatusPatch[T any](before, after T, resourceVersion string) ([]byte, error)
 	var out bytes.Buffer
 	fmt.Fprintf(&out, `{"metadata":%s,"status":{`, metadata)
 	first := true
-	for i := range was.NumField() {
-		change, err := fieldPatch(was.Field(i), is.Field(i))
-		name := fieldName(was.Type().Field(i))
+	for i := range oldStatus.NumField() {
+		change, err := fieldPatch(oldStatus.Field(i), newStatus.Field(i))
+		name := jsonName(oldStatus.Type().Field(i))
 		if err != nil {
 			return nil, fmt.Errorf("compare statuses: %s: %w", name, err)
 		}
@@ -56,42 +54,39 @@ func StatusPatch[T any](before, after T, resourceVersion string) ([]byte, error)
 	return out.Bytes(), nil
 }
 
-// fieldName is what a field of a status is called in JSON.
-func fieldName(f reflect.StructField) string {
+func jsonName(f reflect.StructField) string {
 	name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
 	return name
 }
 
-// fieldPatch is what to patch of a field, nil if nothing. Every field of a status is
-// left out when it is empty.
-func fieldPatch(was, is reflect.Value) ([]byte, error) {
+// fieldPatch returns the merge patch of one field, or nil. Every status field must be omitempty.
+func fieldPatch(oldField, newField reflect.Value) ([]byte, error) {
 	switch {
-	case alike(was, is):
+	case equalFields(oldField, newField):
 		return nil, nil
-	case empty(is):
+	case isEmpty(newField):
 		return []byte("null"), nil
 	}
-	after, err := json.Marshal(is.Interface())
-	if err != nil || is.Kind() == reflect.Slice || empty(was) {
+	after, err := json.Marshal(newField.Interface())
+	if err != nil || newField.Kind() == reflect.Slice || isEmpty(oldField) {
 		return after, err
 	}
-	before, err := json.Marshal(was.Interface())
+	before, err := json.Marshal(oldField.Interface())
 	if err != nil {
 		return nil, err
 	}
-	return difference(before, after)
+	return diffJSON(before, after)
 }
 
-// alike takes one pointer for the same as itself without a look at what it points to,
-// and what is left out for the same as what is not there.
-func alike(a, b reflect.Value) bool {
-	if a.Kind() == reflect.Pointer && a.Pointer() == b.Pointer() || empty(a) && empty(b) {
+// equalFields compares two field values. Identical pointers are not followed, and empty equals nil.
+func equalFields(a, b reflect.Value) bool {
+	if a.Kind() == reflect.Pointer && a.Pointer() == b.Pointer() || isEmpty(a) && isEmpty(b) {
 		return true
 	}
 	return equality.Semantic.DeepEqual(a.Interface(), b.Interface())
 }
 
-func empty(v reflect.Value) bool {
+func isEmpty(v reflect.Value) bool {
 	switch v.Kind() {
 	case reflect.Slice, reflect.Map:
 		return v.Len() == 0
@@ -100,9 +95,8 @@ func empty(v reflect.Value) bool {
 	}
 }
 
-// difference is what to patch of one field, nil if nothing. Objects are merged, all
-// else is replaced.
-func difference(before, after []byte) ([]byte, error) {
+// diffJSON returns a merge patch between two JSON values, or nil if they are equal.
+func diffJSON(before, after []byte) ([]byte, error) {
 	switch {
 	case bytes.Equal(before, after):
 		return nil, nil
@@ -113,30 +107,29 @@ func difference(before, after []byte) ([]byte, error) {
 	}
 }
 
-// Missing are the labels or annotations that an object takes over from what it is made
-// of: those of which it has none of the name.
-func Missing(from, in map[string]string) map[string]string {
+// Missing returns the entries of from whose keys are not in existing.
+func Missing(from, existing map[string]string) map[string]string {
 	out := map[string]string{}
 	for key, value := range from {
-		if _, ok := in[key]; !ok {
+		if _, ok := existing[key]; !ok {
 			out[key] = value
 		}
 	}
 	return out
 }
 
-// Merged are labels or annotations with others put over them. Neither is changed.
-func Merged(under, over map[string]string) map[string]string {
-	out := maps.Clone(under)
+// Merged returns a new map with the entries of base and overrides.
+func Merged(base, overrides map[string]string) map[string]string {
+	out := maps.Clone(base)
 	if out == nil {
 		out = map[string]string{}
 	}
-	maps.Copy(out, over)
+	maps.Copy(out, overrides)
 	return out
 }
 
-// MetadataPatch is the merge patch that adds labels and annotations to the object
-// of exactly that resource version.
+// MetadataPatch returns a merge patch that adds labels and annotations, with a resourceVersion
+// precondition.
 func MetadataPatch(labels, annotations map[string]string, resourceVersion string) ([]byte, error) {
 	metadata := map[string]any{"resourceVersion": resourceVersion}
 	if len(labels) > 0 {

@@ -9,8 +9,8 @@ import (
 	"millrace/crds"
 )
 
-// Claim 3: only what has changed is in the patch, and what was taken away is null.
-func TestAStatusPatchNamesWhatHasChanged(t *testing.T) {
+// Guarantee 3: the patch holds only changes, and null for removed fields.
+func TestStatusPatchHoldsOnlyChanges(t *testing.T) {
 	before := crds.TaskRunStatus{PodName: "a", Annotations: map[string]string{"kept": "1", "gone": "2"}}
 	after := crds.TaskRunStatus{PodName: "b", Annotations: map[string]string{"kept": "1"}}
 	patch, err := StatusPatch(before, after, "7")
@@ -28,7 +28,7 @@ func TestAStatusPatchNamesWhatHasChanged(t *testing.T) {
 // Whatever two statuses are, the patch makes one of the other: fields that come and go,
 // lists that grow, objects of which one key changes, and what this program does not
 // know is left alone.
-func TestAStatusPatchMakesTheOneOfTheOther(t *testing.T) {
+func TestStatusPatchRoundTrips(t *testing.T) {
 	condition := func(reason string) crds.Conditions {
 		return crds.Conditions{{Type: "Succeeded", Status: "Unknown", Reason: reason}}
 	}
@@ -71,7 +71,7 @@ func TestAStatusPatchMakesTheOneOfTheOther(t *testing.T) {
 	}
 }
 
-func TestAMetadataPatchLeavesOutWhatThereIsNot(t *testing.T) {
+func TestMetadataPatchOmitsEmptyMaps(t *testing.T) {
 	patch, err := MetadataPatch(map[string]string{"a": "b"}, nil, "7")
 	if err != nil {
 		t.Fatal(err)
@@ -83,7 +83,7 @@ func TestAMetadataPatchLeavesOutWhatThereIsNot(t *testing.T) {
 
 // A patch says null for what is empty, so that every field of a status must be one that
 // is left out then.
-func TestAnEmptyStatusHasNoFields(t *testing.T) {
+func TestEmptyStatusEncodesNoFields(t *testing.T) {
 	for _, status := range []any{crds.TaskRunStatus{}, crds.PipelineRunStatus{}} {
 		raw, err := json.Marshal(status)
 		if err != nil || string(raw) != "{}" {

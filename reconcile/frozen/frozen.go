@@ -1,18 +1,7 @@
-// Package frozen keeps with a run what it began with, where the run itself does not say
-// and the administrator may say something else while it is at work.
+// Package frozen records the default timeout that applied when a run started.
 //
-//	config-defaults ──▶ a run begins ──Keep──▶ status.annotations ──Timeout──▶ every later look
-//	                    (or admission has written spec.timeout, and there is nothing to keep)
-//
-// A time-out that moved under a running run would end it for what its author never
-// asked. So the default that was in force when the run was written down as begun holds
-// until its end, over restarts: it stands in the status, beside what is going to be run.
-//
-//  1. A run that has begun has the time-out that it began with, whatever the default is
-//     by then. (TestARunKeepsTheTimeoutThatItBeganWith)
-//  2. The common default costs nothing: nothing is written down for it, and of a run
-//     that has begun its absence means that one. (TestTheCommonDefaultIsNotWrittenDown)
-//  3. What cannot be read is as what is not there. (TestWhatCannotBeReadIsNotThere)
+// A later change to config-defaults must not time out a running run. The default is stored
+// in status.annotations, so it survives a restart. A run with its own timeout needs no record.
 package frozen
 
 import (
@@ -20,35 +9,36 @@ import (
 	"time"
 )
 
-// Annotation is the one in the status, with a duration as Go prints it.
+// Annotation is the status annotation that holds the recorded timeout as a Go duration.
 const Annotation = "millrace.dev/default-timeout"
 
-// Common is Tekton's default time-out, of runs of both kinds.
+// Common is Tekton's default timeout. It is never recorded, so a missing annotation implies it.
 const Common = time.Hour
 
-// Timeout is how long a run may take that does not say; 0 is for ever. It is the one
-// that the run began with, or the default if it has not begun.
-func Timeout(annotations map[string]string, begun bool, byDefault time.Duration) time.Duration {
-	kept, err := time.ParseDuration(annotations[Annotation])
+// Timeout returns the timeout of a run that specifies none: the recorded default if the run has
+// started, or else the current one. Zero means no timeout. A malformed annotation is ignored.
+func Timeout(annotations map[string]string, started bool, currentDefault time.Duration) time.Duration {
+	recorded, err := time.ParseDuration(annotations[Annotation])
 	switch {
-	case !begun:
-		return byDefault
-	case err != nil || kept < 0:
+	case !started:
+		return currentDefault
+	case err != nil || recorded < 0:
 		return Common
 	default:
-		return kept
+		return recorded
 	}
 }
 
-// Keep returns the annotations of the status of a run that begins with that default.
-func Keep(annotations map[string]string, byDefault time.Duration) map[string]string {
-	if byDefault == Common {
+// Keep returns the status annotations with the current default recorded. It does not modify its
+// input.
+func Keep(annotations map[string]string, currentDefault time.Duration) map[string]string {
+	if currentDefault == Common {
 		return annotations
 	}
-	kept := maps.Clone(annotations)
-	if kept == nil {
-		kept = map[string]string{}
+	updated := maps.Clone(annotations)
+	if updated == nil {
+		updated = map[string]string{}
 	}
-	kept[Annotation] = byDefault.String()
-	return kept
+	updated[Annotation] = currentDefault.String()
+	return updated
 }

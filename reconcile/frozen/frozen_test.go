@@ -8,7 +8,7 @@ import (
 	"millrace/reconcile/frozen"
 )
 
-func TestARunKeepsTheTimeoutThatItBeganWith(t *testing.T) {
+func TestStartedRunKeepsRecordedTimeout(t *testing.T) {
 	for _, began := range []time.Duration{0, time.Minute, time.Hour, 25 * time.Hour} {
 		status := frozen.Keep(map[string]string{"other": "x"}, began)
 		for _, later := range []time.Duration{0, time.Minute, time.Hour, 3 * time.Hour} {
@@ -22,19 +22,19 @@ func TestARunKeepsTheTimeoutThatItBeganWith(t *testing.T) {
 	}
 }
 
-func TestARunThatHasNotBegunGoesByTheDefaultOfNow(t *testing.T) {
+func TestUnstartedRunUsesCurrentDefault(t *testing.T) {
 	if got := frozen.Timeout(nil, false, time.Minute); got != time.Minute {
 		t.Error(got)
 	}
 }
 
-func TestTheCommonDefaultIsNotWrittenDown(t *testing.T) {
+func TestTektonDefaultIsNotRecorded(t *testing.T) {
 	if kept := frozen.Keep(nil, frozen.Common); kept != nil {
 		t.Error(kept)
 	}
 }
 
-func TestWhatCannotBeReadIsNotThere(t *testing.T) {
+func TestMalformedAnnotationIsIgnored(t *testing.T) {
 	for _, text := range []string{"", "soon", "-1h"} {
 		if got := frozen.Timeout(map[string]string{frozen.Annotation: text}, true, time.Minute); got != frozen.Common {
 			t.Errorf("%q: %s", text, got)

@@ -1,0 +1,26 @@
+package call
+
+import (
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+)
+
+// MayBeLifted reports whether a rejected create may succeed later with the same object. Examples
+// are a quota, a webhook denial or a missing ServiceAccount, but not AlreadyExists.
+func MayBeLifted(err error) bool {
+	return apierrors.IsForbidden(err) || // LimitRange, ServiceAccount, namespace terminating, RBAC
+		apierrors.IsUnauthorized(err) ||
+		apierrors.IsNotFound(err) || // the namespace is missing
+		apierrors.IsConflict(err) ||
+		apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) ||
+		strings.Contains(err.Error(), "denied the request") || // an admission webhook denied it
+		WebhookAway(err)
+}
+
+// WebhookAway reports whether an admission webhook is unavailable. The status is 500, but admission
+// runs before storage, so the object was certainly not created.
+func WebhookAway(err error) bool {
+	return apierrors.IsInternalError(err) && strings.Contains(err.Error(), "failed calling webhook")
+}
