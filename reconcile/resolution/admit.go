@@ -83,7 +83,7 @@ func admit[T any](ctx context.Context, s *Scope, kind string, definition *T, out
 		Metadata metav1.ObjectMeta `json:"metadata"`
 		Spec     json.RawMessage   `json:"spec"`
 	}
-	if err := recode(definition, &object); err != nil {
+	if err := convertViaJSON(definition, &object); err != nil {
 		return nil, out, err
 	}
 	spec, admitted, err := s.Admit(ctx, s.query(kind, crds.ResolverRef{}), object.Metadata, object.Spec)
@@ -95,14 +95,14 @@ func admit[T any](ctx context.Context, s *Scope, kind string, definition *T, out
 		return definition, out, nil
 	}
 	object.Spec, definition = spec, new(T)
-	if err := recode(object, definition); err != nil {
+	if err := convertViaJSON(object, definition); err != nil {
 		return nil, Outcome{Err: fmt.Errorf("decode the %s after admission: %w", kind, err)}, nil
 	}
 	s.setDefaults(definition)
 	return definition, out, nil
 }
 
-func recode(from, into any) error {
+func convertViaJSON(from, into any) error {
 	raw, err := json.Marshal(from)
 	if err != nil {
 		return err

@@ -14,12 +14,11 @@ import (
 	"millrace/crds"
 )
 
-// ClusterResolver is the name of the resolver that takes objects of other namespaces.
+// ClusterResolver is the name of the resolver that reads objects from other namespaces.
 const ClusterResolver = crds.ResolverCluster
 
-// Cluster is the object that a reference to the cluster resolver means, if it is of
-// that kind. Parameters are Tekton's: name, and, if they are not those that are meant
-// anyway, kind and namespace; others are passed over.
+// Cluster returns the key of the object that a cluster resolver reference names. As in Tekton, name
+// is required, kind and namespace are optional, and other params are ignored.
 func Cluster(ref crds.ResolverRef, kind, namespace string) (types.NamespacedName, error) {
 	key := types.NamespacedName{Namespace: namespace}
 	for _, param := range ref.Params {
@@ -44,25 +43,23 @@ func Cluster(ref crds.ResolverRef, kind, namespace string) (types.NamespacedName
 	return key, nil
 }
 
-// Within refuses an object of another namespace where one alone is served; served is
-// empty where all are.
-func Within(served string, key types.NamespacedName) error {
-	if served == "" || served == key.Namespace {
+// Within returns an error if key is outside the watched namespace. Empty means all namespaces.
+func Within(watched string, key types.NamespacedName) error {
+	if watched == "" || watched == key.Namespace {
 		return nil
 	}
-	return fmt.Errorf("cluster resolver: the controller watches only namespace %s, but %s is in %s: copy it to the watched namespace", served, key.Name, key.Namespace)
+	return fmt.Errorf("cluster resolver: the controller watches only namespace %s, but %s is in %s: copy it to the watched namespace", watched, key.Name, key.Namespace)
 }
 
-// Provenance is that of a run which begins with such an object: with found, where a
-// resolver says that it is from, or else with the object itself. settings, which may be
-// nil, is not changed.
-func Provenance(settings *crds.Provenance, found *crds.RefSource, kind string, object metav1.Object, spec any) *crds.Provenance {
+// Provenance returns a copy of base, which may be nil, with RefSource set to resolved. If resolved
+// is nil, the source is the in-cluster object.
+func Provenance(base *crds.Provenance, resolved *crds.RefSource, kind string, object metav1.Object, spec any) *crds.Provenance {
 	var p crds.Provenance
-	if settings != nil {
-		p = *settings
+	if base != nil {
+		p = *base
 	}
-	p.RefSource = found
-	if found != nil {
+	p.RefSource = resolved
+	if resolved != nil {
 		return &p
 	}
 	if source, err := Source(kind, object, spec); err == nil {
@@ -71,7 +68,7 @@ func Provenance(settings *crds.Provenance, found *crds.RefSource, kind string, o
 	return &p
 }
 
-// Source tells from which object of which spec something was taken.
+// Source identifies one version of an in-cluster object by its UID and the digest of its spec.
 func Source(kind string, object metav1.Object, spec any) (*crds.RefSource, error) {
 	raw, err := json.Marshal(spec)
 	if err != nil {

@@ -54,7 +54,7 @@ type Query struct {
 
 // A Document is a resolved Task or Pipeline before conversion and defaulting.
 type Document struct {
-	Namespace string // of the run
+	Namespace string // the run's namespace
 	Kind      string
 	Raw       []byte          // JSON, in the document's own apiVersion
 	Source    *crds.RefSource // nil if an external resolver reported none

@@ -14,12 +14,12 @@ import (
 func Inherited(definition, run metav1.Object) (labels, annotations map[string]string) {
 	labels, annotations = map[string]string{}, map[string]string{}
 	for name, value := range definition.GetLabels() {
-		if _, own := run.GetLabels()[name]; !own {
+		if _, exists := run.GetLabels()[name]; !exists {
 			labels[name] = value
 		}
 	}
 	for name, value := range definition.GetAnnotations() {
-		if _, own := run.GetAnnotations()[name]; !own && IsInheritable(name) {
+		if _, exists := run.GetAnnotations()[name]; !exists && IsInheritable(name) {
 			annotations[name] = value
 		}
 	}

@@ -50,7 +50,7 @@ func Load[T any](ctx context.Context, s *Scope, kind string, ref Reference[T], f
 		return definition, out, nil
 	}
 	if out.Err = s.validate(definition); out.Err != nil {
-		return nil, out, nil //nolint:nilerr // it fails the run, not the reconcile
+		return nil, out, nil //nolint:nilerr // the error fails the run, not the reconcile
 	}
 	if out.Verdict, err = s.verify(ctx, *out.Document); err != nil || out.Rejected != nil {
 		return nil, out, err
@@ -72,17 +72,17 @@ const (
 
 // fromName reads an object from the cluster.
 func fromName[T any](ctx context.Context, s *Scope, key types.NamespacedName, find Finder[T]) (*T, Outcome, error) {
-	definition, none, err := find(ctx, key)
+	definition, permanent, err := find(ctx, key)
 	age := s.Now.Sub(s.Run.GetCreationTimestamp().Time).Abs() // the API server's clock may be ahead
-	if apierrors.IsNotFound(none) && !s.Now.IsZero() && age < missingGrace {
+	if apierrors.IsNotFound(permanent) && !s.Now.IsZero() && age < missingGrace {
 		return nil, Outcome{Pending: true, Poll: missingPoll}, nil
 	}
-	return definition, Outcome{Err: none}, err
+	return definition, Outcome{Err: permanent}, err
 }
 
 // fromResolver gets a document and decodes it.
 func fromResolver[T any](ctx context.Context, s *Scope, kind string, ref Reference[T], find Finder[T]) (*T, Outcome, error) {
-	if s.bytes > maxRunBytes {
+	if s.resolvedBytes > maxRunBytes {
 		return nil, Outcome{Err: fmt.Errorf("the run's resolved objects exceed %d MiB: use fewer or smaller ones", maxRunBytes>>20)}, nil
 	}
 	data, out, err := getDocument(ctx, s, kind, ref, find)
@@ -90,7 +90,7 @@ func fromResolver[T any](ctx context.Context, s *Scope, kind string, ref Referen
 		return nil, out, err
 	}
 	definition, raw, invalid := decode[T](data, kind)
-	s.bytes += len(raw)
+	s.resolvedBytes += len(raw)
 	out.Document, out.Err = &Document{Namespace: s.Run.GetNamespace(), Kind: kind, Raw: raw, Source: out.Source}, invalid
 	return definition, out, nil
 }

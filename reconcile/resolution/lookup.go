@@ -31,13 +31,13 @@ type Scope struct {
 	Watched    string                     // the only namespace that may be read; empty for all
 	External   func(resolver string) bool // selects resolvers that use ResolutionRequests; may be nil
 	GetRequest func(context.Context, types.NamespacedName) (*crds.ResolutionRequest, error)
-	Timeout    time.Duration // of one resolution; default: one minute
+	Timeout    time.Duration // limits one resolution; default: one minute
 	Now        time.Time
 	// Rules are the cluster's validation options and defaults. Default: Tekton's defaults,
 	// and no validation.
 	Rules *validation.Options
 
-	bytes int
+	resolvedBytes int
 }
 
 // An Outcome is the state of one lookup.
@@ -45,7 +45,7 @@ type Outcome struct {
 	Verdict
 
 	Source *crds.RefSource
-	Err    error // permanent
+	Err    error // a permanent error, which fails the run
 
 	// Document is what a resolver delivered, and Pinned is set if it came from a pin.
 	Document *Document
@@ -131,7 +131,7 @@ func (s *Scope) fromRequest(ctx context.Context, ref crds.ResolverRef) ([]byte, 
 	if err != nil {
 		return nil, Outcome{}, fmt.Errorf("get ResolutionRequest: %w", err)
 	}
-	data, err := answer(request, s.Now, s.timeout())
+	data, err := resolvedData(request, s.Now, s.timeout())
 	if errors.Is(err, ErrPending) {
 		return nil, Outcome{Pending: true, Requested: request.CreationTimestamp.Time}, nil
 	}

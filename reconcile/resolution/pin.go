@@ -32,7 +32,7 @@ const pinResolver = "millrace-pin"
 func pinName(run types.UID, kind string, ref crds.ResolverRef) string {
 	id, err := json.Marshal([]any{run, kind, ref})
 	if err != nil {
-		panic(err) // the values are strings
+		panic(err) // unreachable: the values are strings
 	}
 	sum := sha256.Sum256(id)
 	return fmt.Sprintf("pin-%x", sum[:16])
@@ -68,7 +68,7 @@ func (s *Scope) fromPin(ctx context.Context, run types.UID, kind string, ref crd
 	}
 	pin, err := s.GetRequest(ctx, types.NamespacedName{Namespace: s.Run.GetNamespace(), Name: pinName(run, kind, ref)})
 	switch {
-	case apierrors.IsNotFound(err), err == nil && pin.Status.Data == "": // the status is a second write
+	case apierrors.IsNotFound(err), err == nil && pin.Status.Data == "": // the status is written after the create
 		return nil, Outcome{}, nil
 	case err != nil:
 		return nil, Outcome{}, fmt.Errorf("get ResolutionRequest: %w", err)

@@ -18,8 +18,7 @@ import (
 // Patience is how long [Read] waits for an answer. [Load] uses Scope.Timeout instead.
 const Patience = 2 * time.Minute
 
-// RequestPath is the place of a request on the API server; that of all of a namespace
-// without a name.
+// RequestPath returns the API path of a ResolutionRequest, or of the collection if name is empty.
 func RequestPath(namespace, name string) string {
 	path := "/apis/" + crds.APIVersionResolution + "/namespaces/" + namespace + "/" + crds.ResourceResolutionRequests
 	if name != "" {
@@ -28,8 +27,8 @@ func RequestPath(namespace, name string) string {
 	return path
 }
 
-// RequestName follows from who asks and what for, as Tekton's does, so that asking
-// twice is asking once.
+// RequestName hashes the run and the params as Tekton does, so that creating a request is
+// idempotent.
 func RequestName(namespace, run string, ref crds.ResolverRef) string {
 	sum := fnv.New128a()
 	sum.Write([]byte(namespace + "/" + run))
@@ -40,7 +39,7 @@ func RequestName(namespace, run string, ref crds.ResolverRef) string {
 		if param.Value.Type == crds.ParamTypeArray || param.Value.Type == crds.ParamTypeObject {
 			raw, err := param.Value.MarshalJSON()
 			if err != nil {
-				panic(err) // of strings only
+				panic(err) // unreachable: the value holds only strings
 			}
 			value = string(raw)
 		}
@@ -49,7 +48,7 @@ func RequestName(namespace, run string, ref crds.ResolverRef) string {
 	return ref.Resolver + "-" + hex.EncodeToString(sum.Sum(nil))
 }
 
-// Request asks the resolver of a reference for what a run, its owner, refers to.
+// Request returns the ResolutionRequest for a run's reference.
 func Request(namespace, run string, owner metav1.OwnerReference, ref crds.ResolverRef) *crds.ResolutionRequest {
 	return &crds.ResolutionRequest{
 		TypeMeta: metav1.TypeMeta{APIVersion: crds.APIVersionResolution, Kind: crds.KindResolutionRequest},
@@ -62,14 +61,13 @@ func Request(namespace, run string, owner metav1.OwnerReference, ref crds.Resolv
 	}
 }
 
-// ErrPending is the error of Read for a request that has no answer yet.
+// ErrPending means that no resolver has answered the ResolutionRequest yet.
 var ErrPending = errors.New("no resolver has answered yet")
 
-// Read is what a request was answered with: an object of that kind, and where it was
-// found. ErrPending asks for another try; every other error is for good. now is for
-// requests that nobody answers.
+// Read returns the resolved object and its source. Every error except ErrPending is permanent. An
+// unanswered request fails once it is older than [Patience].
 func Read[T any](request *crds.ResolutionRequest, kind string, now time.Time) (*T, *crds.RefSource, error) {
-	data, err := answer(request, now, Patience)
+	data, err := resolvedData(request, now, Patience)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -81,8 +79,9 @@ func Read[T any](request *crds.ResolutionRequest, kind string, now time.Time) (*
 	return object, sourceOf(request.Status), nil
 }
 
-// answer accepts data without a condition, which is what Tekton's resolvers write.
-func answer(request *crds.ResolutionRequest, now time.Time, timeout time.Duration) ([]byte, error) {
+// resolvedData returns a request's document. It accepts data without a condition, which is what
+// Tekton's resolvers write.
+func resolvedData(request *crds.ResolutionRequest, now time.Time, timeout time.Duration) ([]byte, error) {
 	switch condition := request.Succeeded(); {
 	case condition.Status == "False":
 		return nil, fmt.Errorf("error requesting remote resource: %s", condition.Message)

@@ -26,7 +26,7 @@ func answered(status corev1.ConditionStatus, data, message string) *crds.Resolut
 
 // What a resolver has answered is an object of the kind that was asked for, or an
 // error; it never panics.
-func TestAnswersOfResolvers(t *testing.T) {
+func TestReadHandlesEveryResolverResponse(t *testing.T) {
 	encoded := func(text string) string { return base64.StdEncoding.EncodeToString([]byte(text)) }
 	for _, c := range []struct {
 		request *crds.ResolutionRequest
@@ -64,7 +64,7 @@ func TestAnswersOfResolvers(t *testing.T) {
 }
 
 // The name is that of one question of one run, in whatever order it is asked.
-func TestNamesOfRequests(t *testing.T) {
+func TestRequestNameIsDeterministic(t *testing.T) {
 	a, b := crds.Param{Name: "a", Value: crds.NewString("1")}, crds.Param{Name: "b", Value: crds.NewArray("x", "y")}
 	name := func(run string, params ...crds.Param) string {
 		return resolution.RequestName("default", run, crds.ResolverRef{Resolver: "git", Params: params})

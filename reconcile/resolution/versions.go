@@ -25,7 +25,7 @@ func toCurrentVersion(raw []byte, kind, version string) ([]byte, error) {
 		return nil, err
 	}
 	var rejected error
-	visitSpec(tree["spec"], field.NewPath("spec"), func(p part) {
+	visitSpec(tree["spec"], field.NewPath("spec"), func(p specPart) {
 		if rejected = cmp.Or(rejected, checkWorkspaces(p)); version != crds.Version {
 			rejected = cmp.Or(rejected, checkConvertible(p))
 		}
@@ -34,7 +34,7 @@ func toCurrentVersion(raw []byte, kind, version string) ([]byte, error) {
 		return nil, rejected
 	}
 	if version == crds.Version {
-		visitSpec(tree["spec"], field.NewPath("spec"), func(p part) {
+		visitSpec(tree["spec"], field.NewPath("spec"), func(p specPart) {
 			maps.DeleteFunc(p.fields, func(name string, value any) bool { return fields.SignedByTkn(p.container, name, value) })
 		})
 		return json.Marshal(tree)
@@ -51,7 +51,7 @@ func toCurrentVersion(raw []byte, kind, version string) ([]byte, error) {
 
 // checkWorkspaces rejects unknown fields in a container's workspaces. The strict decoder misses
 // them, because crds.WorkspaceUsage decodes itself.
-func checkWorkspaces(p part) error {
+func checkWorkspaces(p specPart) error {
 	if p.container == "" {
 		return nil
 	}
@@ -68,7 +68,7 @@ func checkWorkspaces(p part) error {
 }
 
 // checkConvertible rejects the v1beta1 fields that Tekton rejects and that conversion could drop.
-func checkConvertible(p part) error {
+func checkConvertible(p specPart) error {
 	list, isList := p.fields["resources"].([]any)
 	switch {
 	case p.container != "" && p.fields["computeResources"] != nil:
@@ -85,30 +85,30 @@ func checkConvertible(p part) error {
 }
 
 // A part is a spec, a pipeline task, or a container: a step, sidecar or stepTemplate.
-type part struct {
+type specPart struct {
 	fields    map[string]any
 	path      *field.Path
 	container string // Step, Sidecar, StepTemplate or empty
 }
 
 // visitSpec calls visit for the JSON of a Task's or Pipeline's spec, and for each part in it.
-func visitSpec(value any, path *field.Path, visit func(part)) {
+func visitSpec(value any, path *field.Path, visit func(specPart)) {
 	spec, ok := value.(map[string]any)
 	if !ok {
 		return
 	}
-	visit(part{spec, path, ""})
+	visit(specPart{spec, path, ""})
 	if template, ok := spec["stepTemplate"].(map[string]any); ok {
-		visit(part{template, path.Child("stepTemplate"), "StepTemplate"})
+		visit(specPart{template, path.Child("stepTemplate"), "StepTemplate"})
 	}
 	for _, list := range []string{"steps", "sidecars", "tasks", "finally"} {
 		items, _ := spec[list].([]any)
 		for i, item := range items {
 			members, _ := item.(map[string]any)
-			at := path.Child(list).Index(i)
-			visit(part{members, at, map[string]string{"steps": "Step", "sidecars": "Sidecar"}[list]})
-			visitSpec(members["taskSpec"], at.Child("taskSpec"), visit)
-			visitSpec(members["pipelineSpec"], at.Child("pipelineSpec"), visit)
+			itemPath := path.Child(list).Index(i)
+			visit(specPart{members, itemPath, map[string]string{"steps": "Step", "sidecars": "Sidecar"}[list]})
+			visitSpec(members["taskSpec"], itemPath.Child("taskSpec"), visit)
+			visitSpec(members["pipelineSpec"], itemPath.Child("pipelineSpec"), visit)
 		}
 	}
 }

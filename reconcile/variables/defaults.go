@@ -27,7 +27,7 @@ func Resolve(specs crds.ParamSpecs, given crds.Params, budget *Budget) (map[stri
 // directly or through defaults. Other defaults are returned unexpanded.
 func ResolveUsed(body any, specs crds.ParamSpecs, given crds.Params, budget *Budget) (map[string]crds.ParamValue, error) {
 	var texts []string
-	if _, err := rewrite(body, func(_, s string) string {
+	if _, err := rewriteStrings(body, func(_, s string) string {
 		texts = append(texts, s)
 		return s
 	}); err != nil {
@@ -40,11 +40,11 @@ func ResolveUsed(body any, specs crds.ParamSpecs, given crds.Params, budget *Bud
 type resolver struct {
 	set           Set // the resolved params that a default has referred to
 	values, given map[string]crds.ParamValue
-	done          map[string]bool
+	resolved      map[string]bool
 }
 
 func newResolver(specs crds.ParamSpecs, given crds.Params, budget *Budget) resolver {
-	r := resolver{set: New().Marked(), values: Values(specs, given), given: Values(nil, given), done: map[string]bool{}}
+	r := resolver{set: New().Marked(), values: Values(specs, given), given: Values(nil, given), resolved: map[string]bool{}}
 	r.set.Budget = budget
 	return r
 }
@@ -60,35 +60,35 @@ func (r resolver) resolveAll(names []string) (map[string]crds.ParamValue, error)
 
 // resolve expands the default of one param. chain holds the params waiting for it.
 func (r resolver) resolve(name string, chain []string) error {
-	if r.done[name] {
+	if r.resolved[name] {
 		return nil
 	}
-	if at := slices.Index(chain, name); at >= 0 {
-		return fmt.Errorf("circular dependency detected in param defaults: %s -> %s; remove one of these references", strings.Join(chain[at:], " -> "), name)
+	if i := slices.Index(chain, name); i >= 0 {
+		return fmt.Errorf("circular dependency detected in param defaults: %s -> %s; remove one of these references", strings.Join(chain[i:], " -> "), name)
 	}
 	if len(chain) > MaxDepth {
 		return fmt.Errorf("the default of param %q depends on a chain of more than %d other defaults; shorten the chain", chain[0], MaxDepth)
 	}
-	value := r.defaulted(name)
-	needs := r.dependencies(value)
+	value := r.defaultPart(name)
+	dependencies := r.dependencies(value)
 	chain = append(chain, name)
-	for _, need := range needs {
-		if err := r.resolve(need, chain); err != nil {
+	for _, dependency := range dependencies {
+		if err := r.resolve(dependency, chain); err != nil {
 			return err
 		}
-		if !r.set.Known("params['" + need + "']") {
-			r.set.SetParams(map[string]crds.ParamValue{need: r.values[need]})
+		if !r.set.Known("params['" + dependency + "']") {
+			r.set.SetParams(map[string]crds.ParamValue{dependency: r.values[dependency]})
 		}
 	}
-	if len(needs) > 0 {
+	if len(dependencies) > 0 {
 		r.values[name] = overlay(r.values[name], r.set.Param(value))
 	}
-	r.done[name] = true
+	r.resolved[name] = true
 	return nil
 }
 
-// defaulted returns the part of a param's value that comes from its default.
-func (r resolver) defaulted(name string) crds.ParamValue {
+// defaultPart returns the part of a param's value that comes from its default.
+func (r resolver) defaultPart(name string) crds.ParamValue {
 	given, ok := r.given[name]
 	if !ok {
 		return r.values[name]

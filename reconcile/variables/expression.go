@@ -7,30 +7,29 @@ import (
 	"millrace/crds/reference"
 )
 
-// Expression replaces the references of an expression so that no value is taken for
-// a part of it: within quotes it is text, whatever quotes it has itself; elsewhere
-// it can only be a number, true or false.
+// Expression substitutes references in a CEL expression without allowing injection. Inside quotes a
+// value is escaped. Outside quotes it must be a number or a boolean.
 func (v Set) Expression(s string) (string, error) {
 	var out Draft
-	var at expression.Place
+	var place expression.Place
 	for more := true; more; {
 		var before, name string
 		before, name, s, more = reference.Next(s)
 		out.WriteString(v.output(before))
-		at = at.After(Plain(before))
+		place = place.After(Plain(before))
 		if !more {
 			break
 		}
-		if err := v.insert(&out, name, at); err != nil {
+		if err := v.writeCELValue(&out, name, place); err != nil {
 			return "", err
 		}
 	}
 	return out.Settle(v.Later()), nil
 }
 
-// insert writes what the reference of that name stands for at that place.
-func (v Set) insert(out *Draft, name string, at expression.Place) error {
-	value, known := v.value(name)
+// writeCELValue writes the value of a reference, escaped for its position in the expression.
+func (v Set) writeCELValue(out *Draft, name string, place expression.Place) error {
+	value, known := v.lookup(name)
 	switch {
 	case v.AttemptLater && "("+name+")" == LaterAttempt:
 		out.Refer(name)
@@ -39,11 +38,11 @@ func (v Set) insert(out *Draft, name string, at expression.Place) error {
 		out.Refer(name)
 		return nil
 	case !known:
-		v.note(name)
+		v.recordFault(name)
 		out.WriteString("$(" + v.output(name) + ")")
 		return nil
 	}
-	literal, err := at.Literal(Plain(value))
+	literal, err := place.Literal(Plain(value))
 	if err != nil {
 		return fmt.Errorf("when.cel: $(%s) %w", name, err)
 	}

@@ -8,7 +8,7 @@ import (
 
 // What is put in never becomes a reference, and what is a reference stays one,
 // whatever stands before it.
-func TestReferencesForLaterAndTheirLookAlikes(t *testing.T) {
+func TestDeferredReferencesAndLookAlikes(t *testing.T) {
 	v := New()
 	v.TakesResults, v.AttemptLater = true, true
 	v.SetParams(map[string]crds.ParamValue{

@@ -60,8 +60,8 @@ func mapValue(value crds.ParamValue, f func(string) string) crds.ParamValue {
 		return crds.NewArray(elements...)
 	case crds.ParamTypeObject:
 		keys := make(map[string]string, len(value.ObjectVal))
-		for key, one := range value.ObjectVal {
-			keys[key] = f(one)
+		for key, item := range value.ObjectVal {
+			keys[key] = f(item)
 		}
 		return crds.NewObject(keys)
 	default:

@@ -12,10 +12,8 @@ import (
 	"millrace/crds/reference"
 )
 
-// Values are the defaults with the values of the run over them. Values
-// that the task does not declare are there too: an embedded task may use them
-// without declaring them, and a referred one ignores them. Keys of an object
-// that the run leaves out keep their default.
+// Values merges a run's params over the defaults, key by key for objects. It keeps undeclared
+// params, because an embedded Task may use them.
 func Values(specs crds.ParamSpecs, given crds.Params) map[string]crds.ParamValue {
 	values := make(map[string]crds.ParamValue, len(specs)+len(given))
 	for _, spec := range specs {
@@ -29,42 +27,42 @@ func Values(specs crds.ParamSpecs, given crds.Params) map[string]crds.ParamValue
 	return values
 }
 
-func overlay(under, over crds.ParamValue) crds.ParamValue {
-	if under.Type != crds.ParamTypeObject || over.Type != crds.ParamTypeObject {
-		return over
+func overlay(base, override crds.ParamValue) crds.ParamValue {
+	if base.Type != crds.ParamTypeObject || override.Type != crds.ParamTypeObject {
+		return override
 	}
-	merged := make(map[string]string, len(under.ObjectVal)+len(over.ObjectVal))
-	maps.Copy(merged, under.ObjectVal)
-	maps.Copy(merged, over.ObjectVal)
+	merged := make(map[string]string, len(base.ObjectVal)+len(override.ObjectVal))
+	maps.Copy(merged, base.ObjectVal)
+	maps.Copy(merged, override.ObjectVal)
 	return crds.NewObject(merged)
 }
 
-// Check compares what the run gives with what the task asks for. Values
-// that nobody asked for are no fault: a Pipeline hands all of its own down.
+// Check validates a run's params against their specs. Undeclared params are allowed, because a
+// Pipeline propagates all of its params.
 func Check(specs crds.ParamSpecs, given crds.Params) error {
 	values := Values(nil, given)
-	var missing, wrong []string
+	var missing, wrongType []string
 	for _, spec := range specs {
 		value, ok := values[spec.Name]
 		switch {
 		case !ok && spec.Default == nil:
 			missing = append(missing, spec.Name)
-		case ok && !fits(defaulting.ParamType(spec), value), !ok && !fits(defaulting.ParamType(spec), *spec.Default):
-			wrong = append(wrong, spec.Name)
+		case ok && !matchesType(defaulting.ParamType(spec), value), !ok && !matchesType(defaulting.ParamType(spec), *spec.Default):
+			wrongType = append(wrongType, spec.Name)
 		}
 	}
 	if len(missing) > 0 {
 		return fmt.Errorf("missing values for these params which have no default values: %s", missing)
 	}
-	if len(wrong) > 0 {
-		return fmt.Errorf("param types don't match the user-specified type: %s", wrong)
+	if len(wrongType) > 0 {
+		return fmt.Errorf("param types don't match the user-specified type: %s", wrongType)
 	}
 	return checkKeys(specs, given)
 }
 
-// fits lets a string that is a whole reference pass for an array or an object:
-// that is how $(tasks.x.results.y[*]) looks before it is replaced.
-func fits(want crds.ParamType, value crds.ParamValue) bool {
+// matchesType also accepts a whole reference such as $(tasks.x.results.y[*]) for an array or
+// object.
+func matchesType(want crds.ParamType, value crds.ParamValue) bool {
 	got := value.Type
 	if got == "" {
 		got = crds.ParamTypeString
@@ -96,27 +94,27 @@ func checkKeys(specs crds.ParamSpecs, given crds.Params) error {
 	return nil
 }
 
-// SetParams makes each value known under all the Spellings that Tekton has.
+// SetParams registers each value under every syntax that Tekton accepts.
 func (v Set) SetParams(values map[string]crds.ParamValue) {
 	for name, value := range values {
 		for _, spelling := range reference.Spellings("params", name) {
 			v.SetParam(spelling, value)
 		}
-		v.SetParam("inputs.params."+name, value) // from before v1beta1; the catalog still has it
+		v.SetParam("inputs.params."+name, value) // predates v1beta1, but the Tekton catalog still uses it
 	}
 }
 
-// SetParam makes a value known under that reference, and its parts under theirs.
+// SetParam registers a value under a reference name. Each key of an object is registered too.
 func (v Set) SetParam(reference string, value crds.ParamValue) {
 	switch value.Type {
 	case crds.ParamTypeArray:
 		v.Arrays[reference] = value.ArrayVal
 	case crds.ParamTypeObject:
 		v.Objects[reference] = value.ObjectVal
-		for key, one := range value.ObjectVal {
-			v.Strings[reference+"."+key] = one
-			v.Strings[reference+"["+strconv.Quote(key)+"]"] = one
-			v.Strings[reference+"['"+key+"']"] = one
+		for key, item := range value.ObjectVal {
+			v.Strings[reference+"."+key] = item
+			v.Strings[reference+"["+strconv.Quote(key)+"]"] = item
+			v.Strings[reference+"['"+key+"']"] = item
 		}
 	default:
 		v.Strings[reference] = value.StringVal

@@ -27,12 +27,12 @@ func (p Passes) Expression(s string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return p.Others.in("when").Expression(s)
+	return p.Others.forField("when").Expression(s)
 }
 
 // In returns the Replacer for a field.
 func (p Passes) In(field string) Replacer {
-	p.Others = p.Others.in(field)
+	p.Others = p.Others.forField(field)
 	return p
 }
 

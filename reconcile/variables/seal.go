@@ -32,22 +32,22 @@ type literals map[string][]int
 // positions in an annotation on meta so that Unseal can restore them.
 func Seal[T any](meta *metav1.ObjectMeta, spec T) (T, error) {
 	delete(meta.Annotations, LiteralsAnnotation)
-	found, paramReferences := literals{}, false
-	spec, err := rewrite(spec, func(path, s string) string {
+	positions, paramReferences := literals{}, false
+	spec, err := rewriteStrings(spec, func(path, s string) string {
 		paramReferences = paramReferences || isParam(path) && strings.Contains(s, "$")
 		if isMarked(s) {
 			var lengths []int
 			for piece := range strings.SplitSeq(s, marker) {
 				lengths = append(lengths, len(piece))
 			}
-			found[path] = lengths
+			positions[path] = lengths
 		}
 		return Plain(s)
 	})
-	if err != nil || len(found) == 0 && !paramReferences {
+	if err != nil || len(positions) == 0 && !paramReferences {
 		return spec, err
 	}
-	raw, err := json.Marshal(found)
+	raw, err := json.Marshal(positions)
 	if err != nil {
 		return spec, fmt.Errorf("encode annotation %s: %w", LiteralsAnnotation, err)
 	}
@@ -65,15 +65,15 @@ func Seal[T any](meta *metav1.ObjectMeta, spec T) (T, error) {
 // recorded none. Any of its params may hold a result, so none is expanded.
 func Unseal[T any](meta *metav1.ObjectMeta, spec T) (T, error) {
 	raw, annotated := meta.Annotations[LiteralsAnnotation]
-	var found literals
-	if annotated && json.Unmarshal([]byte(raw), &found) == nil {
-		return rewrite(spec, func(path, s string) string { return restore(s, found[path]) })
+	var positions literals
+	if annotated && json.Unmarshal([]byte(raw), &positions) == nil {
+		return rewriteStrings(spec, func(path, s string) string { return restoreMarks(s, positions[path]) })
 	}
 	child := slices.ContainsFunc(meta.OwnerReferences, func(o metav1.OwnerReference) bool { return o.Kind == crds.KindPipelineRun })
 	if !annotated && !child {
 		return spec, nil
 	}
-	return rewrite(spec, func(path, s string) string {
+	return rewriteStrings(spec, func(path, s string) string {
 		if isParam(path) && strings.Contains(s, "$") {
 			return Literal(s)
 		}
@@ -83,9 +83,9 @@ func Unseal[T any](meta *metav1.ObjectMeta, spec T) (T, error) {
 
 func isParam(path string) bool { return strings.HasPrefix(path, "/params/") }
 
-// restore puts a mark between pieces of the given lengths. If they do not add up,
+// restoreMarks puts a mark between pieces of the given lengths. If they do not add up,
 // the string was edited after Seal and all of it is treated as literal.
-func restore(s string, lengths []int) string {
+func restoreMarks(s string, lengths []int) string {
 	if len(lengths) == 0 {
 		return s
 	}
@@ -102,8 +102,8 @@ func restore(s string, lengths []int) string {
 	return strings.Join(pieces, marker)
 }
 
-// rewrite applies f to every string of value. It returns a copy if any changed.
-func rewrite[T any](value T, f func(path, s string) string) (T, error) {
+// rewriteStrings applies f to every string of value. It returns a copy if any changed.
+func rewriteStrings[T any](value T, f func(path, s string) string) (T, error) {
 	tree, err := toTree(value)
 	if err != nil {
 		return value, err

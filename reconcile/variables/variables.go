@@ -1,23 +1,15 @@
-// Package variables replaces $(...) references in what authors of tasks and pipelines
-// write, and knows the parameters that most of them stand for.
+// Package variables substitutes $(...) references in Tasks and Pipelines, and resolves params.
 //
-//	params, results, context ──SetParams, Strings…──▶ Set ──Text, Elements, Param, Apply──▶ the same, with values
-//	                                                   │
-//	                                                   └──▶ Faults: references that mean nothing
+// Guarantees:
 //
-// What it promises:
+//  1. Expansion terminates: a [Set] makes one pass, and [Resolve] and [Passes] run Sets in a
+//     fixed order. [Literal] text is never expanded, even in a child run (see [Seal]).
+//  2. Substitution takes time linear in the length of the string.
+//  3. A value never turns into a deferred reference (see [LaterResult]).
+//  4. At most [MaxReplaced] bytes are substituted for one run.
+//  5. Every param syntax that Tekton accepts is supported.
 //
-//  1. A Set makes one pass from left to right and leaves unknown references as they
-//     are (TestText, FuzzText). Resolve and Passes run Sets in a fixed order, so
-//     expansion always terminates. Literal text is never expanded, also after Seal
-//     has carried it to a child run (FuzzLiteral).
-//  2. Time grows with the length of the text and no faster (TestTextIsLinear).
-//  3. A value that looks like a reference which is replaced later is told from it
-//     (TestReferencesForLaterAndTheirLookAlikes, FuzzLater).
-//  4. What is put in for one run is at most MaxReplaced bytes together.
-//  5. Every spelling of a parameter that Tekton knows: see Spellings.
-//
-// No clock, no I/O, no goroutine; a Set is changed by whoever fills it, and then read.
+// The package does no I/O. Fill a Set completely before you read from it.
 package variables
 
 import (
@@ -30,44 +22,39 @@ import (
 	"millrace/crds/reference"
 )
 
-// A Set is the values that $(...) references stand for.
+// A Set holds the values of $(...) references.
 //
-// A reference is everything between "$(" and the next ")", compared as text: no
-// spaces are trimmed, no quotes are normalised. What is not known stays as it
-// stands, because scripts are full of $(date) and $(VAR).
-//
-// Text is replaced in one pass from left to right, and what was put in is never
-// looked at again: a parameter whose value is "$(params.token)" yields those
-// characters and not the token. See later.go for the two that are replaced later.
+// A reference is the exact text between "$(" and the next ")". Unknown references are left
+// unchanged, because scripts use the same syntax, as in $(date). Substituted text is never
+// rescanned, so the value "$(params.token)" does not expand to the token.
 type Set struct {
 	Strings map[string]string
-	Arrays  map[string][]string          // by the reference without "[*]"
-	Objects map[string]map[string]string // likewise; only the value of a parameter can be a whole one
-	Results map[string]string            // parameters that are the result of a step, by the name of that: steps.a.results.b
-	Faults  *Faults                      // nil where nobody asks
+	Arrays  map[string][]string          // keyed by the reference without "[*]"
+	Objects map[string]map[string]string // keyed like Arrays; only a param value can be a whole object
+	Results map[string]string            // maps a param to the step result passed to it, such as steps.a.results.b
+	Faults  *Faults                      // collects invalid references; may be nil
 	Budget  *Budget                      // never nil
 
-	Encoded      bool // the values have been through settle: see later.go
-	AttemptLater bool // the run has more than one attempt
-	TakesResults bool // this field can have results of steps
-	OfSteps      bool // so can some fields in what is being replaced
+	Encoded      bool // the values were encoded by Draft.Settle
+	AttemptLater bool // defers the retry count, for a run with retries
+	TakesResults bool // the current field accepts step results
+	OfSteps      bool // the input contains steps, so some fields accept step results
 	Artifacts    bool // steps may refer to the artifacts of earlier steps
 
 	keepMarks bool // see Marked
-	inScript  bool // this field is a step's script
+	inScript  bool // the current field is a step's script
 }
 
-// Faults collects references that cannot mean anything, each once, in the
-// order in which they were met.
+// Faults lists invalid references in order of appearance, without duplicates.
 type Faults struct {
-	Unknown   []string // a name that a task may use only when it is declared
-	Outside   []string // an index beyond the end of its array
-	Isolated  []string // an array that is not a whole element of command or args
-	Misplaced []string // the result of a step, in a field that is read before any step runs
-	Unserved  []string // an artifact, if Artifacts is off
+	Unknown   []string // undeclared params, results or context variables
+	Outside   []string // array indexes that are out of range
+	Isolated  []string // arrays that are not a whole element of command or args
+	Misplaced []string // step results in a field that is read before any step runs
+	Unserved  []string // artifact references while artifacts are disabled
 }
 
-// New returns a Set that knows nothing yet, with a Budget of its own.
+// New returns an empty Set with a new Budget.
 func New() Set {
 	return Set{
 		Strings: map[string]string{}, Arrays: map[string][]string{},
@@ -76,7 +63,7 @@ func New() Set {
 	}
 }
 
-// With returns the variables with some strings replaced; v is not changed.
+// With returns a copy of v with additional string values.
 func (v Set) With(values map[string]string) Set {
 	if len(values) == 0 {
 		return v
@@ -87,23 +74,22 @@ func (v Set) With(values map[string]string) Set {
 	return v
 }
 
-// Later are the forms of reference that may be left in the text.
+// Later returns the prefixes of the references that are deferred in the current field.
 func (v Set) Later() []string {
-	var forms []string
+	var prefixes []string
 	if v.TakesResults {
-		forms = append(forms, LaterResult)
+		prefixes = append(prefixes, LaterResult)
 	}
 	if v.inScript {
-		forms = append(forms, LaterArtifact)
+		prefixes = append(prefixes, LaterArtifact)
 	}
 	if v.AttemptLater {
-		forms = append(forms, LaterAttempt)
+		prefixes = append(prefixes, LaterAttempt)
 	}
-	return forms
+	return prefixes
 }
 
-// Text replaces the references of a string, in time that grows with its length
-// and no faster.
+// Text substitutes the references in s.
 func (v Set) Text(s string) string {
 	var out Draft
 	for more := true; more; {
@@ -111,34 +97,35 @@ func (v Set) Text(s string) string {
 		before, name, s, more = reference.Next(s)
 		out.WriteString(v.output(before))
 		if more {
-			v.replace(&out, name)
+			v.writeReference(&out, name)
 		}
 	}
 	return out.Settle(v.Later())
 }
 
-// replace writes what the reference of that name stands for, or the reference.
-func (v Set) replace(out *Draft, name string) {
-	value, known := v.value(name)
+// writeReference writes the value of a reference, or the reference itself if it is deferred or
+// unknown.
+func (v Set) writeReference(out *Draft, name string) {
+	value, known := v.lookup(name)
 	result, isResult := v.stepResult(name)
 	switch {
 	case v.AttemptLater && "("+name+")" == LaterAttempt:
 		out.Refer(name)
 	case known:
-		v.put(out, value)
+		v.writeValue(out, value)
 	case v.Artifacts && reference.IsStepArtifact(name) && !isMarked(name):
 		out.Refer(name)
 	case isResult && !isMarked(name):
-		v.refer(out, result)
+		v.deferStepResult(out, result)
 	default:
-		v.note(name)
+		v.recordFault(name)
 		out.WriteString("$(" + v.output(name) + ")")
 	}
 }
 
-// put writes a value, in which only an earlier pass can have left references. Beyond
-// the budget it writes nothing, and the run is refused.
-func (v Set) put(out *Draft, value string) {
+// writeValue writes a value and keeps the deferred references that an earlier pass encoded in it.
+// It writes nothing once the budget is exceeded, because the run will fail.
+func (v Set) writeValue(out *Draft, value string) {
 	if !v.Budget.Afford(len(value)) {
 		return
 	}
@@ -153,21 +140,21 @@ func (v Set) put(out *Draft, value string) {
 		case "("+p.Ref+")" == LaterAttempt:
 			out.Refer(p.Ref)
 		default:
-			v.refer(out, p.Ref)
+			v.deferStepResult(out, p.Ref)
 		}
 	}
 }
 
-// refer leaves a reference to a step's result where that can be had.
-func (v Set) refer(out *Draft, name string) {
+// deferStepResult writes a deferred reference, and records a fault if the field does not accept
+// one.
+func (v Set) deferStepResult(out *Draft, name string) {
 	if !v.TakesResults && v.Faults != nil {
-		v.Faults.Misplaced = cite(v.Faults.Misplaced, "$("+name+")")
+		v.Faults.Misplaced = appendFault(v.Faults.Misplaced, "$("+name+")")
 	}
 	out.Refer(name)
 }
 
-// stepResult tells which result of a step a name stands for: itself, or what a
-// parameter of that name, maybe with an index or a key, was given.
+// stepResult returns the step result that name refers to, directly or through a param.
 func (v Set) stepResult(name string) (string, bool) {
 	if reference.IsStepResult(name) {
 		return name, true
@@ -180,28 +167,28 @@ func (v Set) stepResult(name string) (string, bool) {
 	return "", false
 }
 
-// Elements replaces the references of one element of command or args, which
-// becomes several elements, or none, when it is exactly one array.
+// Elements substitutes one element of command or args. A whole array reference expands to the
+// array's elements.
 func (v Set) Elements(s string) []string {
 	name, whole := reference.Whole(s)
 	array, ok := v.Arrays[strings.TrimSuffix(name, "[*]")]
 	if !whole || !ok {
 		return []string{v.Text(s)}
 	}
-	if !v.Budget.Afford(16 * len(array)) { // empty ones take room, too
+	if !v.Budget.Afford(16 * len(array)) { // empty strings use memory too
 		return nil
 	}
 	elements := make([]string, len(array))
 	for i := range array {
 		var out Draft
-		v.put(&out, array[i])
+		v.writeValue(&out, array[i])
 		elements[i] = out.Settle(v.Later())
 	}
 	return elements
 }
 
-// Param replaces the references of a parameter's value. One that is exactly an
-// array or an object becomes that.
+// Param substitutes the references in a param value. A whole array or object reference yields a
+// value of that type.
 func (v Set) Param(value crds.ParamValue) crds.ParamValue {
 	switch value.Type {
 	case crds.ParamTypeArray:
@@ -218,39 +205,38 @@ func (v Set) Param(value crds.ParamValue) crds.ParamValue {
 		return crds.NewObject(keys)
 	case crds.ParamTypeString:
 	}
-	return v.whole(value.StringVal)
+	return v.expandString(value.StringVal)
 }
 
-// whole is the value of a text that may be exactly one reference.
-func (v Set) whole(text string) crds.ParamValue {
+// expandString substitutes a string param, which may be a whole array or object reference.
+func (v Set) expandString(text string) crds.ParamValue {
 	name, whole := reference.Whole(text)
 	name = strings.TrimSuffix(name, "[*]")
 	if _, ok := v.Arrays[name]; whole && ok {
 		return crds.NewArray(v.Elements(text)...)
 	}
 	if object, ok := v.Objects[name]; whole && ok {
-		return v.object(object)
+		return v.expandObject(object)
 	}
 	if _, isString := v.Strings[name]; whole && isString {
-		return crds.NewString(v.Text("$(" + name + ")")) // x[*] of a string is the string
+		return crds.NewString(v.Text("$(" + name + ")")) // x[*] of a string param yields the string
 	}
 	return crds.NewString(v.Text(text))
 }
 
-func (v Set) object(object map[string]string) crds.ParamValue {
+func (v Set) expandObject(object map[string]string) crds.ParamValue {
 	keys := make(map[string]string, len(object))
 	for key, value := range object {
 		var out Draft
-		v.put(&out, value)
+		v.writeValue(&out, value)
 		keys[key] = out.Settle(v.Later())
 	}
 	return crds.NewObject(keys)
 }
 
-// Known tells whether the reference of that name would be replaced, as a text or as a
-// whole array or object.
+// Known reports whether name has a string, array or object value.
 func (v Set) Known(name string) bool {
-	if _, ok := v.value(name); ok {
+	if _, ok := v.lookup(name); ok {
 		return true
 	}
 	name = strings.TrimSuffix(name, "[*]")
@@ -260,19 +246,19 @@ func (v Set) Known(name string) bool {
 	return isArray || isObject || isString
 }
 
-func (v Set) value(name string) (string, bool) {
+func (v Set) lookup(name string) (string, bool) {
 	if value, ok := v.Strings[name]; ok {
 		return value, true
 	}
-	array, index, ok := v.indexed(name)
+	array, index, ok := v.parseIndexed(name)
 	if !ok || index < 0 || index >= len(array) {
 		return "", false
 	}
 	return array[index], true
 }
 
-// indexed takes name[i] apart; ok tells that name is an array and i a number.
-func (v Set) indexed(name string) (array []string, index int, ok bool) {
+// parseIndexed parses name[i]. ok is true if name is a known array and i is an integer.
+func (v Set) parseIndexed(name string) (array []string, index int, ok bool) {
 	open := strings.LastIndexByte(name, '[')
 	if open < 0 || !strings.HasSuffix(name, "]") {
 		return nil, 0, false
@@ -284,35 +270,35 @@ func (v Set) indexed(name string) (array []string, index int, ok bool) {
 	return array, index, err == nil
 }
 
-// note files a reference that text could not replace.
-func (v Set) note(name string) {
+// recordFault adds an unresolved reference to the matching list in Faults.
+func (v Set) recordFault(name string) {
 	if v.Faults == nil || isMarked(name) {
 		return
 	}
 	written := "$(" + name + ")"
-	_, _, indexed := v.indexed(name)
+	_, _, indexed := v.parseIndexed(name)
 	_, array := v.Arrays[strings.TrimSuffix(name, "[*]")]
 	switch {
 	case indexed:
-		v.Faults.Outside = cite(v.Faults.Outside, written)
+		v.Faults.Outside = appendFault(v.Faults.Outside, written)
 	case array:
-		v.Faults.Isolated = cite(v.Faults.Isolated, written)
+		v.Faults.Isolated = appendFault(v.Faults.Isolated, written)
 	case mustBeDeclared(name):
-		v.Faults.Unknown = cite(v.Faults.Unknown, written)
+		v.Faults.Unknown = appendFault(v.Faults.Unknown, written)
 	case reference.IsArtifact(name) && !v.Artifacts:
-		v.Faults.Unserved = cite(v.Faults.Unserved, written)
+		v.Faults.Unserved = appendFault(v.Faults.Unserved, written)
 	}
 }
 
-// mustBeDeclared tells names that Tekton refuses when it does not know them.
-// Any other unknown reference may be meant for a shell or for the kubelet.
+// mustBeDeclared reports whether Tekton rejects name when it is unknown. Other unknown references
+// may be meant for a shell or the kubelet.
 func mustBeDeclared(name string) bool {
 	scopes := []string{"params.", "params[", "inputs.params.", "results.", "results[", "context.taskRun.", "context.task."}
 	return slices.ContainsFunc(scopes, func(scope string) bool { return strings.HasPrefix(name, scope) })
 }
 
-// cite adds a reference to a list of faults, which is as long as people read at most.
-func cite(list []string, reference string) []string {
+// appendFault appends a reference unless it is a duplicate or the list is full.
+func appendFault(list []string, reference string) []string {
 	if len(list) >= 500 {
 		return list
 	}
@@ -322,7 +308,7 @@ func cite(list []string, reference string) []string {
 	return append(list, reference)
 }
 
-// A Replacer makes new texts of old ones. In returns the one for a field.
+// A Replacer substitutes references in strings. In returns the Replacer for a named field.
 type Replacer interface {
 	Text(string) string
 	Elements(string) []string
@@ -330,13 +316,14 @@ type Replacer interface {
 	Overspent() error
 }
 
-// Overspent tells once the values are more than MaxReplaced.
+// Overspent returns an error once the substituted values exceed MaxReplaced.
 func (v Set) Overspent() error { return v.Budget.Overspent() }
 
-// In tells where in a step Tekton's entrypoint, and ours, puts results of steps.
-func (v Set) In(field string) Replacer { return v.in(field) }
+// In returns the Replacer for a field. It defers step results in the fields where the entrypoint
+// substitutes them.
+func (v Set) In(field string) Replacer { return v.forField(field) }
 
-func (v Set) in(field string) Set {
+func (v Set) forField(field string) Set {
 	switch field {
 	case "command", "args", "env", "when":
 		v.TakesResults = v.TakesResults || v.OfSteps
@@ -346,40 +333,40 @@ func (v Set) in(field string) Set {
 	return v
 }
 
-// Apply returns a copy of value in which the references of every string are
-// replaced. Map keys are replaced in label selectors only. Arrays spread in the
-// fields command and args, and among the values of a condition.
+// Apply returns a copy of value with the references in every string substituted. Map keys are
+// substituted only in label selectors. Arrays expand in command, args and the values of a when
+// expression.
 func Apply[T any](r Replacer, value T) (T, error) {
 	var zero T
 	tree, err := toTree(value)
 	if err != nil {
 		return zero, err
 	}
-	tree = walk(r, tree)
+	tree = substituteTree(r, tree)
 	if err := r.Overspent(); err != nil {
 		return zero, err
 	}
 	return fromTree[T](tree)
 }
 
-func walk(r Replacer, tree any) any {
+func substituteTree(r Replacer, tree any) any {
 	switch node := tree.(type) {
 	case string:
 		return r.Text(node)
 	case []any:
 		for i := range node {
-			node[i] = walk(r, node[i])
+			node[i] = substituteTree(r, node[i])
 		}
 		return node
 	case map[string]any:
-		// In the order of the names, so that faults are found in one order.
+		// Sort the keys so that the order of faults is deterministic.
 		for _, key := range slices.Sorted(maps.Keys(node)) {
 			list, isList := node[key].([]any)
 			if isList && (key == "command" || key == "args" || key == "values") {
-				node[key] = spread(r.In(key), list)
+				node[key] = expandArrays(r.In(key), list)
 				continue
 			}
-			node[key] = walk(r.In(key), node[key])
+			node[key] = substituteTree(r.In(key), node[key])
 			if labels, ok := node[key].(map[string]any); ok && (key == "nodeSelector" || key == "matchLabels") {
 				node[key] = replaceKeys(r, labels)
 			}
@@ -404,7 +391,7 @@ func replaceKeys(r Replacer, labels map[string]any) map[string]any {
 	return out
 }
 
-func spread(r Replacer, list []any) []any {
+func expandArrays(r Replacer, list []any) []any {
 	out := make([]any, 0, len(list))
 	for _, element := range list {
 		s, ok := element.(string)
@@ -412,8 +399,8 @@ func spread(r Replacer, list []any) []any {
 			out = append(out, element)
 			continue
 		}
-		for _, one := range r.Elements(s) {
-			out = append(out, one)
+		for _, item := range r.Elements(s) {
+			out = append(out, item)
 		}
 	}
 	return out

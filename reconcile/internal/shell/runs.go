@@ -38,7 +38,7 @@ type Runs[T any, R Run[T]] struct {
 	Patch        func(context.Context, types.NamespacedName, []byte) (resourceVersion string, err error)
 	Completed    func(types.NamespacedName, R)
 
-	// Optional.
+	// Recorder and Started may be nil.
 	Recorder call.Recorder
 	Started  func(types.NamespacedName)
 }

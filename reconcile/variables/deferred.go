@@ -1,0 +1,163 @@
+package variables
+
+import (
+	"slices"
+	"strings"
+
+	"millrace/crds/reference"
+)
+
+// These prefixes mark deferred references, which stay in the stored spec: the entrypoint
+// substitutes step results, and pod construction substitutes the retry count.
+//
+// A param value can look like a deferred reference but must not become one. So n dollar signs are
+// encoded as 2n-1 before a real reference, and as 2n before a look-alike. In args and env, the
+// kubelet decodes the look-alikes by reducing $$ to $.
+const (
+	LaterResult  = "(steps."
+	LaterAttempt = "(context.task.retry-count)"
+	// LaterArtifact matches the artifact references among LaterResult. A script accepts no other
+	// step reference.
+	LaterArtifact = "(steps.*.outputs."
+)
+
+// A Piece is one segment of a string: literal text or the name of a reference.
+type Piece struct {
+	Text string
+	Ref  string
+}
+
+// A Draft is a string builder that distinguishes deferred references from look-alikes.
+type Draft struct {
+	strings.Builder
+	refOffsets []int // ascending offsets of each reference's "("
+}
+
+func (d *Draft) isReferenceAt(offset int) bool {
+	_, found := slices.BinarySearch(d.refOffsets, offset)
+	return found
+}
+
+// Refer writes a deferred reference.
+func (d *Draft) Refer(name string) {
+	d.WriteByte('$')
+	d.refOffsets = append(d.refOffsets, d.Len())
+	d.WriteString("(" + name + ")")
+}
+
+// Settle returns the string, with the dollar signs before the given prefixes encoded.
+func (d *Draft) Settle(prefixes []string) string {
+	text := d.String()
+	var out strings.Builder
+	from := 0
+	forEachDeferred(text, prefixes, func(offset, dollars int) {
+		out.WriteString(text[from:offset])
+		extra := dollars
+		if d.isReferenceAt(offset) {
+			extra--
+		}
+		out.WriteString(strings.Repeat("$", extra))
+		from = offset
+	})
+	if from == 0 {
+		return text
+	}
+	out.WriteString(text[from:])
+	return out.String()
+}
+
+// forEachDeferred calls visit for every "(" that follows a dollar sign and starts one of the
+// prefixes.
+func forEachDeferred(text string, prefixes []string, visit func(offset, dollars int)) {
+	for offset := 0; len(prefixes) > 0; offset++ {
+		next := strings.IndexByte(text[offset:], '(')
+		if next < 0 {
+			return
+		}
+		offset += next
+		dollars := offset - len(strings.TrimRight(text[:offset], "$"))
+		if dollars > 0 && slices.ContainsFunc(prefixes, func(prefix string) bool { return hasDeferredPrefix(text[offset:], prefix) }) {
+			visit(offset, dollars)
+		}
+	}
+}
+
+func hasDeferredPrefix(text, prefix string) bool {
+	if prefix == LaterArtifact {
+		return reference.IsStepArtifact(text[1:])
+	}
+	return strings.HasPrefix(text, prefix)
+}
+
+// Split decodes the output of [Draft.Settle] and restores the original dollar signs.
+func Split(text string, prefixes []string) []Piece {
+	return splitDeferred(text, prefixes, func(dollars int) int { return dollars / 2 })
+}
+
+// SplitForKubelet is like Split, but leaves the dollar signs for the kubelet to decode.
+func SplitForKubelet(text string, prefixes []string) []Piece {
+	return splitDeferred(text, prefixes, func(dollars int) int { return dollars })
+}
+
+func splitDeferred(text string, prefixes []string, dollarsToKeep func(dollars int) int) []Piece {
+	var pieces []Piece
+	var literal strings.Builder
+	from := 0
+	forEachDeferred(text, prefixes, func(offset, dollars int) {
+		if offset-dollars < from { // inside a reference
+			return
+		}
+		literal.WriteString(text[from : offset-dollars])
+		from = offset
+		end := strings.IndexByte(text[offset:], ')')
+		if dollars%2 == 0 || end < 0 {
+			literal.WriteString(strings.Repeat("$", dollarsToKeep(dollars)))
+			return
+		}
+		literal.WriteString(strings.Repeat("$", dollarsToKeep(dollars-1)))
+		pieces = append(appendText(pieces, literal.String()), Piece{Ref: text[offset+1 : offset+end]})
+		literal.Reset()
+		from = offset + end + 1
+	})
+	literal.WriteString(text[from:])
+	return appendText(pieces, literal.String())
+}
+
+func appendText(pieces []Piece, text string) []Piece {
+	if text == "" {
+		return pieces
+	}
+	return append(pieces, Piece{Text: text})
+}
+
+// RefersLater reports whether text contains a reference to a step result.
+func RefersLater(text string) bool {
+	return slices.ContainsFunc(SplitForKubelet(text, []string{LaterResult}), func(p Piece) bool { return p.Ref != "" })
+}
+
+// AttemptNumber is a Replacer for the deferred $(context.task.retry-count).
+type AttemptNumber string
+
+// Text substitutes the retry count in s.
+func (n AttemptNumber) Text(s string) string {
+	if !strings.Contains(s, LaterAttempt) {
+		return s
+	}
+	var out strings.Builder
+	for _, p := range Split(s, []string{LaterAttempt}) {
+		if p.Ref != "" {
+			out.WriteString(string(n))
+		}
+		out.WriteString(p.Text)
+	}
+	return out.String()
+}
+
+// Elements substitutes the retry count in one list element.
+func (n AttemptNumber) Elements(s string) []string { return []string{n.Text(s)} }
+
+// In returns n, because the retry count is the same in every field.
+func (n AttemptNumber) In(string) Replacer { return n }
+
+// Overspent returns nil, because the number is shorter than its reference.
+func (n AttemptNumber) Overspent() error { return nil }
