@@ -37,7 +37,7 @@ func (g *Groups) deadlockLocked(group groupKey) string {
 		before = len(stuck)
 		for key, dependencies := range stuck {
 			stuck[key] = slices.DeleteFunc(dependencies, func(d dependency) bool { _, ok := stuck[d.waitsIn]; return !ok })
-			if !fills(stuck[key], queues[key].head()) {
+			if !holdersFillGroup(stuck[key], queues[key].head()) {
 				delete(stuck, key)
 			}
 		}
@@ -54,7 +54,7 @@ func (g *Groups) deadlockLocked(group groupKey) string {
 			}
 		}
 	}
-	return deadlockPrefix + "concurrency groups wait for each other in a cycle: " + list(waits) +
+	return deadlockPrefix + "concurrency groups wait for each other in a cycle: " + joinSorted(waits) +
 		". Cancel one of these runs, and make all pipelines take the groups in the same order"
 }
 
@@ -82,8 +82,8 @@ func (g *Groups) dependenciesLocked(group groupKey, queues map[groupKey]queue) (
 	return all
 }
 
-// fills reports whether the holders of these dependencies alone leave no slot for head.
-func fills(dependencies []dependency, head *member) bool {
+// holdersFillGroup reports whether the holders of these dependencies alone leave no slot for head.
+func holdersFillGroup(dependencies []dependency, head *member) bool {
 	if head == nil {
 		return false
 	}

@@ -21,10 +21,10 @@ import (
 )
 
 const (
-	// explainAfter is how long a run waits for an older newcomer before it reports that.
-	// Most newcomers join or start within milliseconds.
-	explainAfter = time.Second
-	// maxSynced bounds the memory for groups that are empty again. Forgetting one costs three lists.
+	// newcomerMessageDelay is how long a run waits for an older newcomer before its condition
+	// reports the wait. Most newcomers join or start within milliseconds.
+	newcomerMessageDelay = time.Second
+	// maxSynced limits the size of Groups.synced. A forgotten group costs three list requests.
 	maxSynced = 4096
 )
 
@@ -49,7 +49,7 @@ type Groups struct {
 
 // A Wait explains why a run cannot start yet.
 type Wait struct {
-	Message string        // for the run's condition; empty if a slot may be free
+	Message string        // the message of the run's condition; empty if a slot may be free
 	Retry   time.Duration // zero if the run will be enqueued
 }
 
@@ -64,14 +64,14 @@ func (g *Groups) Watch(cache *indexer.Indexer, api rest.Interface, enqueue func(
 		status: wire.NewFacet("status.conditions[type=Succeeded].status"), reason: wire.NewFacet("status.conditions[type=Succeeded].reason"),
 	}
 	s.index = indexer.AddIndex(cache, "concurrency", s.indexKeys)
-	s.waited = metrics(cache.Name(), func() int { return s.index.Len(groupKey{}) })
+	s.observeWait = metrics(cache.Name(), func() int { return s.index.Len(groupKey{}) })
 	g.sources = append(g.sources, s)
 	g.members, g.synced = map[groupKey]map[types.UID]*member{}, map[groupKey]bool{}
 	g.newcomers.byUID = map[types.UID]*newcomer{}
 	s.descendants = g.addOccupants(cache, func(run *wire.Object) bool { return !s.completed(run) && !run.Deleting() })
 	return func(c indexer.Change) {
 		g.handleNewcomer(s, c)
-		g.handle(s, c)
+		g.handleMember(s, c)
 		g.handleOccupant(s.descendants, c)
 	}
 }
@@ -81,24 +81,24 @@ func lostLabel(c indexer.Change) (group groupKey, lost bool) {
 	if c.Old == nil || c.New == nil {
 		return group, false
 	}
-	was, _ := c.Old.Label(Label)
-	if is, _ := c.New.Label(Label); was == "" || is == was {
+	oldLabel, _ := c.Old.Label(Label)
+	if newLabel, _ := c.New.Label(Label); oldLabel == "" || newLabel == oldLabel {
 		return group, false
 	}
-	return groupKey{strings.Clone(c.Key.Namespace), strings.Clone(was)}, true
+	return groupKey{strings.Clone(c.Key.Namespace), strings.Clone(oldLabel)}, true
 }
 
-// handle enqueues the head of a queue when a member leaves or its spec changes.
-func (g *Groups) handle(s *source, c indexer.Change) {
-	was, ok := s.groupOf(c.Old)
+// handleMember enqueues the head of a queue when a member leaves or its spec changes.
+func (g *Groups) handleMember(s *source, c indexer.Change) {
+	oldGroup, ok := s.groupOf(c.Old)
 	if !ok {
-		was, ok = lostLabel(c) // which frees the slot of a completed run, too
+		oldGroup, ok = lostLabel(c) // removing the label also frees a completed run's slot
 	}
 	if !ok {
 		return
 	}
-	is, _ := s.groupOf(c.New)
-	if is == was && c.New.Generation() == c.Old.Generation() && c.New.Deleting() == c.Old.Deleting() {
+	newGroup, _ := s.groupOf(c.New)
+	if newGroup == oldGroup && c.New.Generation() == c.Old.Generation() && c.New.Deleting() == c.Old.Deleting() {
 		return
 	}
 	if c.New != nil {
@@ -106,7 +106,7 @@ func (g *Groups) handle(s *source, c indexer.Change) {
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	enqueueHead(g.queueLocked(was))
+	enqueueHead(g.queueLocked(oldGroup))
 }
 
 func enqueueHead(q queue) {
@@ -118,8 +118,8 @@ func enqueueHead(q queue) {
 // queueLocked reads a group from the caches. It decodes only the runs that have changed.
 func (g *Groups) queueLocked(group groupKey) queue {
 	before := g.members[group]
-	defer g.distrustAfterLeavingLocked(group, startedMembers(before))
-	now, q := make(map[types.UID]*member, len(before)), make(queue, 0, len(before))
+	defer g.invalidateSyncLocked(group, startedMembers(before))
+	current, q := make(map[types.UID]*member, len(before)), make(queue, 0, len(before))
 	for _, s := range g.sources {
 		for _, cached := range s.index.Glances(group) {
 			m := before[cached.UID()]
@@ -130,11 +130,11 @@ func (g *Groups) queueLocked(group groupKey) queue {
 				if m.root == "" {
 					m.root = g.rootOf(s, cached.Key(), m.UID)
 				}
-				now[m.UID], q = m, append(q, m)
+				current[m.UID], q = m, append(q, m)
 			}
 		}
 	}
-	if g.members[group] = now; len(q) == 0 {
+	if g.members[group] = current; len(q) == 0 {
 		delete(g.members, group)
 	}
 	return q
@@ -168,7 +168,7 @@ func (g *Groups) Admit(ctx context.Context, run metav1.Object) (*Wait, error) {
 		d = g.decide(group, run)
 	}
 	for _, m := range d.cancel {
-		if err := call.UnlessGone(m.source.cancel(ctx, m, d.by)); err != nil {
+		if err := call.UnlessGone(m.source.cancel(ctx, m, d.supersededBy)); err != nil {
 			return nil, fmt.Errorf("cancel superseded run %s: %w", m.key.Name, err)
 		}
 	}
@@ -176,10 +176,10 @@ func (g *Groups) Admit(ctx context.Context, run metav1.Object) (*Wait, error) {
 }
 
 type decision struct {
-	wait      *Wait
-	needsSync bool
-	cancel    []member
-	by        string // the run that supersedes them
+	wait         *Wait
+	needsSync    bool
+	cancel       []member
+	supersededBy string // the name of the run that supersedes the cancelled runs
 }
 
 func (g *Groups) decide(group groupKey, run metav1.Object) (d decision) {
@@ -196,12 +196,12 @@ func (g *Groups) decide(group groupKey, run metav1.Object) (d decision) {
 	var older string
 	free := g.hasSlotLocked(group, q, m)
 	if free {
-		// A run that joined since the queue was read is no newcomer now, so read it again.
+		// Read the queue again, because a newcomer may have joined since the first read.
 		older = g.olderNewcomer(group, m)
 		q = g.queueLocked(group)
 		free = g.hasSlotLocked(group, q, m)
 	}
-	by, superseded := q.superseded()
+	newest, superseded := q.superseded()
 	age := time.Since(m.firstSeen)
 	d.wait = &Wait{}
 	if !free {
@@ -213,20 +213,20 @@ func (g *Groups) decide(group groupKey, run metav1.Object) (d decision) {
 	case !g.synced[group] && (free || len(superseded) > 0):
 		d.needsSync, d.wait.Retry = true, time.Second
 	case slices.Contains(superseded, m):
-		d.by, d.cancel, d.wait = by.key.Name, []member{*m}, &Wait{Retry: reconcile.Pause(age)}
-	case m == by && len(superseded) > 0:
-		d.by, d.wait.Retry = by.key.Name, reconcile.Pause(age) // until the cache shows them cancelled
+		d.supersededBy, d.cancel, d.wait = newest.key.Name, []member{*m}, &Wait{Retry: reconcile.Pause(age)}
+	case m == newest && len(superseded) > 0:
+		d.supersededBy, d.wait.Retry = newest.key.Name, reconcile.Pause(age) // retry until the cache shows the runs as cancelled
 		for _, older := range superseded {
 			d.cancel = append(d.cancel, *older)
 		}
 	case !free:
-	case older != "" && age < explainAfter:
-		d.wait.Retry = explainAfter - age
+	case older != "" && age < newcomerMessageDelay:
+		d.wait.Retry = newcomerMessageDelay - age
 	case older != "":
 		d.wait.Message = newcomerMessage(m, older)
 	default:
 		m.admitted, d.wait = true, nil
-		m.source.waited(max(0, time.Since(m.Joined)))
+		m.source.observeWait(max(0, time.Since(m.Joined)))
 		enqueueHead(q)
 	}
 	return d
@@ -238,7 +238,7 @@ func (g *Groups) hasSlotLocked(group groupKey, q queue, m *member) bool {
 	if ahead >= limit {
 		return false // a full group needs no scan of its pods
 	}
-	for uid, holder := range g.lingeringLocked(group) {
+	for uid, holder := range g.formerHoldersLocked(group) {
 		if uid != m.UID {
 			ahead, limit = ahead+1, min(limit, holder.limit)
 		}

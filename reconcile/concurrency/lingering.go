@@ -115,9 +115,9 @@ func startedMembers(members map[types.UID]*member) (started []*member) {
 	return started
 }
 
-// distrustAfterLeavingLocked makes the next admission list the group again if one of these
+// invalidateSyncLocked makes the next admission list the group again if one of these
 // holders has left without succeeding. Its pod may be running and not be cached yet.
-func (g *Groups) distrustAfterLeavingLocked(group groupKey, holders []*member) {
+func (g *Groups) invalidateSyncLocked(group groupKey, holders []*member) {
 	for _, m := range holders {
 		if g.heldLocked(slot{group, m.UID}) {
 			continue
@@ -130,12 +130,12 @@ func (g *Groups) distrustAfterLeavingLocked(group groupKey, holders []*member) {
 
 // A formerHolder is a completed or deleted run whose descendants still occupy its slot.
 type formerHolder struct {
-	name  string // with its kind
+	name  string // kind and name, for messages
 	limit int
 }
 
-// lingeringLocked returns the former holders of a group.
-func (g *Groups) lingeringLocked(group groupKey) map[types.UID]formerHolder {
+// formerHoldersLocked returns the former holders of a group.
+func (g *Groups) formerHoldersLocked(group groupKey) map[types.UID]formerHolder {
 	holders := map[types.UID]formerHolder{}
 	for _, kind := range g.occupants {
 		for _, o := range kind.index.Objects(group) {

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// whenQueued ends the holders' names in a message that is not kept up to date.
-const whenQueued = " when this run was queued"
+// staleHoldersSuffix ends the holders' names in a message that is not kept up to date.
+const staleHoldersSuffix = " when this run was queued"
 
 // fullMessageLocked explains why m has no slot, and names the holders.
 //
@@ -20,7 +20,7 @@ func (g *Groups) fullMessageLocked(group groupKey, q queue, m *member) string {
 		}
 	}
 	head := q.head()
-	if m != head && strings.Contains(m.message, whenQueued) {
+	if m != head && strings.Contains(m.message, staleHoldersSuffix) {
 		return m.message
 	}
 	var holders []string
@@ -30,18 +30,18 @@ func (g *Groups) fullMessageLocked(group groupKey, q queue, m *member) string {
 		}
 	}
 	if m == head || len(holders) == 0 {
-		for uid, holder := range g.lingeringLocked(group) {
+		for uid, holder := range g.formerHoldersLocked(group) {
 			if uid != m.UID {
 				holders = append(holders, "the remaining pods of "+holder.name)
 			}
 		}
 	}
-	if len(holders) == 0 && head != nil { // it is about to start
+	if len(holders) == 0 && head != nil { // the head is about to start
 		holders = append(holders, head.describe())
 	}
-	held := "held by " + list(holders)
+	held := "held by " + joinSorted(holders)
 	if m != head {
-		held += whenQueued
+		held += staleHoldersSuffix
 	}
 	return fmt.Sprintf("Waiting for a slot in concurrency group %q (limit %d), %s; its runs have the label %s=%s", m.Group, m.Limit, held, Label, group.label)
 }
@@ -50,13 +50,13 @@ func newcomerMessage(m *member, older string) string {
 	return fmt.Sprintf("Waiting in concurrency group %q for the older %s, which may join the group when its definition is resolved", m.Group, older)
 }
 
-// list joins the first few items in sorted order, so that a message changes only with them.
-func list(items []string) string {
-	const most = 4
+// joinSorted joins the first few items in sorted order, so that a message changes only with them.
+func joinSorted(items []string) string {
+	const maxItems = 4
 	slices.Sort(items)
 	items = slices.Compact(items)
-	if len(items) > most {
-		return fmt.Sprintf("%s and %d more", strings.Join(items[:most], ", "), len(items)-most)
+	if len(items) > maxItems {
+		return fmt.Sprintf("%s and %d more", strings.Join(items[:maxItems], ", "), len(items)-maxItems)
 	}
 	return strings.Join(items, ", ")
 }

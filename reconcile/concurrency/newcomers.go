@@ -23,8 +23,8 @@ const AnnotationArrival = "millrace.dev/arrival"
 // A newcomer is a run that has neither joined a group nor started. Its group may be in a
 // definition that it has not resolved yet, so newer runs of that group must wait for it.
 type newcomer struct {
-	arrival string     // the first resourceVersion that was seen
-	delays  []groupKey // groups whose head waits for this run
+	arrival       string     // the first resourceVersion that was seen
+	delayedGroups []groupKey // groups whose head waits for this run
 
 	version string // the fields below were decoded from this resourceVersion
 	name    string
@@ -47,14 +47,15 @@ func (n *newcomers) getLocked(uid types.UID, version string) *newcomer {
 	return run
 }
 
-// mayBeNewcomer decides from labels and facets alone. It also passes some runs that have started.
+// mayBeNewcomer uses only labels and facets, so it also returns true for some runs that have
+// started.
 func (s *source) mayBeNewcomer(run *wire.Object) bool {
 	if run == nil || s.completed(run) {
 		return false
 	}
 	label, _ := run.Label(Label)
 	if holder, _ := run.Label(slotPrefix + label); label != "" && holder == string(run.UID()) {
-		return false // it has joined; a copy of it has the same labels, but another UID
+		return false // the run has joined; a copy would have the same labels but another UID
 	}
 	reason, _ := run.Facet(s.reason)
 	return reason == "" || reason == crds.ReasonQueued || strings.HasPrefix(reason, "Resolving") || strings.HasSuffix(reason, "Pending")
@@ -62,20 +63,20 @@ func (s *source) mayBeNewcomer(run *wire.Object) bool {
 
 // handleNewcomer records when a run arrives, and enqueues the runs that waited for it.
 func (g *Groups) handleNewcomer(s *source, c indexer.Change) {
-	was, is := s.mayBeNewcomer(c.Old), s.mayBeNewcomer(c.New)
-	if !was && !is {
+	wasNewcomer, isNewcomer := s.mayBeNewcomer(c.Old), s.mayBeNewcomer(c.New)
+	if !wasNewcomer && !isNewcomer {
 		return
 	}
 	var delayed []groupKey
 	g.newcomers.mu.Lock()
-	if was {
+	if wasNewcomer {
 		run := g.newcomers.getLocked(c.Old.UID(), c.Old.ResourceVersion())
-		delayed, run.delays = run.delays, nil
-		if !is || c.New.UID() != c.Old.UID() {
+		delayed, run.delayedGroups = run.delayedGroups, nil
+		if !isNewcomer || c.New.UID() != c.Old.UID() {
 			delete(g.newcomers.byUID, c.Old.UID())
 		}
 	}
-	if is {
+	if isNewcomer {
 		g.newcomers.getLocked(c.New.UID(), c.New.ResourceVersion())
 	}
 	g.newcomers.mu.Unlock()
@@ -94,12 +95,12 @@ func (g *Groups) Arrival(run metav1.Object, status map[string]string) string {
 	defer g.newcomers.mu.Unlock()
 	version := run.GetResourceVersion()
 	if seen := g.newcomers.byUID[run.GetUID()]; seen != nil {
-		version = earlier(version, seen.arrival)
+		version = earlierVersion(version, seen.arrival)
 	}
-	return earlier(version, status[AnnotationArrival])
+	return earlierVersion(version, status[AnnotationArrival])
 }
 
-func earlier(version, other string) string {
+func earlierVersion(version, other string) string {
 	if other != "" && compareVersions(other, version) < 0 {
 		return other
 	}
@@ -115,13 +116,13 @@ func (g *Groups) olderNewcomer(group groupKey, m *member) string {
 		for _, cached := range s.index.Glances(groupKey{namespace: group.namespace}) {
 			run := g.newcomers.getLocked(cached.UID(), cached.ResourceVersion())
 			if run.version != cached.ResourceVersion() {
-				g.decode(s, run, cached)
+				g.decodeNewcomer(s, run, cached)
 			}
-			if cmp.Or(run.created.Compare(m.created), compareVersions(run.arrival, m.Version)) >= 0 || !matches(run.group, m.Group) {
+			if cmp.Or(run.created.Compare(m.created), compareVersions(run.arrival, m.Version)) >= 0 || !matchesPattern(run.group, m.Group) {
 				continue
 			}
-			if !slices.Contains(run.delays, group) {
-				run.delays = append(run.delays, group)
+			if !slices.Contains(run.delayedGroups, group) {
+				run.delayedGroups = append(run.delayedGroups, group)
 			}
 			return run.name
 		}
@@ -129,17 +130,17 @@ func (g *Groups) olderNewcomer(group groupKey, m *member) string {
 	return ""
 }
 
-func (g *Groups) decode(s *source, n *newcomer, cached indexer.Glance) {
+func (g *Groups) decodeNewcomer(s *source, n *newcomer, cached indexer.Glance) {
 	run, ok, err := indexer.Read[runFields](s.cache).Get(cached.Key())
 	if n.group = nil; !ok || err != nil || run.UID != cached.UID() {
 		return
 	}
 	n.version, n.name, n.created = run.ResourceVersion, s.describe(run.Name), run.CreationTimestamp.Time
-	n.arrival = earlier(n.arrival, run.Status.Annotations[AnnotationArrival])
+	n.arrival = earlierVersion(n.arrival, run.Status.Annotations[AnnotationArrival])
 	manager := cmp.Or(run.Spec.ManagedBy, crds.ManagedBy)
-	ours := slices.Contains(g.ManagedBy, manager) || len(g.ManagedBy) == 0 && manager == crds.ManagedBy
+	managed := slices.Contains(g.ManagedBy, manager) || len(g.ManagedBy) == 0 && manager == crds.ManagedBy
 	// A run with a spec.status is pending or cancelled.
-	if ours && !run.started() && !Joined(&run) && run.Spec.Status == "" && run.DeletionTimestamp == nil {
+	if managed && !run.started() && !Joined(&run) && run.Spec.Status == "" && run.DeletionTimestamp == nil {
 		n.group = groupPattern(&run)
 	}
 }
@@ -147,8 +148,8 @@ func (g *Groups) decode(s *source, n *newcomer, cached indexer.Glance) {
 // groupPattern returns the known parts of the name of a run's group. Any text may be
 // between two parts. The pattern is nil for a run that cannot have a group.
 func groupPattern(run *runFields) []string {
-	written := run.Annotations[crds.AnnotationConcurrencyGroup]
-	if written == "" {
+	groupTemplate := run.Annotations[crds.AnnotationConcurrencyGroup]
+	if groupTemplate == "" {
 		// A PipelineRun inherits from its Pipeline before it reports that it resolves Tasks.
 		inherited := run.Spec.PipelineRef != nil && run.succeeded().Reason == string(crds.PipelineRunReasonResolvingTaskRef)
 		if inherited || run.Spec.TaskRef == nil && run.Spec.PipelineRef == nil {
@@ -158,15 +159,15 @@ func groupPattern(run *runFields) []string {
 	}
 	given := variables.New()
 	given.SetParams(variables.Values(nil, run.Spec.Params))
-	parts := strings.Split(strings.TrimSpace(given.Text(written)), "$(")
+	parts := strings.Split(strings.TrimSpace(given.Text(groupTemplate)), "$(")
 	for i := 1; i < len(parts); i++ {
 		_, parts[i], _ = strings.Cut(parts[i], ")")
 	}
 	return parts
 }
 
-// matches reports whether a group could have a pattern's name. It compares only the ends.
-func matches(pattern []string, group string) bool {
+// matchesPattern reports whether a group could have a pattern's name. It compares only the ends.
+func matchesPattern(pattern []string, group string) bool {
 	if len(pattern) < 2 {
 		return slices.Contains(pattern, group)
 	}

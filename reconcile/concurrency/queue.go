@@ -17,11 +17,11 @@ type member struct {
 	key     types.NamespacedName
 	version string
 	created time.Time
-	root    types.UID // of the outermost PipelineRun around it, or its own
-	message string    // of its condition
+	root    types.UID // the UID of the outermost enclosing PipelineRun, or of the run itself
+	message string    // the message of the Succeeded condition
 
-	started   bool // and not being deleted
-	admitted  bool // by this process
+	started   bool // has started and is not being deleted
+	admitted  bool // was admitted by this process
 	withdrawn bool // has a spec.status or is being deleted, so it will not start
 	cancelled bool
 	firstSeen time.Time
@@ -36,6 +36,8 @@ func byAge(a, b *member) int {
 	return cmp.Or(a.created.Compare(b.created), compareVersions(a.Version, b.Version), cmp.Compare(a.UID, b.UID))
 }
 
+// compareVersions orders resourceVersions. Unlike wire.CompareResourceVersions, it also orders
+// malformed values, because versions are read from annotations that users can edit.
 func compareVersions(a, b string) int { return cmp.Or(len(a)-len(b), strings.Compare(a, b)) }
 
 // A queue holds the members of one group, in no order.
@@ -65,21 +67,21 @@ func (q queue) head() (head *member) {
 
 // superseded returns the newest member with cancel-in-progress, and the older members
 // that must be cancelled to make room for it. Tasks of the same PipelineRun only queue.
-func (q queue) superseded() (by *member, older []*member) {
+func (q queue) superseded() (newest *member, older []*member) {
 	live := func(m *member) bool { return !m.cancelled && (m.holdsSlot() || m.waits()) }
 	for _, m := range q {
-		if m.Cancel && live(m) && (by == nil || byAge(m, by) > 0) {
-			by = m
+		if m.Cancel && live(m) && (newest == nil || byAge(m, newest) > 0) {
+			newest = m
 		}
 	}
-	if by == nil {
+	if newest == nil {
 		return nil, nil
 	}
 	for _, m := range q {
-		if live(m) && byAge(m, by) < 0 && m.root != by.root {
+		if live(m) && byAge(m, newest) < 0 && m.root != newest.root {
 			older = append(older, m)
 		}
 	}
 	slices.SortFunc(older, byAge)
-	return by, older[:max(0, len(older)-(by.Limit-1))]
+	return newest, older[:max(0, len(older)-(newest.Limit-1))]
 }

@@ -35,7 +35,7 @@ type source struct {
 	descendants    *occupants
 	status, reason wire.Facet
 	enqueue        func(types.NamespacedName)
-	waited         func(time.Duration)
+	observeWait    func(time.Duration)
 }
 
 func (s *source) completed(run *wire.Object) bool {
@@ -155,8 +155,8 @@ func (s *resource) catchUp(ctx context.Context, namespace, selector string) erro
 }
 
 // cancel cancels m, unless it has changed since it was cached.
-func (s *source) cancel(ctx context.Context, m member, by string) error {
-	message := fmt.Sprintf("Superseded by %q in concurrency group %q.", by, m.Group)
+func (s *source) cancel(ctx context.Context, m member, supersededBy string) error {
+	message := fmt.Sprintf("Superseded by %q in concurrency group %q.", supersededBy, m.Group)
 	metadata := map[string]any{"uid": m.UID, "resourceVersion": m.version}
 	spec := map[string]any{"status": crds.TaskRunSpecStatusCancelled, "statusMessage": message}
 	if s.cache.Name() == crds.ResourcePipelineRuns {

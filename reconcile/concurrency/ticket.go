@@ -65,12 +65,12 @@ func Joined(run metav1.Object) bool {
 // the run has no group, has joined it, or shares the slot of an ancestor. arrival is from
 // [Groups.Arrival].
 func Join(kind string, run metav1.Object, arrival string, vars func() variables.Set, now time.Time) (labels, annotations map[string]string, err error) {
-	own := run.GetAnnotations()
-	written := own[crds.AnnotationConcurrencyGroup]
-	if err := validation.Annotations(kind, own).ToAggregate(); err != nil || written == "" || Joined(run) {
+	runAnnotations := run.GetAnnotations()
+	groupTemplate := runAnnotations[crds.AnnotationConcurrencyGroup]
+	if err := validation.Annotations(kind, runAnnotations).ToAggregate(); err != nil || groupTemplate == "" || Joined(run) {
 		return nil, nil, err
 	}
-	group, err := expand(written, vars())
+	group, err := expand(groupTemplate, vars())
 	if err != nil {
 		return nil, nil, err
 	}
@@ -80,9 +80,9 @@ func Join(kind string, run metav1.Object, arrival string, vars func() variables.
 	if slices.Contains(parentGroups(run), labelOf(group)) {
 		return nil, nil, nil
 	}
-	limit, _ := strconv.Atoi(own[crds.AnnotationConcurrencyLimit]) // valid or absent
+	limit, _ := strconv.Atoi(runAnnotations[crds.AnnotationConcurrencyLimit]) // the annotation was validated above
 	raw, err := json.Marshal(ticket{
-		UID: run.GetUID(), Group: group, Limit: cmp.Or(limit, 1), Cancel: own[crds.AnnotationConcurrencyPolicy] == crds.ConcurrencyCancel,
+		UID: run.GetUID(), Group: group, Limit: cmp.Or(limit, 1), Cancel: runAnnotations[crds.AnnotationConcurrencyPolicy] == crds.ConcurrencyCancel,
 		Joined: now.UTC(), Version: cmp.Or(arrival, run.GetResourceVersion()),
 	})
 	labels = map[string]string{Label: labelOf(group), slotPrefix + labelOf(group): string(run.GetUID())}
@@ -125,17 +125,17 @@ func Inherit(labels, annotations map[string]string, parent metav1.Object) {
 		}
 	}
 	Strip(labels, annotations)
-	held := parentGroups(parent)
+	ancestorGroups := parentGroups(parent)
 	if Joined(parent) {
-		held = append(held, parent.GetLabels()[Label])
+		ancestorGroups = append(ancestorGroups, parent.GetLabels()[Label])
 	}
-	for _, label := range held {
+	for _, label := range ancestorGroups {
 		if holder := parent.GetLabels()[slotPrefix+label]; holder != "" {
 			labels[slotPrefix+label] = holder
 		}
 	}
-	if len(held) > 0 {
-		annotations[annotationParents] = strings.Join(held, " ")
+	if len(ancestorGroups) > 0 {
+		annotations[annotationParents] = strings.Join(ancestorGroups, " ")
 	}
 }
 

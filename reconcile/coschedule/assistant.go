@@ -40,7 +40,7 @@ type Template struct {
 // Config selects how pods are placed. The zero value is the mode Workspaces.
 type Config struct {
 	Mode     string
-	Image    string // has the entrypoint program
+	Image    string // an image that contains the entrypoint binary
 	Template *Template
 }
 
@@ -57,14 +57,14 @@ func (c Config) Assistant(run *crds.PipelineRun, owner metav1.OwnerReference, cl
 			VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim}},
 		})
 	}
-	all := labels.Merge(run.Labels, assistantLabels(name))
-	all["tekton.dev/pipelineRun"] = run.Name
+	podLabels := labels.Merge(run.Labels, assistantLabels(name))
+	podLabels["tekton.dev/pipelineRun"] = run.Name
 	return &appsv1.StatefulSet{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "apps/v1", Kind: "StatefulSet"},
-		ObjectMeta: metav1.ObjectMeta{Namespace: run.Namespace, Name: name, Labels: all, OwnerReferences: []metav1.OwnerReference{owner}},
+		ObjectMeta: metav1.ObjectMeta{Namespace: run.Namespace, Name: name, Labels: podLabels, OwnerReferences: []metav1.OwnerReference{owner}},
 		Spec: appsv1.StatefulSetSpec{
 			Selector: &metav1.LabelSelector{MatchLabels: assistantLabels(name)},
-			Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: all}, Spec: pod},
+			Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: podLabels}, Spec: pod},
 		},
 	}
 }
@@ -76,8 +76,8 @@ func (c Config) podSpec(run crds.PipelineTaskRunTemplate) corev1.PodSpec {
 		SecurityContext: defaults.SecurityContext, PriorityClassName: defaults.PriorityClassName,
 	})
 	affinity := cmp.Or(t.Affinity.DeepCopy(), &corev1.Affinity{})
-	avoid(affinity, c.Mode == Isolate, metav1.LabelSelector{MatchLabels: map[string]string{labelComponent: component}})
-	size := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("50m"), corev1.ResourceMemory: resource.MustParse("100Mi")} // Tekton's
+	addAntiAffinity(affinity, c.Mode == Isolate, metav1.LabelSelector{MatchLabels: map[string]string{labelComponent: component}})
+	resources := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("50m"), corev1.ResourceMemory: resource.MustParse("100Mi")} // the same as in Tekton
 	asRoot := t.SecurityContext != nil && t.SecurityContext.RunAsUser != nil && *t.SecurityContext.RunAsUser == 0
 	return corev1.PodSpec{
 		NodeSelector: t.NodeSelector, Tolerations: t.Tolerations, Affinity: affinity,
@@ -89,7 +89,7 @@ func (c Config) podSpec(run crds.PipelineTaskRunTemplate) corev1.PodSpec {
 		Containers: []corev1.Container{{
 			Name: component, Image: c.Image, ImagePullPolicy: corev1.PullIfNotPresent,
 			Command:   []string{"/entrypoint", "pause"},
-			Resources: corev1.ResourceRequirements{Requests: size, Limits: size},
+			Resources: corev1.ResourceRequirements{Requests: resources, Limits: resources},
 			SecurityContext: &corev1.SecurityContext{
 				AllowPrivilegeEscalation: new(false), RunAsNonRoot: new(!asRoot), ReadOnlyRootFilesystem: new(true),
 				Capabilities:   &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}},

@@ -57,9 +57,9 @@ func Apply(pod *corev1.Pod, previousNode string) {
 			return
 		}
 		if previousNode != "" {
-			prefer(affinity, previousNode)
+			preferNode(affinity, previousNode)
 		} else {
-			avoid(affinity, false, metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{
+			addAntiAffinity(affinity, false, metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{
 				{Key: LabelGroup, Operator: metav1.LabelSelectorOpExists},
 				{Key: LabelGroup, Operator: metav1.LabelSelectorOpNotIn, Values: []string{group}},
 			}})
@@ -80,7 +80,7 @@ func peersOf(pod *corev1.Pod) map[string]string {
 	return nil
 }
 
-func avoid(affinity *corev1.Affinity, required bool, pods metav1.LabelSelector) {
+func addAntiAffinity(affinity *corev1.Affinity, required bool, pods metav1.LabelSelector) {
 	anti := cmp.Or(affinity.PodAntiAffinity, &corev1.PodAntiAffinity{})
 	if required {
 		anti.RequiredDuringSchedulingIgnoredDuringExecution = append(anti.RequiredDuringSchedulingIgnoredDuringExecution, sameNode(pods))

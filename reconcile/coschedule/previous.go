@@ -1,7 +1,6 @@
 package coschedule
 
 import (
-	"cmp"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -27,14 +26,14 @@ func PreviousNodes(pods *indexer.Indexer) func(namespace, group string) string {
 	}
 }
 
-// newestFirst orders objects by resourceVersion, which is a decimal number.
+// newestFirst orders objects by resourceVersion.
 func newestFirst(a, b *wire.Object) int {
-	x, y := a.ResourceVersion(), b.ResourceVersion()
-	return cmp.Or(cmp.Compare(len(y), len(x)), cmp.Compare(y, x))
+	order, _ := wire.CompareResourceVersions(b.ResourceVersion(), a.ResourceVersion()) // cached versions are well formed
+	return order
 }
 
-// prefer asks the scheduler for node, unless the pod cannot run there.
-func prefer(affinity *corev1.Affinity, node string) {
+// preferNode asks the scheduler for node, unless the pod cannot run there.
+func preferNode(affinity *corev1.Affinity, node string) {
 	if affinity.NodeAffinity == nil {
 		affinity.NodeAffinity = &corev1.NodeAffinity{}
 	}
