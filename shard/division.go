@@ -7,34 +7,34 @@ import (
 	"slices"
 )
 
-// A Division says which shard has which hashes: each has one range, and together they
-// have everything. Its zero value is that nobody has divided anything yet.
+// A Division assigns one hash range to each shard. The ranges cover all hashes, except in the zero
+// value, which assigns nothing.
 type Division struct {
 	Version int     `json:"version"`
-	Shares  []Share `json:"shares"` // in order of From; the first begins at zero
+	Shares  []Share `json:"shares"` // sorted by From, starting at zero
 }
 
-// A Share is a shard's: from From up to the next Share.
+// A Share assigns the hashes from From up to the next Share to one shard.
 type Share struct {
 	Shard int    `json:"shard"`
 	From  uint64 `json:"-"`
-	Begin string `json:"from"` // From, for people
+	Begin string `json:"from"` // From in hexadecimal
 }
 
-// Of is a shard's range; false if it has none.
+// Of returns the range assigned to a shard, if it has one.
 func (d Division) Of(shard int) (Range, bool) {
-	at := slices.IndexFunc(d.Shares, func(s Share) bool { return s.Shard == shard })
-	if at < 0 {
+	i := slices.IndexFunc(d.Shares, func(s Share) bool { return s.Shard == shard })
+	if i < 0 {
 		return Range{}, false
 	}
-	r := Range{From: d.Shares[at].From}
-	if at+1 < len(d.Shares) {
-		r.To = d.Shares[at+1].From
+	r := Range{From: d.Shares[i].From}
+	if i+1 < len(d.Shares) {
+		r.To = d.Shares[i+1].From
 	}
 	return r, true
 }
 
-// shards are those that have a share, in the order of their ranges.
+// shards returns the assigned shards in range order.
 func (d Division) shards() []int {
 	all := make([]int, len(d.Shares))
 	for i, s := range d.Shares {
@@ -43,33 +43,31 @@ func (d Division) shards() []int {
 	return all
 }
 
-// weigh is the weight of each share.
-func (d Division) weigh(cells []Cell) []float64 {
+func (d Division) shareWeights(cells []Cell) []float64 {
 	weights := make([]float64, len(d.Shares))
-	at := 0
+	share := 0
 	for i, c := range cells {
-		for at+1 < len(d.Shares) && d.Shares[at+1].From <= c.From {
-			at++
+		for share+1 < len(d.Shares) && d.Shares[share+1].From <= c.From {
+			share++
 		}
-		weights[at] += weight(cells, i)
+		weights[share] += cellWeight(cells, i)
 	}
 	return weights
 }
 
-// String is the annotation.
+// String encodes the division for its Lease annotation.
 func (d Division) String() string {
 	for i, s := range d.Shares {
-		d.Shares[i].Begin = hex(s.From)
+		d.Shares[i].Begin = formatHash(s.From)
 	}
 	text, err := json.Marshal(d)
 	if err != nil {
-		panic(err) // numbers and text can be written
+		panic(err) // integers and strings always marshal
 	}
 	return string(text)
 }
 
-// ParseDivision reads what String writes. What is no division of everything among shards
-// that there can be is an error: somebody has edited it.
+// ParseDivision decodes the output of String. It rejects invalid shard numbers and ranges.
 func ParseDivision(text string) (d Division, err error) {
 	if text == "" {
 		return Division{}, nil
@@ -94,8 +92,8 @@ func ParseDivision(text string) (d Division, err error) {
 	return d, nil
 }
 
-// weight is that of a cell, in bytes. Where nothing is, a hash more weighs more.
-func weight(cells []Cell, i int) float64 {
+// cellWeight returns a cell's bytes plus a fraction for its width, so empty cells split evenly.
+func cellWeight(cells []Cell, i int) float64 {
 	to := uint64(0)
 	if i+1 < len(cells) {
 		to = cells[i+1].From
@@ -103,17 +101,9 @@ func weight(cells []Cell, i int) float64 {
 	return float64(cells[i].Bytes) + Range{cells[i].From, to}.Fraction()
 }
 
-// Divide is how the shards that have a holder should divide everything, given what
-// they have now and what the cells weigh, which have to cover everything, and be as many
-// as the shards at least: each line of the grid begins one, and there are as many of them
-// as shards can be.
-//
-//   - each gets one range, which begins at a cell. The heaviest is heavier than their
-//     mean by one cell at most; a cell that is heavier than that is a share by itself.
-//   - those that have a range keep their order, and one that comes goes where the
-//     least has to move.
-//
-// It is a function of what it is given, and draws no lots.
+// Divide deterministically assigns each shard one range, at most one cell heavier than the mean.
+// Existing shards keep their order, and a new shard goes where the least weight has to move. The
+// cells must cover all hashes, with at least one cell per shard.
 func Divide(old Division, shards []int, cells []Cell) Division {
 	if len(shards) == 0 {
 		return old
@@ -121,61 +111,60 @@ func Divide(old Division, shards []int, cells []Cell) Division {
 	order := slices.DeleteFunc(old.shards(), func(s int) bool { return !slices.Contains(shards, s) })
 	for _, s := range shards {
 		if !slices.Contains(order, s) {
-			order = insert(old, order, s, cells)
+			order = insertShard(old, order, s, cells)
 		}
 	}
-	d := cut(order, cells)
+	d := partition(order, cells)
 	d.Version = old.Version + 1
 	return d
 }
 
-// insert puts a shard where the least has to move.
-func insert(old Division, order []int, shard int, cells []Cell) []int {
+// insertShard adds a shard to order at the position that moves the least weight.
+func insertShard(old Division, order []int, shard int, cells []Cell) []int {
 	var best []int
-	least := math.Inf(1)
-	for at := range len(order) + 1 {
-		with := slices.Insert(slices.Clone(order), at, shard)
-		if m := moved(old, cut(with, cells), cells); m <= least {
-			best, least = with, m
+	leastMoved := math.Inf(1)
+	for pos := range len(order) + 1 {
+		candidate := slices.Insert(slices.Clone(order), pos, shard)
+		if m := movedWeight(old, partition(candidate, cells), cells); m <= leastMoved {
+			best, leastMoved = candidate, m
 		}
 	}
 	return best
 }
 
-// cut gives each of them, in order, its part of the weight.
-func cut(order []int, cells []Cell) (d Division) {
+// partition splits the cells into ranges of equal weight, one for each shard in order.
+func partition(order []int, cells []Cell) (d Division) {
 	total := 0.0
 	for i := range cells {
-		total += weight(cells, i)
+		total += cellWeight(cells, i)
 	}
-	at, before := 0, 0.0 // the next cell, and the weight of those before it
+	cell, weightBefore := 0, 0.0 // the next cell, and the total weight before it
 	for n, shard := range order {
-		// It begins at the cell that is nearest to where it should, but leaves one to each
-		// of the others.
-		should, last := total*float64(n)/float64(len(order)), len(cells)-(len(order)-n)
-		for n > 0 && at < last && before+weight(cells, at)/2 <= should {
-			before += weight(cells, at)
-			at++
+		// Start at the cell nearest the target, but leave one cell for each remaining shard.
+		target, last := total*float64(n)/float64(len(order)), len(cells)-(len(order)-n)
+		for n > 0 && cell < last && weightBefore+cellWeight(cells, cell)/2 <= target {
+			weightBefore += cellWeight(cells, cell)
+			cell++
 		}
-		d.Shares = append(d.Shares, Share{Shard: shard, From: cells[at].From})
-		before += weight(cells, at)
-		at++
+		d.Shares = append(d.Shares, Share{Shard: shard, From: cells[cell].From})
+		weightBefore += cellWeight(cells, cell)
+		cell++
 	}
 	return d
 }
 
-// moved is the weight that is another shard's in one than in the other.
-func moved(a, b Division, cells []Cell) (sum float64) {
+// movedWeight returns the total weight of the cells that a and b assign to different shards.
+func movedWeight(a, b Division, cells []Cell) (sum float64) {
 	for i, c := range cells {
-		if holder(a, c.From) != holder(b, c.From) {
-			sum += weight(cells, i)
+		if shardForHash(a, c.From) != shardForHash(b, c.From) {
+			sum += cellWeight(cells, i)
 		}
 	}
 	return sum
 }
 
-// holder is the shard that has a hash; -1 if none has.
-func holder(d Division, hash uint64) int {
+// shardForHash returns -1 if the hash is unassigned.
+func shardForHash(d Division, hash uint64) int {
 	for _, s := range slices.Backward(d.Shares) {
 		if s.From <= hash {
 			return s.Shard
@@ -184,21 +173,20 @@ func holder(d Division, hash uint64) int {
 	return -1
 }
 
-// Shares may differ by this much before everything is divided anew: it costs each
-// replica its caches.
+// Rebalancing empties the caches, so a shard must exceed the mean by both of these margins.
 const (
-	uneven      = 1.25     // times the mean
-	unevenBytes = 32 << 20 // and so much more than it: what is packed takes a tenth
+	imbalanceRatio = 1.25
+	imbalanceBytes = 32 << 20 // uncompressed; about a tenth of that in memory
 )
 
-// lopsided tells whether a share is so much heavier than the others that another
-// division, which is better by a tenth at least, is worth its cost.
-func lopsided(d, better Division, cells []Cell) bool {
-	weights := d.weigh(cells)
+// worthRebalancing reports whether d is imbalanced and candidate lightens its heaviest shard by
+// 10%.
+func worthRebalancing(d, candidate Division, cells []Cell) bool {
+	weights := d.shareWeights(cells)
 	mean := 0.0
 	for _, w := range weights {
 		mean += w / float64(len(weights))
 	}
 	heaviest := slices.Max(weights)
-	return heaviest > mean*uneven && heaviest > mean+unevenBytes && slices.Max(better.weigh(cells)) < heaviest*0.9
+	return heaviest > mean*imbalanceRatio && heaviest > mean+imbalanceBytes && slices.Max(candidate.shareWeights(cells)) < heaviest*0.9
 }

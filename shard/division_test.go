@@ -9,15 +9,15 @@ import (
 	"k8s.io/apimachinery/pkg/sharding"
 )
 
-func TestTheHashIsTheLibrarys(t *testing.T) {
+func TestHashMatchesAPIMachinery(t *testing.T) {
 	for _, name := range []string{"", "default", "team-1", "tekton-pipelines"} {
-		if got, want := hex(Hash(name)), "0x"+sharding.HashField(name); got != want {
+		if got, want := formatHash(Hash(name)), "0x"+sharding.HashField(name); got != want {
 			t.Errorf("%q: %s, want %s", name, got, want)
 		}
 	}
 }
 
-func TestASelectorIsTheOneThatServersKnow(t *testing.T) {
+func TestSelectorMatchesServerSyntax(t *testing.T) {
 	for r, want := range map[Range]string{
 		{}:              "",
 		{To: 1 << 62}:   "shardRange(object.metadata.namespace, '0x0000000000000000', '0x4000000000000000')",
@@ -39,7 +39,7 @@ func TestASelectorIsTheOneThatServersKnow(t *testing.T) {
 
 // Names as people give them stand so close together that equal ranges would leave
 // most shards without any: the reason why boundaries follow the weight.
-func TestNamesThatAreCountedStandCloseTogether(t *testing.T) {
+func TestNumberedNamespacesHashCloseTogether(t *testing.T) {
 	filled := map[uint64]bool{}
 	for i := range 200 {
 		filled[Hash(fmt.Sprintf("bench-%03d", i))>>60] = true
@@ -83,7 +83,7 @@ func (w *world) cells() []Cell {
 	if len(w.d.Shares) == 0 {
 		told = w.weights.Summarize()
 	}
-	return fill(told)
+	return withGridCells(told)
 }
 
 // change lets a replica come or go.
@@ -116,7 +116,8 @@ func each(t *testing.T, check func(w *world, was Division, cells []Cell) error) 
 	}
 }
 
-func TestEveryNamespaceIsInOneShareOfAShardThatIsThere(t *testing.T) {
+// Guarantee 3: every namespace has exactly one shard.
+func TestDivideAssignsEveryNamespaceToOneMember(t *testing.T) {
 	each(t, func(w *world, _ Division, _ []Cell) error {
 		for hash := range w.weights {
 			var holders []int
@@ -136,16 +137,17 @@ func TestEveryNamespaceIsInOneShareOfAShardThatIsThere(t *testing.T) {
 	})
 }
 
-func TestNoShareIsHeavierThanTheMeanByMoreThanACell(t *testing.T) {
+// Guarantee 4: ranges are balanced to within one cell.
+func TestDivideBalancesWithinOneCell(t *testing.T) {
 	each(t, func(w *world, _ Division, cells []Cell) error {
 		if len(w.d.Shares) != len(w.shards) {
 			return fmt.Errorf("%d shares for %d shards", len(w.d.Shares), len(w.shards))
 		}
 		largest, total := 0.0, 0.0
 		for i := range cells {
-			largest, total = max(largest, weight(cells, i)), total+weight(cells, i)
+			largest, total = max(largest, cellWeight(cells, i)), total+cellWeight(cells, i)
 		}
-		for i, got := range w.d.weigh(cells) {
+		for i, got := range w.d.shareWeights(cells) {
 			if most := total/float64(len(w.shards)) + largest; got > most*1.000001 {
 				return fmt.Errorf("share %d of %d weighs %.0f, of %.0f in all; the largest cell %.0f", i, len(w.shards), got, total, largest)
 			}
@@ -155,7 +157,7 @@ func TestNoShareIsHeavierThanTheMeanByMoreThanACell(t *testing.T) {
 }
 
 // Somebody has edited it. Whoever has no Lease to hold would never work on a share.
-func TestWhatIsNoDivisionOfEverythingIsRefused(t *testing.T) {
+func TestParseDivisionRejectsInvalidDivisions(t *testing.T) {
 	share := func(shard int, from string) string { return fmt.Sprintf(`{"shard":%d,"from":%q}`, shard, from) }
 	begin, half := "0x0000000000000000", "0x8000000000000000"
 	for what, shares := range map[string]string{
@@ -178,35 +180,35 @@ func TestWhatIsNoDivisionOfEverythingIsRefused(t *testing.T) {
 
 // One range each costs more moves than sets of ranges would: of what lies between a
 // shard that goes and the ends. At most half of it moves that did not have to.
-func TestWhoComesOrGoesMovesHalfOfItAtMost(t *testing.T) {
+func TestMembershipChangeMovesAtMostHalfTheWeight(t *testing.T) {
 	each(t, func(w *world, was Division, cells []Cell) error {
 		if len(was.Shares) == 0 {
 			return nil
 		}
 		total, orphaned, largest := 0.0, 0.0, 0.0
 		for i, c := range cells {
-			total, largest = total+weight(cells, i), max(largest, weight(cells, i))
-			if !slices.Contains(w.shards, holder(was, c.From)) {
-				orphaned += weight(cells, i)
+			total, largest = total+cellWeight(cells, i), max(largest, cellWeight(cells, i))
+			if !slices.Contains(w.shards, shardForHash(was, c.From)) {
+				orphaned += cellWeight(cells, i)
 			}
 		}
-		if m := moved(was, w.d, cells); m > total/2+orphaned+largest*float64(len(w.shards)) {
+		if m := movedWeight(was, w.d, cells); m > total/2+orphaned+largest*float64(len(w.shards)) {
 			return fmt.Errorf("%.0f of %.0f have moved, %.0f of them had to", m, total, orphaned)
 		}
 		return nil
 	})
 }
 
-func TestWhatNobodyChangedIsDividedTheSameAgain(t *testing.T) {
+func TestDivideIsStableForUnchangedInput(t *testing.T) {
 	each(t, func(w *world, _ Division, cells []Cell) error {
-		if m := moved(w.d, Divide(w.d, w.shards, cells), cells); m != 0 {
+		if m := movedWeight(w.d, Divide(w.d, w.shards, cells), cells); m != 0 {
 			return fmt.Errorf("%.0f have moved", m)
 		}
 		return nil
 	})
 }
 
-func TestAShareThatHasGrownIsDividedAnew(t *testing.T) {
+func TestGrownShardIsRebalanced(t *testing.T) {
 	even := Division{Version: 1, Shares: []Share{{Shard: 0}, {Shard: 1, From: 1 << 63}}}
 	for _, story := range []struct {
 		what  string
@@ -222,21 +224,21 @@ func TestAShareThatHasGrownIsDividedAnew(t *testing.T) {
 		for i := range uint64(8) {
 			w[i<<61] = story.bytes[i/4] / 4
 		}
-		cells := fill(w.Summarize())
-		if got := lopsided(even, Divide(even, []int{0, 1}, cells), cells); got != story.want {
+		cells := withGridCells(w.Summarize())
+		if got := worthRebalancing(even, Divide(even, []int{0, 1}, cells), cells); got != story.want {
 			t.Errorf("%s: %v, want %v", story.what, got, story.want)
 		}
 	}
-	one := fill([]Cell{{1, 1 << 30}, {1 << 63, 1}}) // one namespace has it all: nothing helps
-	if lopsided(even, Divide(even, []int{0, 1}, one), one) {
+	one := withGridCells([]Cell{{1, 1 << 30}, {1 << 63, 1}}) // one namespace has it all: nothing helps
+	if worthRebalancing(even, Divide(even, []int{0, 1}, one), one) {
 		t.Error("one namespace is heavy, and everything is divided anew for it")
 	}
 }
 
-func TestCellsAreReadAsTheyWereWritten(t *testing.T) {
+func TestCellsRoundTrip(t *testing.T) {
 	for seed := range uint64(100) {
 		cells := newWorld(seed).weights.Summarize()
-		if len(cells) > mostCells+grid+mostCells {
+		if len(cells) > maxCells+gridSize+maxCells {
 			t.Errorf("seed %d: %d cells", seed, len(cells))
 		}
 		again, err := parseCells(formatCells(cells))

@@ -1,50 +1,41 @@
-// Package shard lets several replicas share the work by namespace, so that each has a
-// part of it in its caches and no two ever work on the same.
+// Package shard divides namespaces between replicas.
 //
-//	namespace ──FNV-1a──▶ 0x0000…                                            …ffff
-//	division             ├── millrace-shard-1 ──┼─ millrace-shard-0 ─┼─ millrace-shard-3 ─┤
-//	                                 ▲ boundaries where the weights are equal
-//	replica ──holds──▶ Lease millrace-shard-0: its claim, and what its share weighs
-//	        ◀──reads── Lease millrace-shards:  the division, and who made it
+// One replica's caches may not fit a large cluster. With sharding, each replica caches and
+// reconciles one range of namespace hashes, and no two replicas may work on the same namespace.
 //
-//	await: look ─▶ claim ─▶ look: is it the only claim? ─▶ work ─▶ follow: is it still ours?
-//	  ▲                                                                      │ no
-//	  └────────────────── claim taken back ◀── work has returned ◀───────────┘
+//	namespace ──FNV-1a──▶ 0x0000…                                              …ffff
+//	Division              ├─ millrace-shard-1 ─┼─ millrace-shard-0 ─┼─ millrace-shard-3 ─┤
 //
-// Each replica holds the Lease of one shard, whichever it gets; those for whom there is
-// none left stand by. One of them, the holder of the shard with the lowest number,
-// divides: everybody gets one range of the hashes. It divides anew when a replica has
-// come or gone, or when one share has become much heavier than the others.
+//	replica ──holds──▶ Lease millrace-shard-0: its claimed range and that range's weights
+//	        ◀──reads── Lease millrace-shards:  the Division
 //
-// What it promises:
+// Each replica holds one shard Lease, and extra replicas stand by. The holder of the lowest shard
+// writes the [Division] when a replica joins or leaves, or when the load is imbalanced. Ranges have
+// equal weight (cached bytes), not equal width, because FNV-1a hashes similar names close together.
 //
-//  1. Work on a range begins only after a list of all Leases has shown this replica's
-//     claim to it, on the Lease that it holds, and no other claim on a part of it; the
-//     claim stands until the work has returned (TestWhatWasToBeGivenUpIsClaimedAnew,
-//     TestAClaimIsOursOnlyOnALeaseThatWeHold). Of two replicas whose claims overlap the
-//     later one sees the earlier, so no two are ever at work on one namespace, whatever
-//     division each of them has seen (internal/leader.TestNoTwoReplicasAreEverInsideOneShare). Nor is
-//     one beside who leads, and works on everything, if that waits for Leader.AwaitUnclaimed
-//     (internal/leader.TestNobodyIsEverInsideAShareWhileOneLeads).
-//  2. A replica that cannot renew its Lease has to stop before others may take it for
-//     gone: who runs a Member sees to that (internal/leader.TestAReplicaThatIsCutOffStopsBeforeAnotherTakesItsShare).
-//     Others count from when they have seen its last change, by their own clocks.
-//  3. Each namespace is in the share of exactly one shard, and that has a holder
-//     (TestEveryNamespaceIsInOneShareOfAShardThatIsThere).
-//  4. No share is heavier than the mean by more than a cell, which is a namespace or
-//     1/128 of a share (TestNoShareIsHeavierThanTheMeanByMoreThanACell).
-//  5. Where a replica takes another's place within Settle, nobody else notices
-//     (internal/leader.TestWhoStandsByTakesTheShareOfOneThatLeaves).
+// A claim is a Lease annotation that names the range its holder may be working on. [Member.Run]
+// writes the claim first and then lists the Leases, so the later of two overlapping claims always
+// sees the earlier one:
 //
-// The ranges are not equal parts: FNV-1a mixes so little that two hundred namespaces
-// with numbers at their ends are all in one sixteenth of the hashes
-// (TestNamesThatAreCountedStandCloseTogether).
+//	list ─▶ write claim ─▶ list: no overlap? ─▶ work, and poll for changes
+//	  ▲                                                     │ range changed
+//	  └──────── remove or replace claim ◀── work returns ◀──┘
 //
-// Who deletes the Leases by hand while replicas are at work takes the claims away with
-// them, and with them the promise, until each has looked again: then its work ends
-// (TestWorkEndsWhenItsClaimIsNotThereAnyMore).
+// An unsharded [Leader] follows the same order: it takes its Lease and then checks for claims.
+// On a conflict the leader keeps its Lease and the member withdraws, so they cannot deadlock.
 //
-// Goroutines: Member.Run blocks, and has one more for as long as work works. Leases is
-// for the elector's goroutine and the Member's; whoever writes waits for the other's
-// answer. Nothing is started by a constructor.
+// # Guarantees
+//
+//  1. Work starts only after a list shows this replica's claim and no overlapping claim or leader.
+//     The claim stays until work returns. If a user deletes the Lease, work stops at the next poll.
+//  2. A replica that cannot renew its Lease stops before its range moves. The caller's leader
+//     election must enforce this. Other replicas measure expiry with their own clocks.
+//  3. A new Division assigns every namespace to exactly one shard that has a holder.
+//  4. No new range exceeds the mean weight by more than a cell: one namespace or 1/128 of a range.
+//  5. A replacement that arrives within MemberConfig.Settle inherits the range. No other range moves.
+//
+// # Concurrency
+//
+// Constructors start no goroutines. Member.Run blocks, and runs one polling goroutine during work.
+// The elector and the Member share one [Leases], which serializes their writes.
 package shard

@@ -7,18 +7,16 @@ import (
 	"millrace/wire"
 )
 
-// A Filter keeps from a sink what is not of a range: all but the range, where the
-// server does not select by shard, and else nothing.
+// A Filter drops objects outside Range, for API servers that ignore the shard selector.
 type Filter struct {
 	reflector.Sink
 
-	// Range is what the sink hears of.
 	Range Range
-	// Foreign is told of each object that it does not. Default: nobody.
+	// Foreign, if set, is called for each dropped object.
 	Foreign func()
 }
 
-// Over is the Filter before a sink, or the sink itself if it hears of everything.
+// Over wraps sink in a Filter, unless r covers all hashes.
 func Over(sink reflector.Sink, r Range, foreign func()) reflector.Sink {
 	if r.Everything() {
 		return sink
@@ -26,7 +24,7 @@ func Over(sink reflector.Sink, r Range, foreign func()) reflector.Sink {
 	return &Filter{sink, r, foreign}
 }
 
-func (f *Filter) ours(key types.NamespacedName) bool {
+func (f *Filter) accept(key types.NamespacedName) bool {
 	if f.Range.Holds(Hash(key.Namespace)) {
 		return true
 	}
@@ -36,36 +34,34 @@ func (f *Filter) ours(key types.NamespacedName) bool {
 	return false
 }
 
-func (f *Filter) pass(o *wire.Object, take func(*wire.Object) error) error {
-	if !f.ours(o.Key()) {
+func (f *Filter) forward(o *wire.Object, deliver func(*wire.Object) error) error {
+	if !f.accept(o.Key()) {
 		return nil
 	}
-	return take(o)
+	return deliver(o)
 }
 
-// news is pass for a change that is told after the list: one that the sink does not
-// hear of has brought the stream further, too.
-func (f *Filter) news(o *wire.Object, take func(*wire.Object) error) error {
-	if !f.ours(o.Key()) {
+// forwardEvent replaces a dropped watch event with a bookmark, to advance the resourceVersion.
+func (f *Filter) forwardEvent(o *wire.Object, deliver func(*wire.Object) error) error {
+	if !f.accept(o.Key()) {
 		f.Bookmark(o.ResourceVersion())
 		return nil
 	}
-	return take(o)
+	return deliver(o)
 }
 
 // Item implements reflector.Sink.
-func (f *Filter) Item(o *wire.Object) error { return f.pass(o, f.Sink.Item) }
+func (f *Filter) Item(o *wire.Object) error { return f.forward(o, f.Sink.Item) }
 
-// Add is Item, but of another's object the sink hears how far it has brought the stream.
-func (f *Filter) Add(o *wire.Object) error { return f.news(o, f.Sink.Add) }
+// Add implements reflector.Sink.
+func (f *Filter) Add(o *wire.Object) error { return f.forwardEvent(o, f.Sink.Add) }
 
-// Update is Add.
-func (f *Filter) Update(o *wire.Object) error { return f.news(o, f.Sink.Update) }
+// Update implements reflector.Sink.
+func (f *Filter) Update(o *wire.Object) error { return f.forwardEvent(o, f.Sink.Update) }
 
-// Delete is Item: it may come in a streaming list, where only Commit says how far the
-// stream has come. What is told after the list is told of it by the next change, or by a
-// bookmark.
-func (f *Filter) Delete(o *wire.Object) error { return f.pass(o, f.Sink.Delete) }
+// Delete implements reflector.Sink. It sends no bookmark for a dropped object, because a delete can
+// arrive during a streaming list, where only Commit may advance the resourceVersion.
+func (f *Filter) Delete(o *wire.Object) error { return f.forward(o, f.Sink.Delete) }
 
-// Found is Item.
-func (f *Filter) Found(o *wire.Object) error { return f.pass(o, f.Sink.Found) }
+// Found implements reflector.Sink.
+func (f *Filter) Found(o *wire.Object) error { return f.forward(o, f.Sink.Found) }

@@ -43,7 +43,7 @@ func pod(t *testing.T, namespace, version string) *wire.Object {
 }
 
 // What is another replica's is not heard of, but that the stream has come further.
-func TestAFilterPassesItsOwnRangeAndCountsTheRest(t *testing.T) {
+func TestFilterForwardsOwnRangeAndCountsOtherObjects(t *testing.T) {
 	h, foreign := &heard{err: errors.New("full")}, 0
 	at := Hash("ours")
 	sink := Over(h, Range{at, at + 1}, func() { foreign++ })
@@ -61,7 +61,7 @@ func TestAFilterPassesItsOwnRangeAndCountsTheRest(t *testing.T) {
 	}
 }
 
-func TestWhoHasEverythingNeedsNoFilter(t *testing.T) {
+func TestFullRangeNeedsNoFilter(t *testing.T) {
 	f := fifo.New(nil, fifo.Config{})
 	if Over(f, Range{}, nil) != reflector.Sink(f) {
 		t.Error("there is something before the FIFO")

@@ -22,14 +22,14 @@ func beside(t *testing.T) (*shelf, *Leases, *Member) {
 	return s, l, m
 }
 
-func TestNoShareIsBegunWhileSomebodyLeads(t *testing.T) {
+func TestMemberWaitsWhileLeaderLeaseIsHeld(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, _, m := beside(t)
 		s.stands(t, leaderLease, "old", nil)
 		if r, ok := m.begins(t, 3); ok {
 			t.Fatalf("begins on %v", r)
 		}
-		if claim := s.leases[leaseName(0)].Annotations[onClaim]; claim != "" || !m.Led() || m.Ready() != nil {
+		if claim := s.leases[leaseName(0)].Annotations[claimAnnotation]; claim != "" || !m.Led() || m.Ready() != nil {
 			t.Errorf("claims %q, waits for a leader: %v, ready: %v", claim, m.Led(), m.Ready())
 		}
 		time.Sleep(14 * time.Second)
@@ -47,7 +47,7 @@ func TestNoShareIsBegunWhileSomebodyLeads(t *testing.T) {
 
 // Who led in this process's name is this process in its last life, or has given the Lease
 // back.
-func TestALeaseOfALeaderThatIsNobodysKeepsNobodyFromItsShare(t *testing.T) {
+func TestMemberIgnoresReleasedOrOwnLeaderLease(t *testing.T) {
 	for _, holder := range []string{"", "a"} {
 		s, _, m := beside(t)
 		s.stands(t, leaderLease, holder, nil)
@@ -58,9 +58,9 @@ func TestALeaseOfALeaderThatIsNobodysKeepsNobodyFromItsShare(t *testing.T) {
 }
 
 // Somebody comes to lead between a claim and the look that would have it begin.
-func TestTheLeadersLeaseIsReadAfterTheClaimWasSeen(t *testing.T) {
+func TestMemberReadsLeaderLeaseAfterConfirmingClaim(t *testing.T) {
 	s, _, m := beside(t)
-	if _, ok, again, err := m.claim(t.Context()); ok || !again || err != nil {
+	if _, ok, again, err := m.tryClaim(t.Context()); ok || !again || err != nil {
 		t.Fatalf("the first step was not to claim: %v %v %v", ok, again, err)
 	}
 	s.stands(t, leaderLease, "new", nil)
@@ -69,11 +69,11 @@ func TestTheLeadersLeaseIsReadAfterTheClaimWasSeen(t *testing.T) {
 	}
 }
 
-func TestNoShareIsBegunByWhoCannotSeeWhetherSomebodyLeads(t *testing.T) {
+func TestMemberWaitsWhenLeaderLeaseIsUnreadable(t *testing.T) {
 	_, l, m := beside(t)
 	l.client = blind{l.client.(*shelf)}
 	for range 3 {
-		if _, ok, _, err := m.claim(t.Context()); ok || !errors.Is(err, errRefused) {
+		if _, ok, _, err := m.tryClaim(t.Context()); ok || !errors.Is(err, errRefused) {
 			t.Errorf("begins: %v, %v", ok, err)
 		}
 	}
@@ -90,16 +90,16 @@ func (b blind) Get(ctx context.Context, name string, o metav1.GetOptions) (*coor
 }
 
 // What was claimed in a leader's own name, in its last life, is not waited for.
-func TestALeaderWaitsForTheClaimsOfOthers(t *testing.T) {
+func TestLeaderWaitsForOtherReplicasClaims(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newShelf()
-		s.stands(t, leaseName(0), "a", map[string]string{onClaim: Range{}.String()})
+		s.stands(t, leaseName(0), "a", map[string]string{claimAnnotation: Range{}.String()})
 		began := time.Now()
 		l := NewLeader(NewLeases(s, Config{Identity: "a", LeaseDuration: 15 * time.Second}), time.Second)
 		if err := l.AwaitUnclaimed(t.Context()); err != nil || time.Since(began) > 0 {
 			t.Errorf("its own: after %v: %v", time.Since(began), err)
 		}
-		s.stands(t, leaseName(1), "b", map[string]string{onClaim: Range{From: 1}.String()})
+		s.stands(t, leaseName(1), "b", map[string]string{claimAnnotation: Range{From: 1}.String()})
 		ended, end := context.WithTimeout(t.Context(), 10*time.Second)
 		defer end()
 		if err := l.AwaitUnclaimed(ended); !errors.Is(err, context.DeadlineExceeded) || l.Ready() != nil {
@@ -114,9 +114,9 @@ func TestALeaderWaitsForTheClaimsOfOthers(t *testing.T) {
 }
 
 // It will get one, and an update has to wait for that.
-func TestWhoHoldsALeaseAndHasNoShareYetIsNotReady(t *testing.T) {
+func TestMemberWithoutRangeIsNotReady(t *testing.T) {
 	s, _, m := pair(t)
-	s.stands(t, DivisionLease, "b", map[string]string{onDivision: Division{Version: 2, Shares: []Share{{Shard: 1}}}.String()})
+	s.stands(t, DivisionLease, "b", map[string]string{divisionAnnotation: Division{Version: 2, Shares: []Share{{Shard: 1}}}.String()})
 	if _, ok := m.begins(t, 2); ok || m.Ready() == nil {
 		t.Errorf("begins: %v, ready: %v", ok, m.Ready())
 	}
@@ -148,12 +148,12 @@ func (k *keepsOut) during(d time.Duration) int64 {
 }
 
 // An image that is newer than its Role leads, and may not list.
-func TestALeaderThatMayNotSeeTheLeasesSaysSoAndAsksSeldom(t *testing.T) {
+func TestLeaderReportsListErrorsAndBacksOff(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		log := &logged{}
 		server := &keepsOut{shelf: newShelf()}
 		server.out.Store(true)
-		server.stands(t, leaseName(1), "b", map[string]string{onClaim: Range{}.String()})
+		server.stands(t, leaseName(1), "b", map[string]string{claimAnnotation: Range{}.String()})
 		l := NewLeader(NewLeases(server, Config{Identity: "a", LeaseDuration: 15 * time.Second}), time.Second/2)
 		if err := l.Ready(); err != nil {
 			t.Errorf("before it leads: %v", err)
@@ -167,7 +167,7 @@ func TestALeaderThatMayNotSeeTheLeasesSaysSoAndAsksSeldom(t *testing.T) {
 			t.Errorf("ready: %v; the log:\n%s", err, log)
 		}
 		server.out.Store(false)
-		time.Sleep(longestPause)
+		time.Sleep(maxListBackoff)
 		synctest.Wait()
 		if err := l.Ready(); err != nil || log.count("millrace-shard-1, which b holds") != 1 {
 			t.Errorf("while it waits for b: %v; the log:\n%s", err, log)

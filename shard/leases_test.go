@@ -15,17 +15,17 @@ import (
 func newShelf() *shelf { return &shelf{leases: map[string]*coordinationv1.Lease{}} }
 
 // A list that takes its time shows a Lease as it was, and its holder has gone on since.
-func TestAListThatTakesLongMakesNobodySilent(t *testing.T) {
+func TestSlowListDoesNotExpireLeases(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newShelf()
 		s.stands(t, leaseName(1), "b", nil)
 		l := NewLeases(s, Config{Shards: 2, Identity: "a", LeaseDuration: 15 * time.Second, Timeout: time.Minute})
 		silent := func() bool {
-			v, err := l.look(t.Context())
+			v, err := l.list(t.Context())
 			if err != nil {
 				t.Fatal(err)
 			}
-			return v.slots[1].silent
+			return v.slots[1].expired
 		}
 		if silent() {
 			t.Error("silent as it was first seen")
@@ -44,7 +44,7 @@ func TestAListThatTakesLongMakesNobodySilent(t *testing.T) {
 
 // Whoever may write Leases can spoil what is on them; that is said once, and again when it
 // is spoiled otherwise, or was well meanwhile.
-func TestWhatCannotBeReadIsSaidOnceUntilItChanges(t *testing.T) {
+func TestInvalidAnnotationIsLoggedOncePerValue(t *testing.T) {
 	s := newShelf()
 	l := NewLeases(s, Config{Shards: 2, Identity: "a", LeaseDuration: time.Hour})
 	var out logged
@@ -53,7 +53,7 @@ func TestWhatCannotBeReadIsSaidOnceUntilItChanges(t *testing.T) {
 		spoil()
 		before := [...]int{out.count("Cannot parse a shard's range"), out.count("Cannot parse a shard's weight"), out.count("Cannot parse the shard assignments; rebalancing all namespaces")}
 		for range 3 {
-			if _, err := l.look(out.in(t)); err != nil {
+			if _, err := l.list(out.in(t)); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -64,7 +64,7 @@ func TestWhatCannotBeReadIsSaidOnceUntilItChanges(t *testing.T) {
 	}
 	on := func(shard int, claim, weights string) func() {
 		return func() {
-			s.stands(t, leaseName(shard), "b", map[string]string{onClaim: claim, onWeights: weights})
+			s.stands(t, leaseName(shard), "b", map[string]string{claimAnnotation: claim, weightsAnnotation: weights})
 		}
 	}
 	good := Range{}.String()
@@ -75,23 +75,23 @@ func TestWhatCannotBeReadIsSaidOnceUntilItChanges(t *testing.T) {
 	says("another's", 1, 0, 0, on(0, "??", ""))
 	says("both are well", 0, 0, 0, on(1, good, good))
 	says("spoiled as before", 1, 1, 0, on(1, "??", "?"))
-	says("the division", 0, 0, 1, func() { s.stands(t, DivisionLease, "b", map[string]string{onDivision: "?"}) })
+	says("the division", 0, 0, 1, func() { s.stands(t, DivisionLease, "b", map[string]string{divisionAnnotation: "?"}) })
 	says("it is gone", 0, 0, 0, func() { delete(s.leases, leaseName(1)) })
 	says("and there again", 1, 1, 0, on(1, "??", "?"))
 }
 
 // Work is at stake while somebody waits: the share has to be followed, and the Lease to
 // be renewed.
-func TestNoRequestIsWaitedForForEver(t *testing.T) {
+func TestEveryRequestHasATimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newShelf()
 		l := NewLeases(s, Config{Shards: 2, Identity: "a", LeaseDuration: 15 * time.Second, Timeout: 5 * time.Second})
 		hold(t, l)
 		s.mute = true
 		for what, ask := range map[string]func(context.Context) error{
-			"list":   func(ctx context.Context) error { _, err := l.look(ctx); return err },
-			"claim":  func(ctx context.Context) error { return l.write(ctx, &Range{}) },
-			"divide": func(ctx context.Context) error { return l.divide(ctx, view{}, Division{}) },
+			"list":   func(ctx context.Context) error { _, err := l.list(ctx); return err },
+			"claim":  func(ctx context.Context) error { return l.writeClaim(ctx, &Range{}) },
+			"divide": func(ctx context.Context) error { return l.writeDivision(ctx, snapshot{}, Division{}) },
 		} {
 			began := time.Now()
 			ctx, cancel := context.WithTimeout(t.Context(), time.Hour)

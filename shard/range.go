@@ -11,75 +11,71 @@ import (
 	"k8s.io/apimachinery/pkg/sharding"
 )
 
-// field is what is hashed. A run, its children and their pods are of one namespace, so
-// nothing that belongs together is split.
-const field = "object.metadata.namespace"
+// hashedField is the namespace, so a run, its children and their pods stay on one shard.
+const hashedField = "object.metadata.namespace"
 
-// Hash is where a namespace stands: FNV-1a, as KEP-5866 says and its library does
-// (sharding.HashField). It mixes little: names that differ in their last characters
-// stand close together.
+// Hash returns the FNV-1a hash of a namespace, as the API server computes it (KEP-5866).
 func Hash(namespace string) uint64 {
 	h := fnv.New64a()
-	_, _ = io.WriteString(h, namespace) // a hash takes everything
+	_, _ = io.WriteString(h, namespace) // hash writes never fail
 	return h.Sum64()
 }
 
-// A Range is a part of the hashes: from From on, and below To, where To 0 stands for
-// the end. So the zero Range is everything, and no Range is empty.
+// A Range is the hash interval [From, To). A zero To means no upper bound, so the zero Range covers
+// all hashes and no Range is empty.
 type Range struct{ From, To uint64 }
 
-// Everything tells whether all hashes are in it.
+// Everything reports whether r covers all hashes.
 func (r Range) Everything() bool { return r == Range{} }
 
-// Holds tells whether a hash is in it.
+// Holds reports whether r contains hash.
 func (r Range) Holds(hash uint64) bool { return hash >= r.From && (r.To == 0 || hash < r.To) }
 
-// Overlaps tells whether a hash is in both.
+// Overlaps reports whether r and o have a hash in common.
 func (r Range) Overlaps(o Range) bool {
 	return (o.To == 0 || r.From < o.To) && (r.To == 0 || o.From < r.To)
 }
 
-// Within tells whether all of it is in the other one.
+// Within reports whether r is a subset of o.
 func (r Range) Within(o Range) bool {
 	return r.From >= o.From && (o.To == 0 || r.To != 0 && r.To <= o.To)
 }
 
-// Fraction is how much of all hashes it has.
+// Fraction returns the fraction of the hash space that r covers.
 func (r Range) Fraction() float64 {
 	if r.Everything() {
 		return 1
 	}
-	return float64(r.To-r.From) / (math.MaxUint64 + 1.0) // at the end the difference wraps to what it is
+	return float64(r.To-r.From) / (math.MaxUint64 + 1.0) // wraps to the correct width when To is 0
 }
 
-// Selector is what a server is asked with, as ListOptions.ShardSelector; "" for
-// everything.
+// Selector returns the ListOptions.ShardSelector for r, or "" if r covers all hashes.
 func (r Range) Selector() string {
 	if r.Everything() {
 		return ""
 	}
-	return sharding.NewSelector(sharding.ShardRangeRequirement{Key: field, Start: hex(r.From), End: r.end()}).String()
+	return sharding.NewSelector(sharding.ShardRangeRequirement{Key: hashedField, Start: formatHash(r.From), End: r.formatEnd()}).String()
 }
 
-// String is the ends: 0x4000000000000000-0x8000000000000000.
-func (r Range) String() string { return hex(r.From) + "-" + r.end() }
+// String formats r as 0x4000000000000000-0x8000000000000000.
+func (r Range) String() string { return formatHash(r.From) + "-" + r.formatEnd() }
 
-func (r Range) end() string {
+func (r Range) formatEnd() string {
 	if r.To == 0 {
 		return "0x10000000000000000"
 	}
-	return hex(r.To)
+	return formatHash(r.To)
 }
 
-func hex(hash uint64) string { return fmt.Sprintf("0x%016x", hash) }
+func formatHash(hash uint64) string { return fmt.Sprintf("0x%016x", hash) }
 
-// ParseRange reads what String writes.
+// ParseRange decodes the output of String.
 func ParseRange(text string) (r Range, err error) {
 	from, to, _ := strings.Cut(text, "-")
 	if r.From, err = parseHash(from); err != nil {
 		return Range{}, err
 	}
-	if to == (Range{}).end() {
+	if to == (Range{}).formatEnd() {
 		return r, nil
 	}
 	if r.To, err = parseHash(to); err != nil {

@@ -22,38 +22,34 @@ import (
 	"millrace/shard"
 )
 
-// LeaseName is also the name in leader_election_master_status.
+// LeaseName names the leader Lease and labels the leader_election_master_status metric.
 const LeaseName = "millrace-controller"
 
 var errLeaseLost = errors.New("the Lease was lost to another replica or could not be renewed")
 
-// Run runs work while this process holds the Lease, and at most once. It
-// returns when work has returned, with its error; the Lease is given back only
-// then, so that a successor never meets our last writes.
-//
-// When the Lease is lost, a successor may be at work already: lose is called
-// with errLeaseLost, for everything to stop at once, and so is work's ctx
-// cancelled; lead then returns that error, and the process should end.
-func Run(ctx context.Context, cfg config.Config, lock resourcelock.Interface, work func(context.Context) error, lose context.CancelCauseFunc) error {
+// Run acquires the Lease, calls work once and returns its error. It releases the Lease only after
+// work returns. If the Lease is lost, a successor may already be running: Run calls onLost, cancels
+// work and returns an error, and the process should exit.
+func Run(ctx context.Context, cfg config.Config, lock resourcelock.Interface, work func(context.Context) error, onLost context.CancelCauseFunc) error {
 	// The election outlives ctx: it keeps renewing until work has returned.
-	electing, resign := context.WithCancel(context.WithoutCancel(ctx))
+	electionCtx, resign := context.WithCancel(context.WithoutCancel(ctx))
 	defer resign()
 	leading := make(chan struct{})
-	held := &heldLock{Interface: lock, deadline: cfg.RenewDeadline, lapsed: make(chan struct{})}
-	defer held.stop()
+	guarded := &guardedLock{Interface: lock, renewDeadline: cfg.RenewDeadline, expired: make(chan struct{})}
+	defer guarded.stopTimer()
 	elector, err := leaderelection.NewLeaderElector(leaderelection.LeaderElectionConfig{
 		Name:            lock.Describe(),
-		Lock:            held,
+		Lock:            guarded,
 		LeaseDuration:   cfg.LeaseDuration,
 		RenewDeadline:   cfg.RenewDeadline,
 		RetryPeriod:     cfg.RetryPeriod,
 		ReleaseOnCancel: true,
 		Callbacks: leaderelection.LeaderCallbacks{
 			OnStartedLeading: func(context.Context) { close(leading) },
-			OnStoppedLeading: func() {}, // it must be there; ended says it
-			OnNewLeader: func(who string) {
-				if who != lock.Identity() {
-					klog.FromContext(ctx).Info("another replica holds the Lease", "lease", lock.Describe(), "holder", who)
+			OnStoppedLeading: func() {}, // required by client-go; electorDone reports the stop
+			OnNewLeader: func(holder string) {
+				if holder != lock.Identity() {
+					klog.FromContext(ctx).Info("another replica holds the Lease", "lease", lock.Describe(), "holder", holder)
 				}
 			},
 		},
@@ -61,15 +57,15 @@ func Run(ctx context.Context, cfg config.Config, lock resourcelock.Interface, wo
 	if err != nil {
 		return fmt.Errorf("leader election: %w", err)
 	}
-	ended := make(chan struct{})
+	electorDone := make(chan struct{})
 	go func() {
-		defer close(ended)
-		elector.Run(electing)
+		defer close(electorDone)
+		elector.Run(electionCtx)
 	}()
 	defer func() {
-		held.giveBack()
+		guarded.allowRelease()
 		resign()
-		<-ended
+		<-electorDone
 	}()
 
 	select {
@@ -77,36 +73,36 @@ func Run(ctx context.Context, cfg config.Config, lock resourcelock.Interface, wo
 	case <-ctx.Done():
 		return nil
 	}
-	working, stop := context.WithCancelCause(ctx)
+	workCtx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	unwatch := watchLoss(ended, held.lapsed, func(err error) { lose(err); stop(err) })
+	unwatch := watchLoss(electorDone, guarded.expired, func(err error) { onLost(err); stop(err) })
 	defer unwatch()
-	if err = work(working); errors.Is(context.Cause(working), errLeaseLost) {
+	if err = work(workCtx); errors.Is(context.Cause(workCtx), errLeaseLost) {
 		return errLeaseLost
 	}
 	return err
 }
 
-// While is fn for as long as ctx lives: its end is the end of every reconcile.
+// While wraps fn so that cancelling ctx also cancels every reconcile in flight.
 func While(ctx context.Context, fn reconcile.Func) reconcile.Func {
-	return func(one context.Context, key types.NamespacedName) (reconcile.Result, error) {
-		one, cancel := context.WithCancelCause(one)
+	return func(reconcileCtx context.Context, key types.NamespacedName) (reconcile.Result, error) {
+		reconcileCtx, cancel := context.WithCancelCause(reconcileCtx)
 		defer cancel(nil)
 		defer context.AfterFunc(ctx, func() { cancel(context.Cause(ctx)) })()
-		return fn(one, key)
+		return fn(reconcileCtx, key)
 	}
 }
 
-// watchLoss calls stop when the election ends by itself or the Lease has lapsed.
-// What it returns ends the watching, and waits for it.
-func watchLoss(ended, lapsed <-chan struct{}, stop func(error)) func() {
+// watchLoss calls stop if the elector exits or the Lease expires. It returns a func that ends the
+// watch.
+func watchLoss(electorDone, expired <-chan struct{}, stop func(error)) func() {
 	quit, done := make(chan struct{}), make(chan struct{})
 	go func() {
 		defer close(done)
 		select {
-		case <-ended:
+		case <-electorDone:
 			stop(errLeaseLost)
-		case <-lapsed:
+		case <-expired:
 			stop(errLeaseLost)
 		case <-quit:
 		}
@@ -114,7 +110,7 @@ func watchLoss(ended, lapsed <-chan struct{}, stop func(error)) func() {
 	return func() { close(quit); <-done }
 }
 
-// NewLock is the Lease as this replica sees it.
+// NewLock returns this replica's lock on the leader Lease.
 func NewLock(cfg config.Config, leases coordination.LeasesGetter) (resourcelock.Interface, error) {
 	name, err := identity(cfg.PodName)
 	if err != nil {
@@ -127,11 +123,8 @@ func NewLock(cfg config.Config, leases coordination.LeasesGetter) (resourcelock.
 	}, nil
 }
 
-// identity names this replica in the Lease. In a pod it is the pod's name: a
-// container that is started again after a crash takes its own Lease up at once,
-// since kubelet starts it only when its predecessor is dead. Elsewhere nobody
-// vouches for that, so each process is somebody else and waits for the Lease of
-// the last one to run out.
+// identity returns the holder identity. The pod name lets a restarted container reuse its Lease at
+// once, which is safe because the kubelet never overlaps containers. Outside a pod it is unique.
 func identity(podName string) (string, error) {
 	if podName != "" {
 		return podName, nil
@@ -143,8 +136,7 @@ func identity(podName string) (string, error) {
 	return host + "_" + string(uuid.NewUUID()), nil
 }
 
-// AfterShards is work on everything, by who leads: it begins when nobody works on a share of
-// it any more, as when an install that had shards has one leader again.
+// AfterShards delays work until no sharded replica claims a range.
 func AfterShards(leader *shard.Leader, work func(context.Context) error) func(context.Context) error {
 	return func(ctx context.Context) error {
 		if err := leader.AwaitUnclaimed(ctx); err != nil {
@@ -154,12 +146,11 @@ func AfterShards(leader *shard.Leader, work func(context.Context) error) func(co
 	}
 }
 
-// UnlessStopped is work, but to be told to stop while still waiting for the
-// first lists is no failure.
-func UnlessStopped(told context.Context, work func(context.Context) error) func(context.Context) error {
+// UnlessStopped wraps work to ignore its cancellation error once shutdown is cancelled.
+func UnlessStopped(shutdown context.Context, work func(context.Context) error) func(context.Context) error {
 	return func(ctx context.Context) error {
 		err := work(ctx)
-		if told.Err() != nil && errors.Is(err, context.Canceled) {
+		if shutdown.Err() != nil && errors.Is(err, context.Canceled) {
 			return nil
 		}
 		return err

@@ -101,7 +101,7 @@ func electing(t *testing.T) config.Config {
 	return cfg
 }
 
-func TestTheLeaseIsGivenBackAfterTheLastWorkerHasReturned(t *testing.T) {
+func TestLeaseIsReleasedAfterWorkReturns(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := &lease{}
 		ctx, stop := context.WithCancel(t.Context())
@@ -126,7 +126,7 @@ func TestTheLeaseIsGivenBackAfterTheLastWorkerHasReturned(t *testing.T) {
 // A server that does not answer is worse than one that refuses: client-go's
 // elector then tries to give the Lease back, as long as it tried to renew it,
 // before it says that it is lost. Two leaders were at work for five seconds.
-func TestAReplicaThatCannotRenewStopsAtTheDeadline(t *testing.T) {
+func TestWorkStopsAtRenewDeadline(t *testing.T) {
 	for name, cut := range map[string]func(*lease){
 		"refused": func(l *lease) { l.down = true },
 		"mute":    func(l *lease) { l.mute = true },
@@ -162,7 +162,7 @@ func TestAReplicaThatCannotRenewStopsAtTheDeadline(t *testing.T) {
 
 // client-go's elector gives the Lease back by itself when it could not renew it, and
 // would do so while the last worker still writes.
-func TestALeaseThatCouldNotBeRenewedIsNotGivenBackWhileThereIsWork(t *testing.T) {
+func TestUnrenewedLeaseIsNotReleasedDuringWork(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := &lease{}
 		work := func(ctx context.Context) error {
@@ -189,7 +189,7 @@ func TestALeaseThatCouldNotBeRenewedIsNotGivenBackWhileThereIsWork(t *testing.T)
 // The elector asks one thing at a time, and would wait for the whole deadline.
 // A leader that stood still for longer than the Lease lasts is told to stop, or finds that
 // its time is over, before it has looked whose the Lease is now.
-func TestALeaseThatAnotherHasTakenIsNotGivenBack(t *testing.T) {
+func TestLeaseHeldByAnotherReplicaIsNotReleased(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := &lease{}
 		ctx, stop := context.WithCancel(t.Context())
@@ -210,7 +210,7 @@ func TestALeaseThatAnotherHasTakenIsNotGivenBack(t *testing.T) {
 	})
 }
 
-func TestOneRenewalWithoutAnAnswerDoesNotCostTheLease(t *testing.T) {
+func TestLeaseSurvivesOneLostRenewal(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := &lease{}
 		ctx, stop := context.WithCancel(t.Context())
@@ -229,7 +229,7 @@ func TestOneRenewalWithoutAnAnswerDoesNotCostTheLease(t *testing.T) {
 	})
 }
 
-func TestAServerThatDoesNotAnswerDoesNotHoldUpAStop(t *testing.T) {
+func TestUnresponsiveServerDoesNotBlockShutdown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := &lease{}
 		ctx, stop := context.WithCancel(t.Context())
@@ -246,13 +246,13 @@ func TestAServerThatDoesNotAnswerDoesNotHoldUpAStop(t *testing.T) {
 		if err := Run(ctx, electing(t), holder{l, "a"}, work, func(error) {}); err != nil {
 			t.Fatal(err)
 		}
-		if late := time.Since(ended); late > givingBack {
+		if late := time.Since(ended); late > releaseTimeout {
 			t.Errorf("gone %s after the work had ended", late)
 		}
 	})
 }
 
-func TestASuccessorWorksOnlyAfterTheLeaseHasRunOut(t *testing.T) {
+func TestSuccessorWaitsForLeaseExpiry(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := &lease{}
 		cfg := electing(t)
@@ -291,7 +291,7 @@ func (h holder) crashAfter(ctx context.Context, cfg config.Config) {
 	}
 }
 
-func TestWhoNeverLedLeavesQuietly(t *testing.T) {
+func TestStandbyStopsWithoutError(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := &lease{}
 		other, leave := context.WithCancel(t.Context())
@@ -307,7 +307,7 @@ func TestWhoNeverLedLeavesQuietly(t *testing.T) {
 	})
 }
 
-func TestReconcilesEndWithTheLease(t *testing.T) {
+func TestLeaseLossCancelsReconciles(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		mayWork, lose := context.WithCancelCause(t.Context())
 		fn := While(mayWork, func(ctx context.Context, _ types.NamespacedName) (reconcile.Result, error) {
@@ -321,7 +321,7 @@ func TestReconcilesEndWithTheLease(t *testing.T) {
 	})
 }
 
-func TestToBeToldToStopBeforeTheFirstListIsNoFailure(t *testing.T) {
+func TestShutdownBeforeCacheSyncIsNotAnError(t *testing.T) {
 	told, stop := context.WithCancel(t.Context())
 	inVain := func(ctx context.Context) error { <-ctx.Done(); return context.Cause(ctx) }
 	stop()

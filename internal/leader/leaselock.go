@@ -9,148 +9,135 @@ import (
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 )
 
-// heldLock knows when the Lease that it holds was last renewed, and says so when
-// that is longer ago than the deadline. The elector says it too, but late: in a
-// partition it first tries to give the Lease back, for as long as it tried to
-// renew it, and two leaders were at work in the meantime.
+// guardedLock corrects three behaviours of client-go's elector that let two leaders overlap:
 //
-// And it gives the Lease back only after giveBack: the elector would do so as soon as it
-// could not renew, while the last workers still write. Such a Lease runs out by itself.
-// Nor does it give back another's: the elector would, of what it held when it last looked,
-// though it has just read that somebody else has it. A leader that was stopped for a minute
-// (SIGSTOP) so took the Lease from its successor, and both were at work for 7 seconds.
-//
-// The time counts from the moment before the renewal was sent, so it runs out
-// before that of any replica that has seen the renewal.
-type heldLock struct {
+//   - The elector reports a missed renew deadline late, after it has tried to release the Lease.
+//     guardedLock closes expired on time, counting from before the last renewal was sent.
+//   - The elector releases a Lease that it cannot renew, even if workers are still writing.
+//   - After a long pause, the elector releases a Lease that another replica now holds.
+type guardedLock struct {
 	resourcelock.Interface
 
-	deadline time.Duration
-	lapsed   chan struct{} // closed when the Lease must not be trusted any more
+	renewDeadline time.Duration
+	expired       chan struct{} // closed when the renew deadline passes
 
-	mu    sync.Mutex
-	timer *time.Timer
-	owner string    // whose it was when it was last read, or written
-	over  bool      // lapsed is closed
-	until time.Time // of giving it back; zero before
+	mu              sync.Mutex
+	timer           *time.Timer
+	holder          string // as of the last read or write
+	isExpired       bool
+	releaseDeadline time.Time // zero until allowRelease is called
 }
 
-// givingBack is how long the server may take to take the Lease back. Whoever is
-// told to stop has a grace, of 40 s by the Deployment, and may have used 25 of them for the
-// work in hand (--drain-timeout); a Lease that is not given back runs out by itself.
-const givingBack = 3 * time.Second
+// releaseTimeout fits in the 40 s termination grace period, after the 25 s drain timeout.
+const releaseTimeout = 3 * time.Second
 
-// giveBack begins the time in which the Lease has to be given back.
-func (h *heldLock) giveBack() {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	h.until = time.Now().Add(givingBack)
+func (l *guardedLock) allowRelease() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.releaseDeadline = time.Now().Add(releaseTimeout)
 }
 
 var (
-	errStillAtWork = errors.New("cannot release the Lease while reconciles are in flight")
-	errNotOurs     = errors.New("cannot release the Lease: another replica holds it")
+	errWorkInFlight = errors.New("cannot release the Lease while reconciles are in flight")
+	errNotHolder    = errors.New("cannot release the Lease: another replica holds it")
 )
 
-// mayGiveBack returns why the Lease may not be given back, if that is so.
-func (h *heldLock) mayGiveBack() error {
-	h.mu.Lock()
-	defer h.mu.Unlock()
+func (l *guardedLock) checkRelease() error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
 	switch {
-	case h.until.IsZero():
-		return errStillAtWork
-	case h.owner != h.Identity():
-		return errNotOurs
+	case l.releaseDeadline.IsZero():
+		return errWorkInFlight
+	case l.holder != l.Identity():
+		return errNotHolder
 	default:
 		return nil
 	}
 }
 
-func (h *heldLock) owned(by string) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	h.owner = by
+func (l *guardedLock) setHolder(holder string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.holder = holder
 }
 
-// within bounds one request. While the Lease is held it may take half of the
-// deadline: the elector asks one thing at a time, so an answer that never comes
-// would else use up all of it, and the Lease would be lost over one lost packet.
-func (h *heldLock) within(ctx context.Context) (context.Context, context.CancelFunc) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if h.until.IsZero() {
-		return context.WithTimeout(ctx, h.deadline/2)
+// requestContext limits a request to half the renew deadline. The elector sends one request at a
+// time, so a single lost response would otherwise cost the Lease.
+func (l *guardedLock) requestContext(ctx context.Context) (context.Context, context.CancelFunc) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.releaseDeadline.IsZero() {
+		return context.WithTimeout(ctx, l.renewDeadline/2)
 	}
-	return context.WithDeadline(ctx, h.until)
+	return context.WithDeadline(ctx, l.releaseDeadline)
 }
 
 // Get implements resourcelock.Interface.
-func (h *heldLock) Get(ctx context.Context) (*resourcelock.LeaderElectionRecord, []byte, error) {
-	ctx, cancel := h.within(ctx)
+func (l *guardedLock) Get(ctx context.Context) (*resourcelock.LeaderElectionRecord, []byte, error) {
+	ctx, cancel := l.requestContext(ctx)
 	defer cancel()
-	record, raw, err := h.Interface.Get(ctx)
+	record, raw, err := l.Interface.Get(ctx)
 	if err == nil {
-		h.owned(record.HolderIdentity)
+		l.setHolder(record.HolderIdentity)
 	}
-	return record, raw, err //nolint:wrapcheck // as in write
+	return record, raw, err //nolint:wrapcheck // The elector inspects the unwrapped error.
 }
 
 // Create implements resourcelock.Interface.
-func (h *heldLock) Create(ctx context.Context, record resourcelock.LeaderElectionRecord) error {
-	return h.write(ctx, record, h.Interface.Create)
+func (l *guardedLock) Create(ctx context.Context, record resourcelock.LeaderElectionRecord) error {
+	return l.write(ctx, record, l.Interface.Create)
 }
 
 // Update implements resourcelock.Interface.
-func (h *heldLock) Update(ctx context.Context, record resourcelock.LeaderElectionRecord) error {
-	return h.write(ctx, record, h.Interface.Update)
+func (l *guardedLock) Update(ctx context.Context, record resourcelock.LeaderElectionRecord) error {
+	return l.write(ctx, record, l.Interface.Update)
 }
 
-func (h *heldLock) write(ctx context.Context, record resourcelock.LeaderElectionRecord, write func(context.Context, resourcelock.LeaderElectionRecord) error) error {
-	if record.HolderIdentity != h.Identity() {
-		if err := h.mayGiveBack(); err != nil {
+func (l *guardedLock) write(ctx context.Context, record resourcelock.LeaderElectionRecord, write func(context.Context, resourcelock.LeaderElectionRecord) error) error {
+	if record.HolderIdentity != l.Identity() {
+		if err := l.checkRelease(); err != nil {
 			return err
 		}
 	}
-	ctx, cancel := h.within(ctx)
+	ctx, cancel := l.requestContext(ctx)
 	defer cancel()
-	begun := time.Now()
+	sentAt := time.Now()
 	if err := write(ctx, record); err != nil {
-		return err //nolint:wrapcheck // The elector looks for what the API server said.
+		return err //nolint:wrapcheck // The elector inspects the unwrapped error.
 	}
-	h.owned(record.HolderIdentity)
-	if record.HolderIdentity == h.Identity() {
-		h.renewed(begun)
+	l.setHolder(record.HolderIdentity)
+	if record.HolderIdentity == l.Identity() {
+		l.resetTimer(sentAt)
 	} else {
-		h.stop()
+		l.stopTimer()
 	}
 	return nil
 }
 
-func (h *heldLock) renewed(at time.Time) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	left := h.deadline - time.Since(at)
-	if h.timer == nil {
-		h.timer = time.AfterFunc(left, h.lapse)
+func (l *guardedLock) resetTimer(renewedAt time.Time) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	remaining := l.renewDeadline - time.Since(renewedAt)
+	if l.timer == nil {
+		l.timer = time.AfterFunc(remaining, l.expire)
 		return
 	}
-	h.timer.Reset(left)
+	l.timer.Reset(remaining)
 }
 
-func (h *heldLock) lapse() {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if !h.over {
-		h.over = true
-		close(h.lapsed)
+func (l *guardedLock) expire() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if !l.isExpired {
+		l.isExpired = true
+		close(l.expired)
 	}
 }
 
-// stop is for a Lease that is not held any more.
-func (h *heldLock) stop() {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if h.timer != nil {
-		h.timer.Stop()
+func (l *guardedLock) stopTimer() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.timer != nil {
+		l.timer.Stop()
 	}
 }

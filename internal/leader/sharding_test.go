@@ -285,7 +285,7 @@ func (l *townLeases) List(_ context.Context, o metav1.ListOptions) (list *coordi
 	})
 }
 
-func TestReplicasShareTheNamespacesAndWhoComesGetsItsPart(t *testing.T) {
+func TestJoiningReplicaGetsARange(t *testing.T) {
 	inTown(t, 4, func(w *town) {
 		a := w.join("a")
 		time.Sleep(10 * time.Second)
@@ -327,9 +327,11 @@ func (w *town) nobody() {
 	}
 }
 
+// Guarantee 5: a replacement inherits the shard's range.
+//
 // More replicas than shards stand by, and one that leaves is replaced at once: the
 // others do not notice, as in a rolling update.
-func TestWhoStandsByTakesTheShareOfOneThatLeaves(t *testing.T) {
+func TestStandbyInheritsRangeOfStoppedReplica(t *testing.T) {
 	inTown(t, 2, func(w *town) {
 		a, b := w.join("a"), w.join("b")
 		time.Sleep(time.Minute)
@@ -348,7 +350,7 @@ func TestWhoStandsByTakesTheShareOfOneThatLeaves(t *testing.T) {
 	})
 }
 
-func TestTheShareOfOneThatLeavesIsDividedWhenNobodyTakesItsPlace(t *testing.T) {
+func TestRangeOfUnreplacedReplicaIsRedistributed(t *testing.T) {
 	inTown(t, 4, func(w *town) {
 		a, b, c := w.join("a"), w.join("b"), w.join("c")
 		time.Sleep(time.Minute)
@@ -361,7 +363,7 @@ func TestTheShareOfOneThatLeavesIsDividedWhenNobodyTakesItsPlace(t *testing.T) {
 	})
 }
 
-func TestTheShareOfOneThatHasCrashedIsTakenWhenItsLeaseHasRunOut(t *testing.T) {
+func TestRangeOfCrashedReplicaMovesAfterLeaseExpiry(t *testing.T) {
 	inTown(t, 4, func(w *town) {
 		a, b := w.join("a"), w.join("b")
 		time.Sleep(time.Minute)
@@ -386,7 +388,7 @@ func TestTheShareOfOneThatHasCrashedIsTakenWhenItsLeaseHasRunOut(t *testing.T) {
 }
 
 // A container that kubelet starts again has its pod's name, and goes on where it was.
-func TestAContainerThatIsStartedAgainTakesItsOwnShare(t *testing.T) {
+func TestRestartedContainerKeepsItsRange(t *testing.T) {
 	inTown(t, 2, func(w *town) {
 		a, b := w.join("a"), w.join("b")
 		time.Sleep(time.Minute)
@@ -404,16 +406,18 @@ func TestAContainerThatIsStartedAgainTakesItsOwnShare(t *testing.T) {
 	})
 }
 
+// Guarantee 2: a shard that cannot renew stops first.
+//
 // A replica that cannot reach the server goes on until its deadline, and not a moment
 // longer: begins fails the test if another one is at work by then.
-func TestAReplicaThatIsCutOffStopsBeforeAnotherTakesItsShare(t *testing.T) {
+func TestPartitionedReplicaStopsBeforeItsRangeMoves(t *testing.T) {
 	inTown(t, 4, func(w *town) {
 		a, b := w.join("a"), w.join("b")
 		time.Sleep(time.Minute)
 		a.reachable(false)
 		cut := time.Now()
 		<-a.gone
-		if took := time.Since(cut); !errors.Is(a.err, errLeaseLost) || took > w.cfg.RenewDeadline+w.cfg.RenewDeadline/2+givingBack {
+		if took := time.Since(cut); !errors.Is(a.err, errLeaseLost) || took > w.cfg.RenewDeadline+w.cfg.RenewDeadline/2+releaseTimeout {
 			t.Errorf("it ended after %v: %v", took, a.err)
 		}
 		time.Sleep(w.cfg.LeaseDuration)
@@ -423,7 +427,7 @@ func TestAReplicaThatIsCutOffStopsBeforeAnotherTakesItsShare(t *testing.T) {
 }
 
 // A replica that takes its time to end makes the others wait, and nothing worse.
-func TestASlowWorkerIsWaitedFor(t *testing.T) {
+func TestHandoverWaitsForSlowWorker(t *testing.T) {
 	inTown(t, 4, func(w *town) {
 		a := w.joinSlow("a", 25*time.Second)
 		time.Sleep(10 * time.Second)
@@ -450,7 +454,7 @@ func TestASlowWorkerIsWaitedFor(t *testing.T) {
 
 // While the number of shards is changed, those who have the old one see those who have
 // the new one.
-func TestMoreShardsDoNotHideFromThoseWhoKnowOfLess(t *testing.T) {
+func TestReplicasSeeShardsBeyondTheirConfiguredCount(t *testing.T) {
 	inTown(t, 1, func(w *town) {
 		a := w.join("a")
 		time.Sleep(10 * time.Second)
@@ -465,7 +469,7 @@ func TestMoreShardsDoNotHideFromThoseWhoKnowOfLess(t *testing.T) {
 }
 
 // What grows is noticed: the boundary moves to where the halves weigh the same.
-func TestBoundariesFollowTheWeight(t *testing.T) {
+func TestRangeBoundariesFollowWeights(t *testing.T) {
 	inTown(t, 2, func(w *town) {
 		heavy := shard.Weights{}
 		for i := range 200 {
@@ -486,7 +490,7 @@ func TestBoundariesFollowTheWeight(t *testing.T) {
 
 // An install that gets shards: until the last one that could lead has gone, the others
 // stand by, and are ready, as the update else would not go on.
-func TestSharesBeginWhenNobodyLeadsAnyMore(t *testing.T) {
+func TestMembersStartAfterLastLeaderStops(t *testing.T) {
 	inTown(t, 4, func(w *town) {
 		leads := w.joinToLead("old-1", 5*time.Second)
 		time.Sleep(10 * time.Second)
@@ -522,7 +526,7 @@ func TestSharesBeginWhenNobodyLeadsAnyMore(t *testing.T) {
 	})
 }
 
-func TestSharesBeginWhenTheLeaseOfALeaderThatHasCrashedHasRunOut(t *testing.T) {
+func TestMembersStartAfterCrashedLeaderExpires(t *testing.T) {
 	inTown(t, 2, func(w *town) {
 		leads := w.joinToLead("old", 0)
 		time.Sleep(10 * time.Second)
@@ -541,7 +545,7 @@ func TestSharesBeginWhenTheLeaseOfALeaderThatHasCrashedHasRunOut(t *testing.T) {
 
 // And back: who is to lead has the Lease, and waits. Those who share go on until a part
 // of everything is nobody's, which none of them may begin on then.
-func TestALeaderBeginsWhenNobodyClaimsAShareAnyMore(t *testing.T) {
+func TestLeaderStartsAfterAllClaimsAreReleased(t *testing.T) {
 	inTown(t, 2, func(w *town) {
 		a, b := w.join("a"), w.joinSlow("b", 20*time.Second)
 		time.Sleep(time.Minute)
@@ -563,7 +567,7 @@ func TestALeaderBeginsWhenNobodyClaimsAShareAnyMore(t *testing.T) {
 }
 
 // What a replica that has crashed claimed is waited for until its Lease has run out.
-func TestALeaderBeginsWhenTheLeaseOfAShardHasRunOut(t *testing.T) {
+func TestLeaderStartsAfterCrashedMemberExpires(t *testing.T) {
 	inTown(t, 2, func(w *town) {
 		a := w.join("a")
 		time.Sleep(10 * time.Second)
@@ -578,9 +582,11 @@ func TestALeaderBeginsWhenTheLeaseOfAShardHasRunOut(t *testing.T) {
 	})
 }
 
+// Guarantee 1: sharded replicas never work on the same namespace.
+//
 // Replicas come, go, crash and are cut off at any time; begins looks that no two of
 // them ever work on the same, and in the end all is shared.
-func TestNoTwoReplicasAreEverInsideOneShare(t *testing.T) {
+func TestActiveRangesNeverOverlap(t *testing.T) {
 	for _, seed := range turmoils(25) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
@@ -589,8 +595,10 @@ func TestNoTwoReplicasAreEverInsideOneShare(t *testing.T) {
 	}
 }
 
+// Guarantee 1: no shard works at the same time as a leader.
+//
 // And with them those that lead, as when an install is changed to shards and back.
-func TestNobodyIsEverInsideAShareWhileOneLeads(t *testing.T) {
+func TestLeaderAndMembersNeverOverlap(t *testing.T) {
 	for _, seed := range turmoils(8) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()

@@ -11,19 +11,19 @@ import (
 
 // A share with nothing in it has been weighed: it would else never get a part of what
 // the others have.
-func TestAShareWithNothingInItIsWeighed(t *testing.T) {
+func TestEmptyRangeCountsAsWeighed(t *testing.T) {
 	l := NewLeases(nil, Config{Shards: 2, Identity: "a", LeaseDuration: time.Minute})
 	half, holder := Range{To: 1 << 63}, "a"
-	lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: leaseName(0), Annotations: map[string]string{onClaim: half.String()}}}
+	lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: leaseName(0), Annotations: map[string]string{claimAnnotation: half.String()}}}
 	lease.Spec.HolderIdentity = &holder
-	l.sightLocked(lease, time.Now())
-	if s := l.slotLocked(context.Background(), lease, time.Now()); s.knows() {
+	l.observeLocked(lease, time.Now())
+	if s := l.parseSlotLocked(context.Background(), lease, time.Now()); s.hasCurrentWeights() {
 		t.Error("nobody has weighed it yet")
 	}
 	l.claim = &half
-	l.weigh(half, Weights{})
-	l.inscribe(lease)
-	if s := l.slotLocked(context.Background(), lease, time.Now()); !s.knows() || len(s.cells) > 0 {
+	l.setWeights(half, Weights{})
+	l.annotate(lease)
+	if s := l.parseSlotLocked(context.Background(), lease, time.Now()); !s.hasCurrentWeights() || len(s.cells) > 0 {
 		t.Errorf("it was weighed: %+v", s)
 	}
 }

@@ -13,8 +13,8 @@ func pair(t *testing.T) (*shelf, *Leases, *Member) {
 	t.Helper()
 	s := newShelf()
 	even := Division{Version: 1, Shares: []Share{{Shard: 0}, {Shard: 1, From: 1 << 63}}}
-	s.stands(t, DivisionLease, "b", map[string]string{onDivision: even.String()})
-	s.stands(t, leaseName(1), "b", map[string]string{onClaim: Range{From: 1 << 63}.String()})
+	s.stands(t, DivisionLease, "b", map[string]string{divisionAnnotation: even.String()})
+	s.stands(t, leaseName(1), "b", map[string]string{claimAnnotation: Range{From: 1 << 63}.String()})
 	l := NewLeases(s, Config{Shards: 1, Identity: "a", LeaseDuration: 15 * time.Second})
 	hold(t, l)
 	return s, l, NewMember(l, MemberConfig{Poll: time.Second, Settle: 15 * time.Second})
@@ -25,7 +25,7 @@ func (m *Member) begins(t *testing.T, steps int) (r Range, ok bool) {
 	t.Helper()
 	for range steps {
 		var err error
-		if r, ok, _, err = m.claim(t.Context()); err != nil {
+		if r, ok, _, err = m.tryClaim(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		if ok {
@@ -35,16 +35,18 @@ func (m *Member) begins(t *testing.T, steps int) (r Range, ok bool) {
 	return r, ok
 }
 
+// Guarantee 1: the claim stays until work returns.
+//
 // A claim that could not be taken back stands on the server, but the next renewal would
 // erase it: where the same share comes back, it has to be claimed anew.
-func TestWhatWasToBeGivenUpIsClaimedAnew(t *testing.T) {
+func TestClaimIsRewrittenAfterFailedRelease(t *testing.T) {
 	s, l, m := pair(t)
 	half, ok := m.begins(t, 2)
 	if !ok || half != (Range{To: 1 << 63}) {
 		t.Fatalf("begins on %v: %v", half, ok)
 	}
 	s.refuse = true
-	if err := m.drop(t.Context(), &half); err == nil {
+	if err := m.releaseClaim(t.Context(), &half); err == nil {
 		t.Fatal("the claim was taken back")
 	}
 	s.refuse = false
@@ -54,19 +56,21 @@ func TestWhatWasToBeGivenUpIsClaimedAnew(t *testing.T) {
 	if err := l.Update(t.Context(), recordFor(l)); err != nil {
 		t.Fatal(err)
 	}
-	if got := s.leases[leaseName(0)].Annotations[onClaim]; got != half.String() {
+	if got := s.leases[leaseName(0)].Annotations[claimAnnotation]; got != half.String() {
 		t.Errorf("at work on %v, and the claim is %q", half, got)
 	}
 }
 
+// Guarantee 1: work needs this replica's own claim.
+//
 // What somebody else claims, with the Lease that was this replica's, is not its own.
-func TestAClaimIsOursOnlyOnALeaseThatWeHold(t *testing.T) {
+func TestClaimCountsOnlyOnHeldLease(t *testing.T) {
 	s, _, m := pair(t)
 	half, ok := m.begins(t, 2)
 	if !ok {
 		t.Fatal("does not begin")
 	}
-	s.stands(t, leaseName(0), "c", map[string]string{onClaim: half.String()})
+	s.stands(t, leaseName(0), "c", map[string]string{claimAnnotation: half.String()})
 	if _, ok := m.begins(t, 3); ok {
 		t.Error("begins on what c claims")
 	}
@@ -75,8 +79,10 @@ func TestAClaimIsOursOnlyOnALeaseThatWeHold(t *testing.T) {
 	}
 }
 
+// Guarantee 1: work stops without a claim.
+//
 // Work ends when the server does not show its claim any more: nobody else would see it.
-func TestWorkEndsWhenItsClaimIsNotThereAnyMore(t *testing.T) {
+func TestWorkStopsWhenClaimDisappears(t *testing.T) {
 	for what, happens := range map[string]func(s *shelf){
 		"the Lease is deleted":  func(s *shelf) { delete(s.leases, leaseName(0)) },
 		"another has the Lease": func(s *shelf) { s.stands(t, leaseName(0), "c", nil) },
@@ -91,11 +97,11 @@ func TestWorkEndsWhenItsClaimIsNotThereAnyMore(t *testing.T) {
 				t.Fatal("does not begin")
 			}
 			ends := func() bool {
-				v, err := l.look(context.Background())
+				v, err := l.list(context.Background())
 				if err != nil {
 					t.Fatal(err)
 				}
-				return m.ends(v, half)
+				return m.mustStop(v, half)
 			}
 			if ends() {
 				t.Error("ends, and nothing has happened")
@@ -109,7 +115,7 @@ func TestWorkEndsWhenItsClaimIsNotThereAnyMore(t *testing.T) {
 }
 
 // A leader may lead for days, and each replica that stands by is asked to be patient.
-func TestWhoWaitsForALeaderOrForTheServerLooksOnceInAPoll(t *testing.T) {
+func TestMemberPollsSlowlyAfterErrorOrWhileLeaderIsActive(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, l, m := beside(t)
 		server := &keepsOut{shelf: s}

@@ -20,13 +20,13 @@ func (l *logged) in(t *testing.T) context.Context {
 
 func (l *logged) count(text string) int { return strings.Count(l.String(), text) }
 
-func TestWhatWasSaidLastIsNoNews(t *testing.T) {
-	var n news
+func TestLogDedupSuppressesRepeats(t *testing.T) {
+	var n logDedup
 	for i, step := range []struct {
 		text string
 		want bool
 	}{{"", false}, {"a", true}, {"a", false}, {"b", true}, {"a", true}, {"", false}, {"a", true}} {
-		if got := n.is(step.text); got != step.want {
+		if got := n.shouldLog(step.text); got != step.want {
 			t.Errorf("step %d, %q: %v", i, step.text, got)
 		}
 	}

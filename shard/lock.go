@@ -1,0 +1,116 @@
+package shard
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"hash/fnv"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/tools/leaderelection/resourcelock"
+)
+
+// Get implements resourcelock.Interface. It returns the Lease that this replica holds or could
+// acquire. An expired Lease is returned without a holder.
+func (l *Leases) Get(ctx context.Context) (*resourcelock.LeaderElectionRecord, []byte, error) {
+	l.mu.Lock()
+	held, shard := l.held, l.shard
+	l.mu.Unlock()
+	if held {
+		lease, err := l.client.Get(ctx, leaseName(shard), metav1.GetOptions{})
+		if err != nil {
+			return nil, nil, err
+		}
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.ownLease = lease
+		return electionRecord(lease, holderOf(lease))
+	}
+	v, err := l.list(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.shard, l.ownLease = l.chooseShardLocked(v), nil
+	switch {
+	case l.shard < 0:
+		// All shards are taken. Vary the raw record, or the elector would consider it expired.
+		others := &resourcelock.LeaderElectionRecord{HolderIdentity: "others", LeaseDurationSeconds: int(l.cfg.LeaseDuration / time.Second)}
+		return others, fmt.Append(nil, time.Now()), nil
+	case v.slots[l.shard].lease == nil:
+		return nil, nil, apierrors.NewNotFound(schema.GroupResource{Group: coordinationv1.GroupName, Resource: "leases"}, leaseName(l.shard))
+	}
+	l.ownLease = v.slots[l.shard].lease
+	return electionRecord(l.ownLease, v.slots[l.shard].holder)
+}
+
+func electionRecord(lease *coordinationv1.Lease, holder string) (*resourcelock.LeaderElectionRecord, []byte, error) {
+	record := resourcelock.LeaseSpecToLeaderElectionRecord(&lease.Spec)
+	record.HolderIdentity = holder
+	raw, err := json.Marshal(record)
+	return record, raw, err
+}
+
+// chooseShardLocked prefers the shard that this replica held before a restart, then an unheld shard
+// with a range, then any free shard. Replicas start at different offsets to avoid contention.
+func (l *Leases) chooseShardLocked(v snapshot) int {
+	heldBySelf := func(i int) bool { return v.slots[i].holder == l.cfg.Identity }
+	orphaned := func(i int) bool { _, has := v.division.Of(i); return has && v.slots[i].holder == "" }
+	free := func(i int) bool { return v.slots[i].holder == "" }
+	identityHash := fnv.New32a()
+	_, _ = identityHash.Write([]byte(l.cfg.Identity)) // a hash takes everything
+	for _, eligible := range []func(int) bool{heldBySelf, orphaned, free} {
+		for i := range l.cfg.Shards {
+			if i = (i + int(identityHash.Sum32()%uint32(l.cfg.Shards))) % l.cfg.Shards; eligible(i) {
+				return i
+			}
+		}
+	}
+	return -1
+}
+
+// Create implements resourcelock.Interface.
+func (l *Leases) Create(ctx context.Context, record resourcelock.LeaderElectionRecord) error {
+	return l.writeSerially(ctx, func() (*coordinationv1.Lease, error) {
+		lease := &coordinationv1.Lease{Spec: resourcelock.LeaderElectionRecordToLeaseSpec(&record)}
+		if lease.Name = l.annotate(lease); lease.Name == "" {
+			return nil, errors.New("create a Lease: no shard is free")
+		}
+		lease.Labels = leaseLabels()
+		return l.client.Create(ctx, lease, metav1.CreateOptions{})
+	})
+}
+
+// Update implements resourcelock.Interface.
+func (l *Leases) Update(ctx context.Context, record resourcelock.LeaderElectionRecord) error {
+	return l.writeSerially(ctx, func() (*coordinationv1.Lease, error) {
+		lease, held := l.cachedLease()
+		if lease == nil {
+			return nil, errors.New("update a Lease: none was read")
+		}
+		if record.HolderIdentity == "" { // a release, after all work has stopped
+			if !held {
+				return nil, errors.New("release a Lease: another replica holds it")
+			}
+			l.setClaim(nil)
+		}
+		lease.Spec = resourcelock.LeaderElectionRecordToLeaseSpec(&record)
+		l.annotate(lease)
+		return l.client.Update(ctx, lease, metav1.UpdateOptions{})
+	})
+}
+
+// RecordEvent implements resourcelock.Interface. It does nothing.
+func (l *Leases) RecordEvent(string) {}
+
+// Identity implements resourcelock.Interface.
+func (l *Leases) Identity() string { return l.cfg.Identity }
+
+// Describe implements resourcelock.Interface.
+func (l *Leases) Describe() string { return leasePrefix + "*" }
