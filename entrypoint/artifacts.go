@@ -8,8 +8,7 @@ import (
 	"strings"
 )
 
-// artifactsFile describes artifacts. A step's is in its status directory, and the
-// task's is next to the results directory.
+// artifactsFile is relative to a step's status directory, or to the parent of the task's results.
 const artifactsFile = "artifacts/provenance.json"
 
 type artifact struct {
@@ -20,13 +19,13 @@ type artifact struct {
 	} `json:"values"`
 }
 
-// artifactFiles returns the descriptions that the step reports like results.
+// artifactFiles returns the step's and the task's artifact files, which are reported like results.
 func (s step) artifactFiles() []resultFile {
 	if !s.artifacts {
 		return nil
 	}
-	own, shared := filepath.Join(s.metadataDir, artifactsFile), filepath.Join(filepath.Dir(s.resultsDir), artifactsFile)
-	return []resultFile{{own, own, 2, stepArtifacts}, {shared, shared, 1, taskArtifacts}}
+	stepFile, taskFile := filepath.Join(s.metadataDir, artifactsFile), filepath.Join(filepath.Dir(s.resultsDir), artifactsFile)
+	return []resultFile{{stepFile, stepFile, 2, stepArtifacts}, {taskFile, taskFile, 1, taskArtifacts}}
 }
 
 // scriptText returns the script with the artifacts of earlier steps filled in.
@@ -46,7 +45,7 @@ func (s step) artifactText(ref string) string {
 	}
 	values, err := s.artifactValues(ref)
 	if err != nil {
-		complainf("$(%s) is not replaced: %v", ref, err)
+		logf("$(%s) is not replaced: %v", ref, err)
 		return "$(" + ref + ")"
 	}
 	return string(values)
@@ -82,12 +81,12 @@ func (s step) artifactValues(ref string) ([]byte, error) {
 	return nil, errors.New("the step wrote no artifact with this name")
 }
 
-// printArtifacts prints the descriptions as results named artifactsFile.
+// printArtifacts prints each artifact file as a result named artifactsFile.
 func (c collector) printArtifacts(out *json.Encoder) error {
 	for i, container := range c.steps {
-		if err := c.tell(out, c.path(i, statusDir), container, artifactsFile); err != nil {
+		if err := c.printResult(out, c.path(i, statusDir), container, artifactsFile); err != nil {
 			return err
 		}
 	}
-	return c.tell(out, filepath.Dir(c.resultsDir), "", artifactsFile)
+	return c.printResult(out, filepath.Dir(c.resultsDir), "", artifactsFile)
 }

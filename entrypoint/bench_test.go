@@ -36,7 +36,7 @@ func BenchmarkStartUp(b *testing.B) {
 
 // From the end of one step to the start of the next, which waits already:
 // seconds with a program that polls each second.
-func BenchmarkHandOver(b *testing.B) {
+func BenchmarkStepTransition(b *testing.B) {
 	var gaps []time.Duration
 	for b.Loop() {
 		p := newPod(b)

@@ -10,7 +10,7 @@ import (
 )
 
 // A copy of the program is in every pod: it is small, static and ours alone.
-func TestTheProgramIsSmallAndStatic(t *testing.T) {
+func TestBinaryIsSmallAndStatic(t *testing.T) {
 	for _, arch := range []string{"amd64", "arm64"} {
 		t.Run(arch, func(t *testing.T) {
 			file := filepath.Join(t.TempDir(), "entrypoint")
@@ -41,7 +41,7 @@ func TestTheProgramIsSmallAndStatic(t *testing.T) {
 }
 
 // Nothing but the standard library, and of that no network.
-func TestImports(t *testing.T) {
+func TestImportsOnlyStandardLibraryWithoutNet(t *testing.T) {
 	list := exec.Command("go", "list", "-deps", "-f", "{{if not .Standard}}foreign {{end}}{{.ImportPath}}", ".")
 	out, err := list.Output()
 	if err != nil {

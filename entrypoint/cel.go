@@ -11,8 +11,7 @@ import (
 // exitFalse is the exit status of the CEL evaluator for a false expression.
 const exitFalse = 3
 
-// evaluateCEL runs the evaluator that is installed next to this program. See
-// the cel subdirectory for the meaning of parts.
+// evaluateCEL runs the cel binary next to this program. Its package documentation describes parts.
 func evaluateCEL(parts []string) (bool, error) {
 	program := filepath.Join(filepath.Dir(os.Args[0]), "cel")
 	pid, err := syscall.ForkExec(program, append([]string{program}, parts...), &syscall.ProcAttr{Files: []uintptr{0, 1, 2}}) //nolint:gosec // our own program, started without a shell

@@ -13,27 +13,26 @@ import (
 	"unicode/utf8"
 )
 
-// A collector stands beside the steps where results do not go into termination
-// messages: when the steps have ended it prints their results, a line of JSON each,
-// for the controller to read from the log.
+// A collector runs in a sidecar when results bypass the termination message. After the last step,
+// it prints the results as JSON lines, which the controller reads from the log.
 type collector struct {
-	layout
-	waitFiles  []string // of each step; each comes as it is or with .err
-	resultsDir string
-	stepsDir   string
-	results    []string    // of the task
-	ofSteps    []forResult // of steps
-	maxSize    int64       // bytes of one result
-	artifacts  bool
+	podLayout
+	waitFiles   []string // the post file of each step
+	resultsDir  string
+	stepsDir    string
+	results     []string // task result names
+	stepResults []stepResultRef
+	maxSize     int64 // bytes per result
+	artifacts   bool
 }
 
-type forResult struct{ container, name string }
+type stepResultRef struct{ container, name string }
 
-// collected is one line. Several lines in a row with one name make up one value:
-// container runtimes cut lines of 16 KiB in two. Size is set for a result that is too
-// large to be told.
-type collected struct {
-	Step  string `json:"step,omitempty"` // container of the step whose result it is; none: the task's
+// A resultLine is one line of collector output. Consecutive lines with the same name form one
+// value, because container runtimes split lines at 16 KiB. An oversized result has Size but no
+// Value.
+type resultLine struct {
+	Step  string `json:"step,omitempty"` // container name; empty for a task result
 	Name  string `json:"name"`
 	Value string `json:"value,omitempty"`
 	Size  int64  `json:"size,omitempty"`
@@ -46,13 +45,13 @@ func parseCollector(args []string) (collector, error) {
 	f.SetOutput(io.Discard)
 	c.addFlags(f)
 	f.BoolVar(&c.artifacts, "artifacts", false, "also print artifacts")
-	f.Func("wait_file", "comma-separated `files` to wait for, or for the same with .err", names(&c.waitFiles))
+	f.Func("wait_file", "comma-separated `files` to wait for, or for the same with .err", commaList(&c.waitFiles))
 	f.StringVar(&c.resultsDir, "results_dir", "/tekton/results", "`directory` of the task's results")
 	f.StringVar(&c.stepsDir, "steps_dir", "/tekton/steps", "`directory` of the steps")
-	f.Func("results", "comma-separated `names` of the task's results", names(&c.results))
+	f.Func("results", "comma-separated `names` of the task's results", commaList(&c.results))
 	f.Func("step_result", "the result of a step: `step/result`; may be repeated", func(ref string) error {
 		container, name, _ := strings.Cut(ref, "/")
-		c.ofSteps = append(c.ofSteps, forResult{container, name})
+		c.stepResults = append(c.stepResults, stepResultRef{container, name})
 		return checkRef(ref)
 	})
 	f.Int64Var(&c.maxSize, "max_size", maxMessage, "how many `bytes` one result may have")
@@ -68,25 +67,25 @@ func parseCollector(args []string) (collector, error) {
 }
 
 func runCollector(args []string) int {
-	signals := listen()
+	signals := notifySignals()
 	c, err := parseCollector(args)
 	if err != nil {
-		complainf("%v", err)
+		logf("%v", err)
 		return exitUsage
 	}
-	if err := await(c.waitFiles, c.ended, signals); err != nil {
-		complainf("collecting results: %v", err)
+	if err := await(c.waitFiles, c.stepsFinished, signals); err != nil {
+		logf("collecting results: %v", err)
 		return exitFailed
 	}
 	if err := c.print(os.Stdout); err != nil {
-		complainf("printing results: %v", err)
+		logf("printing results: %v", err)
 		return exitFailed
 	}
 	return 0
 }
 
-// ended says whether all steps have, well or not.
-func (c collector) ended() (bool, error) {
+// stepsFinished reports whether every step has succeeded or failed.
+func (c collector) stepsFinished() (bool, error) {
 	for _, file := range c.waitFiles {
 		_, err := os.Stat(file)
 		if errors.Is(err, fs.ErrNotExist) {
@@ -102,16 +101,16 @@ func (c collector) ended() (bool, error) {
 	return true, nil
 }
 
-func (c collector) print(to io.Writer) error {
-	out := json.NewEncoder(to)
+func (c collector) print(w io.Writer) error {
+	out := json.NewEncoder(w)
 	out.SetEscapeHTML(false)
 	for _, name := range c.results {
-		if err := c.tell(out, c.resultsDir, "", name); err != nil {
+		if err := c.printResult(out, c.resultsDir, "", name); err != nil {
 			return err
 		}
 	}
-	for _, result := range c.ofSteps {
-		if err := c.tell(out, c.resultsOf(result.container, c.stepsDir), result.container, result.name); err != nil {
+	for _, result := range c.stepResults {
+		if err := c.printResult(out, c.stepResultsDir(result.container, c.stepsDir), result.container, result.name); err != nil {
 			return err
 		}
 	}
@@ -121,17 +120,17 @@ func (c collector) print(to io.Writer) error {
 	return nil
 }
 
-// maxPiece is how much of a value goes into a line. JSON may take six bytes for one.
-const maxPiece = 2000
+// maxChunk limits the value bytes per line. JSON escaping can expand each byte to six.
+const maxChunk = 2000
 
-func (c collector) tell(out *json.Encoder, dir, step, name string) error {
-	line, ok := c.read(dir, step, name)
+func (c collector) printResult(out *json.Encoder, dir, step, name string) error {
+	line, ok := c.readResult(dir, step, name)
 	if !ok {
 		return nil
 	}
 	value := line.Value
 	for {
-		line.Value = firstPiece(value)
+		line.Value = firstChunk(value)
 		value = value[len(line.Value):]
 		if err := out.Encode(line); err != nil {
 			return err
@@ -142,26 +141,26 @@ func (c collector) tell(out *json.Encoder, dir, step, name string) error {
 	}
 }
 
-// firstPiece cuts no character in two.
-func firstPiece(text string) string {
-	if len(text) <= maxPiece {
+// firstChunk returns up to maxChunk bytes of text without splitting a character.
+func firstChunk(text string) string {
+	if len(text) <= maxChunk {
 		return text
 	}
-	end := maxPiece
-	for end > maxPiece-utf8.UTFMax && !utf8.RuneStart(text[end]) {
+	end := maxChunk
+	for end > maxChunk-utf8.UTFMax && !utf8.RuneStart(text[end]) {
 		end--
 	}
 	return text[:end]
 }
 
-func (c collector) read(dir, step, name string) (collected, bool) {
-	line := collected{Step: step, Name: name}
+func (c collector) readResult(dir, step, name string) (resultLine, bool) {
+	line := resultLine{Step: step, Name: name}
 	file := filepath.Join(dir, name)
-	elements := 1
+	untrustedDepth := 1
 	if step != "" {
-		elements = 2 // a step's own directory is no mount
+		untrustedDepth = 2 // the step's directory is not a mount point, so it could be a symlink
 	}
-	content, size, err := readBelow(file, elements, c.maxSize)
+	content, size, err := readLimited(file, untrustedDepth, c.maxSize)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return line, false
@@ -173,7 +172,7 @@ func (c collector) read(dir, step, name string) (collected, bool) {
 		return line, true
 	}
 	if !utf8.Valid(content) {
-		complainf("result %s is not UTF-8: invalid bytes are replaced with U+FFFD", name)
+		logf("result %s is not UTF-8: invalid bytes are replaced with U+FFFD", name)
 	}
 	line.Value = string(content)
 	return line, true

@@ -13,7 +13,7 @@ import (
 	"testing"
 )
 
-// Claim 17, the first half.
+// Protocol rule 17: -compress.
 func TestLargeMessagesAreCompressed(t *testing.T) {
 	p := newPod(t)
 	c := p.sh("yes 0123456789 | head -c 20000 > "+p.path("results", "r"), "-results", "r", "-compress").wants(0)
@@ -44,7 +44,7 @@ func (p *pod) collector(flags ...string) *exec.Cmd {
 	return c
 }
 
-// Claim 17, the second half: it waits for all steps, whatever becomes of them.
+// Protocol rule 17: the collector waits for all steps, including failed ones.
 func TestResultsAreCollected(t *testing.T) {
 	p := newPod(t)
 	c := p.collector("-wait_file", p.path("run", "0", "out")+","+p.path("run", "1", "out"),
@@ -55,14 +55,14 @@ func TestResultsAreCollected(t *testing.T) {
 		p.path("steps", "step-0", "results", "own"), "-results", "large", "-step_results", "own", "-results_elsewhere").wants(0).tells()
 	p.sh("exit 1").wants(1)
 	p.must(c.Wait())
-	var got []collected
+	var got []resultLine
 	for line := range bytes.Lines(c.Stdout.(*bytes.Buffer).Bytes()) {
 		if len(line) > 16<<10 {
 			t.Errorf("a line of %d bytes", len(line))
 		}
 	}
 	for d := json.NewDecoder(c.Stdout.(*bytes.Buffer)); ; {
-		var line collected
+		var line resultLine
 		if err := d.Decode(&line); err == io.EOF {
 			break
 		} else if err != nil {
@@ -74,13 +74,13 @@ func TestResultsAreCollected(t *testing.T) {
 		}
 		got = append(got, line)
 	}
-	want := []collected{{Name: "large", Value: strings.Repeat("x€", 10000)}, {Name: "link", Error: "it is a link, not a regular file"}, {Name: "huge", Size: 1 << 30}, {Step: "step-0", Name: "own", Value: "mine"}}
+	want := []resultLine{{Name: "large", Value: strings.Repeat("x€", 10000)}, {Name: "link", Error: "it is a link, not a regular file"}, {Name: "huge", Size: 1 << 30}, {Step: "step-0", Name: "own", Value: "mine"}}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %.200v, want %.200v", got, want)
 	}
 }
 
-func TestNamesOfCollectedResultsStayInside(t *testing.T) {
+func TestCollectorRejectsPathTraversal(t *testing.T) {
 	for _, flags := range [][]string{{"-results", "../x"}, {"-results", ".."}, {"-step_result", "../x"}, {"-step_result", "x"}} {
 		c := newPod(t).collector(flags...)
 		if _ = c.Run(); c.ProcessState.ExitCode() != exitUsage {

@@ -12,58 +12,55 @@ import (
 	"unicode"
 )
 
-// credentials are the secrets of the pod's ServiceAccount that git and container
-// tools are to find. The controller mounts them, and says here which is for what;
-// their contents are on no command line.
+// credentials names the mounted ServiceAccount Secrets. Their contents never appear in flags.
 type credentials struct {
-	dir     string // where they are laid out; HOME gets copies
-	secrets string // where they are mounted, a directory each
+	dir        string // output directory; the files are also copied to HOME
+	secretsDir string // contains one mounted directory per Secret
 
-	basicGit, sshGit, basicDocker []forURL
+	basicGit, sshGit, basicDocker []secretURL
 	dockerConfig, dockerCfg       []string
 }
 
-// forURL is a secret and what it is for.
-type forURL struct{ secret, url string }
+type secretURL struct{ secret, url string }
 
-func secretsForURL(to *[]forURL) func(string) error {
+func secretURLFlag(dst *[]secretURL) func(string) error {
 	return func(text string) error {
 		secret, url, ok := strings.Cut(text, "=")
-		if !ok || url == "" || checkSecret(secret) != nil {
+		if !ok || url == "" || validateSecretName(secret) != nil {
 			return errors.New("want secret=url")
 		}
-		*to = append(*to, forURL{secret, url})
+		*dst = append(*dst, secretURL{secret, url})
 		return nil
 	}
 }
 
-func secretNames(to *[]string) func(string) error {
+func secretNameFlag(dst *[]string) func(string) error {
 	return func(secret string) error {
-		*to = append(*to, secret)
-		return checkSecret(secret)
+		*dst = append(*dst, secret)
+		return validateSecretName(secret)
 	}
 }
 
-func checkSecret(name string) error {
+func validateSecretName(name string) error {
 	if name == "" || name == "." || name == ".." || strings.ContainsRune(name, '/') {
 		return fmt.Errorf("%q is not a valid Secret name", name)
 	}
 	return nil
 }
 
-// layOut writes the files that git, ssh and container tools read, in Tekton's format.
+// writeFiles writes the files that git, ssh and container tools read, in Tekton's format.
 // An unusable secret or an unwritable file is logged and skipped, because the step
 // may not need it.
-func (c credentials) layOut() error {
+func (c credentials) writeFiles() error {
 	files := credentialFiles{}
-	c.git(files)
-	c.ssh(files)
-	if err := c.docker(files); err != nil {
+	c.addGitFiles(files)
+	c.addSSHFiles(files)
+	if err := c.addDockerConfig(files); err != nil {
 		return fmt.Errorf("encoding the Docker config: %w", err)
 	}
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		if err := writeCredential(filepath.Join(c.dir, name), files[name]); err != nil {
-			complainf("cannot write %s to %s: %v", name, c.dir, err)
+			logf("cannot write %s to %s: %v", name, c.dir, err)
 		}
 	}
 	for _, name := range []string{".docker", ".gitconfig", ".git-credentials", ".ssh"} {
@@ -72,7 +69,7 @@ func (c credentials) layOut() error {
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		if home := os.Getenv("HOME"); home != "" {
 			if err := writeCredential(filepath.Join(home, name), files[name]); err != nil {
-				complainf("cannot copy %s to HOME: %v; the credentials are in %s only", name, err, c.dir)
+				logf("cannot copy %s to HOME: %v; the credentials are in %s only", name, err, c.dir)
 			}
 		}
 	}
@@ -82,7 +79,7 @@ func (c credentials) layOut() error {
 // addMounted adds the files at or below name that the user has mounted into the
 // credentials directory, so that HOME gets them too.
 func (c credentials) addMounted(files credentialFiles, name string) {
-	const maxSize = 1 << 20 // that of a Secret
+	const maxSize = 1 << 20 // the size limit of a Secret
 	path := filepath.Join(c.dir, name)
 	info, err := os.Stat(path)
 	if err != nil {
@@ -98,7 +95,7 @@ func (c credentials) addMounted(files credentialFiles, name string) {
 	}
 	entries, err := os.ReadDir(path)
 	if err != nil {
-		complainf("cannot copy %s to HOME: %v", name, err)
+		logf("cannot copy %s to HOME: %v", name, err)
 	}
 	for _, entry := range entries {
 		if !strings.HasPrefix(entry.Name(), "..") { // the kubelet's own entries in a volume
@@ -110,7 +107,7 @@ func (c credentials) addMounted(files credentialFiles, name string) {
 // credentialFiles maps paths relative to a home directory to their contents.
 type credentialFiles map[string]string
 
-func skipSecret(secret string, err error) { complainf("skipping secret %s: %v", secret, err) }
+func skipSecret(secret string, err error) { logf("skipping secret %s: %v", secret, err) }
 
 // writeCredential replaces a file atomically, because steps that share a HOME start
 // concurrently. It never writes through a symlink at path. A file that is up to date
@@ -138,24 +135,24 @@ func writeCredential(path, content string) error {
 	return nil
 }
 
-func (c credentials) read(secret, key string) (string, error) {
-	raw, err := os.ReadFile(filepath.Join(c.secrets, secret, key)) // kubelet makes these as links
+func (c credentials) readSecretKey(secret, key string) (string, error) {
+	raw, err := os.ReadFile(filepath.Join(c.secretsDir, secret, key)) // follows the kubelet's symlinks
 	if err != nil {
 		return "", fmt.Errorf("key %s is missing or unreadable; add it to the secret", key)
 	}
 	return string(raw), nil
 }
 
-// login reads a basic-auth secret. The newline that echo adds to a single line is
+// readBasicAuth reads a basic-auth secret. The newline that echo adds to a single line is
 // dropped; a multi-line password, such as a JSON key, is kept as it is.
-func (c credentials) login(secret string) (user, password string, err error) {
-	if user, err = c.read(secret, "username"); err != nil {
+func (c credentials) readBasicAuth(secret string) (user, password string, err error) {
+	if user, err = c.readSecretKey(secret, "username"); err != nil {
 		return "", "", err
 	}
 	if user = strings.TrimRight(user, "\r\n"); strings.ContainsFunc(user, unicode.IsControl) {
 		return "", "", errors.New("key username contains a control character; make it a single line")
 	}
-	password, err = c.read(secret, "password")
+	password, err = c.readSecretKey(secret, "password")
 	if line := strings.TrimRight(password, "\r\n"); !strings.Contains(line, "\n") {
 		password = line
 	}

@@ -20,9 +20,9 @@ type dockerLogin struct {
 	RegistryToken string `json:"registrytoken,omitempty"`
 }
 
-// docker merges all registry logins into one file. For the same registry, basic-auth
+// addDockerConfig merges all registry logins into one file. For the same registry, basic-auth
 // overrides dockerconfigjson, which overrides dockercfg; within a type the last wins.
-func (c credentials) docker(files credentialFiles) error {
+func (c credentials) addDockerConfig(files credentialFiles) error {
 	auths := map[string]dockerLogin{}
 	for _, secret := range c.dockerCfg {
 		var config dockerConfig
@@ -37,7 +37,7 @@ func (c credentials) docker(files credentialFiles) error {
 		}
 	}
 	for _, d := range c.basicDocker {
-		user, password, err := c.login(d.secret)
+		user, password, err := c.readBasicAuth(d.secret)
 		if err != nil {
 			skipSecret(d.secret, err)
 			continue
@@ -57,7 +57,7 @@ func (c credentials) docker(files credentialFiles) error {
 
 // readJSON decodes one key of a secret, or logs that the secret is skipped.
 func (c credentials) readJSON(secret, key string, into any) bool {
-	raw, err := c.read(secret, key)
+	raw, err := c.readSecretKey(secret, key)
 	if err == nil && json.Unmarshal([]byte(raw), into) != nil {
 		// The decoder's error could quote the secret.
 		err = fmt.Errorf("key %s is not a Docker config; recreate it with kubectl create secret docker-registry", key)

@@ -10,36 +10,36 @@ import (
 	"unicode"
 )
 
-// git adds the files for basic authentication. Git uses the first stored login that
+// addGitFiles adds the files for basic authentication. Git uses the first stored login that
 // matches, so logins for a whole host come before those for one repository, which
 // are selected by useHttpPath.
-func (c credentials) git(files credentialFiles) {
+func (c credentials) addGitFiles(files credentialFiles) {
 	var config, hosts, repositories strings.Builder
-	seen := map[string]bool{}
+	seenURLs := map[string]bool{}
 	for _, g := range c.basicGit {
-		user, password, err := c.login(g.secret)
-		at, ok := loginURL(g.url, user, password)
+		user, password, err := c.readBasicAuth(g.secret)
+		login, ok := loginURL(g.url, user, password)
 		switch {
 		case err != nil:
 		case !ok:
 			err = fmt.Errorf("annotation %q is not a URL; use a form such as https://github.com", g.url)
-		case seen[g.url]:
+		case seenURLs[g.url]:
 			err = fmt.Errorf("an earlier secret has a login for %q; remove one of them", g.url)
 		}
 		if err != nil {
 			skipSecret(g.secret, err)
 			continue
 		}
-		seen[g.url] = true
+		seenURLs[g.url] = true
 		fmt.Fprintf(&config, "[credential %s]\n\tusername = %s\n", gitQuote(g.url), gitValue(user))
-		if at.Path == "" || at.Path == "/" {
-			fmt.Fprintln(&hosts, at)
+		if login.Path == "" || login.Path == "/" {
+			fmt.Fprintln(&hosts, login)
 			continue
 		}
 		config.WriteString("\tuseHttpPath = true\n")
-		fmt.Fprintln(&repositories, at)
+		fmt.Fprintln(&repositories, login)
 	}
-	if len(seen) > 0 {
+	if len(seenURLs) > 0 {
 		files[".gitconfig"] += "[credential]\n\thelper = store\n" + config.String()
 		files[".git-credentials"] = hosts.String() + repositories.String()
 	}
@@ -47,13 +47,13 @@ func (c credentials) git(files credentialFiles) {
 
 // loginURL adds a login to a URL. It reports false if the login cannot be read back.
 func loginURL(raw, user, password string) (*url.URL, bool) {
-	at, err := url.Parse(raw)
+	parsed, err := url.Parse(raw)
 	if err != nil || strings.ContainsFunc(raw, unicode.IsControl) {
 		return nil, false
 	}
-	at.User = url.UserPassword(user, password)
-	stored, err := url.Parse(at.String())
-	return at, err == nil && stored.User.String() == at.User.String()
+	parsed.User = url.UserPassword(user, password)
+	stored, err := url.Parse(parsed.String())
+	return parsed, err == nil && stored.User.String() == parsed.User.String()
 }
 
 func gitQuote(s string) string {
@@ -74,26 +74,26 @@ type sshTarget struct {
 	secrets                []string
 }
 
-// ssh adds the private keys, known_hosts and an ssh config. A key for one repository
+// addSSHFiles adds the private keys, known_hosts and an ssh config. A key for one repository
 // gets a host alias, and git is configured to rewrite that repository's URLs to it.
-func (c credentials) ssh(files credentialFiles) {
-	var known []string
+func (c credentials) addSSHFiles(files credentialFiles) {
+	var knownHosts []string
 	for _, t := range c.sshTargets(files) {
 		alias := t.host
 		if t.repository != "" {
 			alias += "--" + strings.ReplaceAll(t.repository, "/", "--")
-			files[".gitconfig"] += t.rewrites(alias)
+			files[".gitconfig"] += t.urlRewrites(alias)
 		}
 		files[".ssh/config"] += fmt.Sprintf("Host %s\n    HostName %s\n    Port %s\n", alias, t.host, t.port)
 		for _, secret := range t.secrets {
 			files[".ssh/config"] += "    IdentityFile " + filepath.Join(c.dir, keyFile(secret)) + "\n"
-			if hosts, err := c.read(secret, "known_hosts"); err == nil && hosts != "" {
-				known = append(known, hosts)
+			if hosts, err := c.readSecretKey(secret, "known_hosts"); err == nil && hosts != "" {
+				knownHosts = append(knownHosts, hosts)
 			}
 		}
 	}
-	if len(known) > 0 {
-		files[".ssh/known_hosts"] = strings.Join(known, "\n")
+	if len(knownHosts) > 0 {
+		files[".ssh/known_hosts"] = strings.Join(knownHosts, "\n")
 	}
 }
 
@@ -104,17 +104,17 @@ func (c credentials) sshTargets(files credentialFiles) []*sshTarget {
 	var hosts, repositories []*sshTarget
 	byURL := map[string]*sshTarget{}
 	for _, s := range c.sshGit {
-		key, err := c.read(s.secret, "ssh-privatekey")
+		key, err := c.readSecretKey(s.secret, "ssh-privatekey")
 		if err != nil {
 			skipSecret(s.secret, err)
 			continue
 		}
 		files[keyFile(s.secret)] = key
 		address, repository, _ := strings.Cut(s.url, "/")
-		host, port, ok := hostPort(address)
+		host, port, ok := parseHostPort(address)
 		t := &sshTarget{host: host, port: port, repository: repository}
 		switch {
-		case !ok || strings.ContainsFunc(repository, breaksConfig):
+		case !ok || strings.ContainsFunc(repository, breaksSSHConfig):
 			skipSecret(s.secret, fmt.Errorf("annotation %q is not an SSH host; use host[:port][/repository], such as github.com", s.url))
 			continue
 		case byURL[s.url] != nil:
@@ -130,8 +130,8 @@ func (c credentials) sshTargets(files credentialFiles) []*sshTarget {
 	return slices.Concat(hosts, repositories)
 }
 
-// rewrites returns the git config that sends both URL forms of a repository to alias.
-func (t sshTarget) rewrites(alias string) string {
+// urlRewrites returns the git config that sends both URL forms of a repository to alias.
+func (t sshTarget) urlRewrites(alias string) string {
 	address, path := t.host, t.repository+".git"
 	if t.port != "22" {
 		address += ":" + t.port
@@ -142,14 +142,14 @@ func (t sshTarget) rewrites(alias string) string {
 	return rule("git@"+t.host+":", "git@"+alias+":") + rule("ssh://"+address+"/", "ssh://"+alias+"/")
 }
 
-// hostPort parses host, host:port, [address]:port or address.
-func hostPort(text string) (host, port string, ok bool) {
+// parseHostPort parses host, host:port, [address]:port or address.
+func parseHostPort(text string) (host, port string, ok bool) {
 	host, port = text, "22"
 	inside, after, bracketed := strings.Cut(strings.TrimPrefix(text, "["), "]")
 	switch {
 	case strings.HasPrefix(text, "[") && bracketed:
 		host = inside
-		if rest, has := strings.CutPrefix(after, ":"); has {
+		if rest, hasPort := strings.CutPrefix(after, ":"); hasPort {
 			port = rest
 		} else if after != "" {
 			return "", "", false
@@ -158,10 +158,10 @@ func hostPort(text string) (host, port string, ok bool) {
 		host, port, _ = strings.Cut(text, ":")
 	}
 	_, err := strconv.ParseUint(port, 10, 16)
-	return host, port, err == nil && host != "" && !strings.ContainsFunc(host, breaksConfig)
+	return host, port, err == nil && host != "" && !strings.ContainsFunc(host, breaksSSHConfig)
 }
 
-// breaksConfig reports whether r would end a word or start a comment in an ssh config.
-func breaksConfig(r rune) bool {
+// breaksSSHConfig reports whether r would end a word or start a comment in an ssh config.
+func breaksSSHConfig(r rune) bool {
 	return unicode.IsSpace(r) || unicode.IsControl(r) || strings.ContainsRune("\"'\\#[]", r)
 }

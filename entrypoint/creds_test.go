@@ -25,8 +25,8 @@ func (p *pod) withCredentials(line string, flags ...string) *container {
 	return c
 }
 
-// Claim 16: what Tekton lays out, byte for byte where tools care.
-func TestCredentialsAreLaidOut(t *testing.T) {
+// Protocol rule 16: credentials use Tekton's file formats.
+func TestCredentialFilesMatchTekton(t *testing.T) {
 	p := newPod(t)
 	p.secret("login", map[string]string{"username": "me\n", "password": "p@ss/word\n"})
 	p.secret("key", map[string]string{"ssh-privatekey": "PRIVATE\n", "known_hosts": "github.com ssh-rsa AAAA"})
@@ -87,7 +87,7 @@ func TestMountedCredentialsAreCopiedToHome(t *testing.T) {
 }
 
 // Nothing is laid out that was not given.
-func TestOnlyGivenCredentialsAreLaidOut(t *testing.T) {
+func TestOnlyRequestedCredentialsAreWritten(t *testing.T) {
 	p := newPod(t)
 	p.secret("key", map[string]string{"ssh-privatekey": "PRIVATE"})
 	p.withCredentials("true", "-ssh-git", "key=github.com").wants(0)
@@ -98,7 +98,7 @@ func TestOnlyGivenCredentialsAreLaidOut(t *testing.T) {
 }
 
 // A home that belongs to somebody else is no reason to fail.
-func TestHomeThatCannotBeWritten(t *testing.T) {
+func TestUnwritableHomeDoesNotFailStep(t *testing.T) {
 	p := newPod(t)
 	p.secret("login", map[string]string{"username": "me", "password": "x"})
 	c := p.withCredentials("cat "+p.path("creds", ".git-credentials"), "-basic-git", "login=https://github.com")
@@ -109,7 +109,7 @@ func TestHomeThatCannotBeWritten(t *testing.T) {
 }
 
 // What is wrong with a secret is told without what is in it.
-func TestSecretsAreNotTold(t *testing.T) {
+func TestErrorsDoNotLeakSecrets(t *testing.T) {
 	const canary = "canary-5b1c"
 	for flag, keys := range map[string]map[string]string{
 		"-basic-git":     {"username": canary},
@@ -133,20 +133,20 @@ func TestSecretsAreNotTold(t *testing.T) {
 	}
 }
 
-func TestNamesOfSecretsStayInside(t *testing.T) {
+func TestSecretNamesRejectPathTraversal(t *testing.T) {
 	for _, value := range []string{"../x=https://a.example", "..=https://a.example", "=https://a.example", "x", "x="} {
 		newPod(t).withCredentials("true", "-basic-git", value).wants(exitUsage)
 	}
 	newPod(t).withCredentials("true", "-docker-cfg", "a/b").wants(exitUsage)
 }
 
-func TestHostsOfSSHKeys(t *testing.T) {
+func TestParseHostPort(t *testing.T) {
 	for text, want := range map[string]string{
 		"github.com": "github.com 22", "host:2222": "host 2222", "*.example.com": "*.example.com 22",
 		"[::1]:2222": "::1 2222", "[::1]": "::1 22", "2001:db8::1": "2001:db8::1 22",
 		":": "", "": "", "host:": "", "host:ssh": "", "host:99999": "", "[::1": "", "[::1]x": "", "a b": "", "a#b": "", "a\nb": "", `"a"`: "",
 	} {
-		host, port, ok := hostPort(text)
+		host, port, ok := parseHostPort(text)
 		if got := host + " " + port; ok != (want != "") || ok && got != want {
 			t.Errorf("%q is %s, %t; want %q", text, got, ok, want)
 		}

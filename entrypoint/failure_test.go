@@ -11,7 +11,7 @@ import (
 )
 
 // A step fails: those after it never start, and say why.
-func TestAFailureSkipsTheRest(t *testing.T) {
+func TestFailureSkipsLaterSteps(t *testing.T) {
 	p := newPod(t)
 	build := p.sh("exit 3")
 	test := p.sh("echo test >> log")
@@ -44,13 +44,13 @@ func TestOnErrorContinue(t *testing.T) {
 	equal(t, "what the next step saw", test.stdout.String(), "7")
 }
 
-func TestOnErrorContinueOfASuccessSaysNothing(t *testing.T) {
+func TestOnErrorContinueOmitsExitCodeOnSuccess(t *testing.T) {
 	p := newPod(t)
 	p.sh("true", "-on_error", "continue").wants(0).tells()
 }
 
 // A command that does not even start is a broken step, not a failed check.
-func TestOnErrorContinueNeedsACommandThatRan(t *testing.T) {
+func TestOnErrorContinueDoesNotCoverStartFailure(t *testing.T) {
 	p := newPod(t)
 	c := p.step([]string{"-on_error", "continue"}, "no-such-command").wants(exitFailed).tells()
 	equal(t, "posted", c.posted(), "out.err")
@@ -79,7 +79,7 @@ func TestTimeout(t *testing.T) {
 	}
 }
 
-func TestTimeoutIsNotToBeContinuedAfter(t *testing.T) {
+func TestOnErrorContinueDoesNotCoverTimeout(t *testing.T) {
 	p := newPod(t)
 	c := p.sh("sleep 60", "-timeout", "50ms", "-on_error", "continue")
 	c.wants(exitFailed).tells("3/Reason", "TimeoutExceeded")
@@ -102,7 +102,7 @@ func TestTimeoutDoesNotCountTheWait(t *testing.T) {
 
 // Wrong flags are a mistake in the controller. The steps after it must not wait
 // for an hour because of that.
-func TestWrongFlags(t *testing.T) {
+func TestInvalidFlagsSkipLaterSteps(t *testing.T) {
 	for name, flags := range map[string][]string{
 		"-colour":                         {"-colour", "blue"},
 		"must be continue or stopAndFail": {"-on_error", "panic"},
@@ -120,7 +120,7 @@ func TestWrongFlags(t *testing.T) {
 	}
 }
 
-func TestNothingToRun(t *testing.T) {
+func TestMissingCommandIsRejected(t *testing.T) {
 	p := newPod(t)
 	p.step(nil, "").wants(exitUsage).says("-entrypoint is missing")
 }
@@ -132,19 +132,19 @@ func alive(pid string) bool {
 }
 
 // An earlier step has put something in the way of this one's post file.
-func TestAPostFileThatCannotBeWritten(t *testing.T) {
+func TestUnwritablePostFileIsReported(t *testing.T) {
 	p := newPod(t)
 	elsewhere := p.path("elsewhere")
 	p.must(os.Mkdir(elsewhere, 0o777))
 	p.must(os.Symlink(elsewhere, p.path("run", "0")))
-	p.sh("true").wants(exitFailed).says("telling the next step", "link").tells("3/Reason", reasonNextStepNotTold)
+	p.sh("true").wants(exitFailed).says("telling the next step", "link").tells("3/Reason", reasonPostFileFailed)
 	left, err := os.ReadDir(elsewhere)
 	p.must(err)
 	equal(t, "files written through the link", len(left), 0)
 }
 
 // Where the next step can still be told of a failure, it is, and need not be ended.
-func TestAPostFileThatSomethingIsInTheWayOf(t *testing.T) {
+func TestBlockedPostFileFallsBackToErrFile(t *testing.T) {
 	p := newPod(t)
 	p.must(os.Mkdir(p.path("run", "0"), 0o777))
 	p.must(os.Symlink("elsewhere", p.path("run", "0", "out")))
@@ -153,7 +153,7 @@ func TestAPostFileThatSomethingIsInTheWayOf(t *testing.T) {
 }
 
 // The same, with the directory in order and a link in it.
-func TestAPostFileThatIsALink(t *testing.T) {
+func TestPostFileSymlinkIsNotFollowed(t *testing.T) {
 	for _, link := range []string{"run/1/out", "steps/step-1/exitCode"} {
 		t.Run(link, func(t *testing.T) {
 			p := newPod(t)
@@ -165,7 +165,7 @@ func TestAPostFileThatIsALink(t *testing.T) {
 	}
 }
 
-func TestALaterStepSeesNoPostFileBeforeTheRestIsThere(t *testing.T) {
+func TestPostFileIsWrittenLast(t *testing.T) {
 	p := newPod(t)
 	first := p.sh("exit 4", "-on_error", "continue")
 	second := p.sh("cat " + first.message + " " + p.path("steps", first.name, "exitCode") + " > seen").start()

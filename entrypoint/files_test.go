@@ -10,7 +10,7 @@ import (
 
 // Somebody puts a link in the place of a directory again and again, while it is
 // looked at: what the link leads to is never read, and never written.
-func TestADirectoryThatIsSwappedForALink(t *testing.T) {
+func TestDirectorySwappedForSymlinkIsNotFollowed(t *testing.T) {
 	dir := t.TempDir()
 	steps, private := filepath.Join(dir, "steps"), filepath.Join(dir, "private")
 	must := func(err error) {
@@ -45,14 +45,14 @@ func TestADirectoryThatIsSwappedForALink(t *testing.T) {
 	}()
 	read := 0
 	for looks.Load() < 3000 || swaps.Load() < 100 || read == 0 { // else it would show nothing
-		content, _, err := readBelow(filepath.Join(steps, "step-a", "results", "r"), 2, 100)
+		content, _, err := readLimited(filepath.Join(steps, "step-a", "results", "r"), 2, 100)
 		if string(content) == "secret" {
 			t.Fatal("the secret was read")
 		}
 		if err == nil {
 			read++
 		}
-		_ = writeOver(filepath.Join(steps, "step-a", "exitCode"), "0")
+		_ = overwrite(filepath.Join(steps, "step-a", "exitCode"), "0")
 		looks.Add(1)
 	}
 	over.Store(true)

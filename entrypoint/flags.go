@@ -10,54 +10,52 @@ import (
 	"time"
 )
 
-// step is what the flags say: one step, its place in the line and where to
-// record what became of it.
+// A step holds the parsed flags of one step.
 type step struct {
-	layout
+	podLayout
 	linksDir string // writable mount of this container's /tekton/steps
 
-	waitFiles   []string // all of them must be there; none: start at once
-	waitContent bool     // and must not be empty
-	postFile    string   // written at the end; with ".err" when the line stops here
+	waitFiles   []string // files that must all exist before the command starts
+	waitContent bool     // also wait until waitFiles are not empty
+	postFile    string   // written last; a ".err" suffix skips the later steps
 
 	terminationPath string
-	metadataDir     string // exitCode and results/ of this step
+	metadataDir     string // holds this step's exitCode and results/
 	resultsDir      string
 	results         []string          // names of files in resultsDir
 	stepResults     []string          // names of files in metadataDir/results
 	workspaces      []string          // directories that a result may link into
-	inherited       map[string]string // see inheritedResults
-	linked          map[string]string // see linkedResults
+	inheritedValues map[string]string // see inheritedResults
+	linkedValues    map[string]string // see linkedResults
 
 	continueOnError  bool
-	timeout          time.Duration // 0: none
-	compress         bool          // the termination message, where it would not fit
-	resultsElsewhere bool          // a container of its own tells them: see collector
-	maxMessage       int           // bytes of the termination message that kubelet will keep
-	stdoutPath       string        // a second place for what the command prints
+	timeout          time.Duration // 0 disables the timeout
+	compress         bool          // compress an oversized termination message
+	resultsInSidecar bool          // the collector sidecar reports the results
+	maxMessage       int           // termination message limit, in bytes
+	stdoutPath       string        // receives a copy of stdout
 	stderrPath       string
 	outputGrace      time.Duration // see awaitClosed
 
-	arguments   map[int]template // of command, by place
-	environment []variable
-	when        []condition // all must hold, else the step is skipped
+	arguments   map[int]template // overrides elements of command, by index
+	environment []envVar
+	when        []whenExpression // the step is skipped unless all are true
 
 	artifacts   bool
 	hermetic    bool
-	debugDir    string // empty: no breakpoints
+	debugDir    string // empty disables breakpoints
 	debugBefore bool
 
 	credentials credentials
-	stay        bool // a native sidecar: after success it waits to be stopped
-	exec        bool // any other sidecar: the command replaces this process
+	stayAlive   bool // native sidecar: wait for a signal after success
+	exec        bool // regular sidecar: replace this process with the command
 
 	script     template // written to scriptFile just before it runs
 	scriptFile string
 	command    []string // never empty
 }
 
-// parseStep reads the flags. With an error it returns what it had understood
-// by then.
+// parseStep parses the flags. On error it also returns the fields parsed so far.
 func parseStep(args []string) (step, error) {
 	var s step
 	var entrypoint, onError string
@@ -68,49 +66,49 @@ func parseStep(args []string) (step, error) {
 	f.Func("workspace", "`directory` that a result may link into; may be repeated", appendTo(&s.workspaces))
 	f.DurationVar(&s.outputGrace, "output_grace", 30*time.Second, "how long to copy the output of background processes after the command exits")
 	f.BoolVar(&s.exec, "exec", false, "replace this process with the command")
-	f.Func("wait_file", "comma-separated `files` to wait for", names(&s.waitFiles))
+	f.Func("wait_file", "comma-separated `files` to wait for", commaList(&s.waitFiles))
 	f.BoolVar(&s.waitContent, "wait_file_content", false, "wait until they have content")
 	f.StringVar(&s.postFile, "post_file", "", "`file` to write at the end, with .err added when the step failed")
 	f.StringVar(&s.terminationPath, "termination_path", "/tekton/termination", "`file` for the termination message")
 	f.StringVar(&s.metadataDir, "step_metadata_dir", "", "`directory` for the exit code and results of the step")
 	f.StringVar(&s.resultsDir, "results_dir", "/tekton/results", "`directory` of the task's results")
-	f.Func("results", "comma-separated `names` of the task's results", names(&s.results))
-	f.Func("step_results", "comma-separated `names` of the step's results", names(&s.stepResults))
+	f.Func("results", "comma-separated `names` of the task's results", commaList(&s.results))
+	f.Func("step_results", "comma-separated `names` of the step's results", commaList(&s.stepResults))
 	f.StringVar(&onError, "on_error", "stopAndFail", "continue or stopAndFail")
 	f.DurationVar(&s.timeout, "timeout", 0, "how long the command may run")
 	f.IntVar(&s.maxMessage, "max_message", maxMessage, "how many `bytes` of termination message kubelet keeps")
 	f.BoolVar(&s.compress, "compress", false, "compress the termination message where it would be too large")
-	f.BoolVar(&s.resultsElsewhere, "results_elsewhere", false, "leave results out of the termination message: a container prints them")
+	f.BoolVar(&s.resultsInSidecar, "results_elsewhere", false, "leave results out of the termination message: a container prints them")
 	f.StringVar(&s.stdoutPath, "stdout_path", "", "`file` that gets a copy of standard output")
 	f.StringVar(&s.stderrPath, "stderr_path", "", "`file` that gets a copy of standard error")
-	// One argument holds at most 128 KiB (MAX_ARG_STRLEN), a script may be longer.
+	// A script may exceed the 128 KiB limit of one argument (MAX_ARG_STRLEN).
 	f.Func("script", "a `piece` of the script; may be repeated", func(text string) error {
-		s.script = append(s.script, piece{Text: text})
+		s.script = append(s.script, segment{Text: text})
 		return nil
 	})
 	f.Func("script_artifact", "an artifact `reference` that continues the script", func(ref string) error {
-		s.script = append(s.script, piece{Artifact: ref})
+		s.script = append(s.script, segment{Artifact: ref})
 		return nil
 	})
 	f.BoolVar(&s.artifacts, "artifacts", false, "report the artifacts of the step and the task")
 	f.BoolVar(&s.hermetic, "hermetic", false, "run the command without a network")
 	f.StringVar(&s.debugDir, "debug_dir", "", "pause after a failure, with debug scripts in this `directory`")
 	f.BoolVar(&s.debugBefore, "debug_before_step", false, "also pause before the command")
-	f.BoolVar(&s.stay, "stay", false, "this is a sidecar: when the command has ended well wait to be stopped, and end well then")
+	f.BoolVar(&s.stayAlive, "stay", false, "this is a sidecar: when the command has ended well wait to be stopped, and end well then")
 	c := &s.credentials
 	f.StringVar(&c.dir, "creds_dir", "/tekton/creds", "`directory` to lay out credentials in, beside HOME")
-	f.StringVar(&c.secrets, "creds_secrets_dir", "/tekton/creds-secrets", "`directory` where their secrets are mounted")
-	f.Func("basic-git", "`secret=url` of a name and password for git", secretsForURL(&c.basicGit))
-	f.Func("ssh-git", "`secret=host` of a key for git", secretsForURL(&c.sshGit))
-	f.Func("basic-docker", "`secret=url` of a name and password for a registry", secretsForURL(&c.basicDocker))
-	f.Func("docker-config", "`secret` that is a configuration of docker", secretNames(&c.dockerConfig))
-	f.Func("docker-cfg", "`secret` that is one in the older form", secretNames(&c.dockerCfg))
-	t := templates{of: &s}
-	f.Func("arg", "the `place` of an argument that -text and -ref after it make up; the command is 0", t.argument)
-	f.Func("env", "the `name` of a variable that -text and -ref after it make up", t.variable)
-	f.Func("text", "a piece of `text`", t.text)
-	f.Func("ref", "the result of an earlier step: `step/result`, with [*], [0] or [key] for a part of it", t.ref)
-	f.Func("artifact", "like -ref, for an artifact: `steps.STEP.outputs.NAME`", func(ref string) error { return t.add(piece{Artifact: ref}) })
+	f.StringVar(&c.secretsDir, "creds_secrets_dir", "/tekton/creds-secrets", "`directory` where their secrets are mounted")
+	f.Func("basic-git", "`secret=url` of a name and password for git", secretURLFlag(&c.basicGit))
+	f.Func("ssh-git", "`secret=host` of a key for git", secretURLFlag(&c.sshGit))
+	f.Func("basic-docker", "`secret=url` of a name and password for a registry", secretURLFlag(&c.basicDocker))
+	f.Func("docker-config", "`secret` that is a configuration of docker", secretNameFlag(&c.dockerConfig))
+	f.Func("docker-cfg", "`secret` that is one in the older form", secretNameFlag(&c.dockerCfg))
+	t := templateParser{step: &s}
+	f.Func("arg", "the `place` of an argument that -text and -ref after it make up; the command is 0", t.startArg)
+	f.Func("env", "the `name` of a variable that -text and -ref after it make up", t.startEnv)
+	f.Func("text", "a piece of `text`", t.addText)
+	f.Func("ref", "the result of an earlier step: `step/result`, with [*], [0] or [key] for a part of it", t.addRef)
+	f.Func("artifact", "like -ref, for an artifact: `steps.STEP.outputs.NAME`", func(ref string) error { return t.add(segment{Artifact: ref}) })
 	var when string
 	f.Func("when", "a `piece` of the conditions to run under, in JSON; may be repeated", func(piece string) error {
 		when += piece
@@ -127,16 +125,16 @@ func parseStep(args []string) (step, error) {
 	}
 	if when != "" {
 		var err error
-		if s.when, err = readConditions(when); err != nil {
+		if s.when, err = parseWhen(when); err != nil {
 			return s, err
 		}
 	}
 	s.continueOnError = onError == "continue" && s.debugDir == "" // at a breakpoint, the user decides
 	s.command = append([]string{entrypoint}, f.Args()...)
-	return s, s.check(onError)
+	return s, s.validate(onError)
 }
 
-func (s step) check(onError string) error {
+func (s step) validate(onError string) error {
 	switch {
 	case s.command[0] == "":
 		return errors.New("-entrypoint is missing: specify the command to run")
@@ -161,13 +159,12 @@ func (s step) check(onError string) error {
 	return nil
 }
 
-// names reads a comma-separated list; no elements are empty, since Tekton's
-// controller has always sent `-results ""` for none.
-func names(to *[]string) func(string) error {
+// commaList returns a flag parser that drops empty elements, because Tekton passes `-results ""`.
+func commaList(dst *[]string) func(string) error {
 	return func(list string) error {
 		for name := range strings.SplitSeq(list, ",") {
 			if name != "" {
-				*to = append(*to, name)
+				*dst = append(*dst, name)
 			}
 		}
 		return nil

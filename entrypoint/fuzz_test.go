@@ -42,7 +42,7 @@ func FuzzConditions(f *testing.F) {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, raw string) {
-		conditions, err := readConditions(raw)
+		conditions, err := parseWhen(raw)
 		if err != nil {
 			return
 		}
@@ -68,7 +68,7 @@ func FuzzConditions(f *testing.F) {
 			}
 			want = want && slices.Contains(values, input) == (c.Operator == "in")
 		}
-		if holds, err := (&substitution{step: &step{when: conditions}}).allHold(); err != nil || holds != want {
+		if holds, err := (&substitution{step: &step{when: conditions}}).evaluateAllWhen(); err != nil || holds != want {
 			t.Errorf("%s: %t, %v; want %t", raw, holds, err, want)
 		}
 	})
@@ -86,7 +86,7 @@ func FuzzPart(f *testing.F) {
 	}
 	s := step{metadataDir: filepath.Join(dir, "step-b")}
 	f.Fuzz(func(t *testing.T, raw, key string) {
-		if strings.ContainsAny(key, "[]*") || key == "" || raw == "" || len(raw) > maxForeign {
+		if strings.ContainsAny(key, "[]*") || key == "" || raw == "" || len(raw) > maxCommandMessage {
 			return
 		}
 		if err := os.WriteFile(filepath.Join(dir, "step-a", "results", "r"), []byte(raw), 0o644); err != nil {
@@ -128,12 +128,12 @@ func FuzzGitCredentials(f *testing.F) {
 		secrets := t.TempDir()
 		give(t, secrets, "s", map[string]string{"username": user, "password": password})
 		var c credentials
-		c.secrets, c.dir = secrets, t.TempDir()
-		if secretsForURL(&c.basicGit)("s="+at) != nil {
+		c.secretsDir, c.dir = secrets, t.TempDir()
+		if secretURLFlag(&c.basicGit)("s="+at) != nil {
 			return
 		}
 		files := credentialFiles{}
-		if c.git(files); len(files) == 0 {
+		if c.addGitFiles(files); len(files) == 0 {
 			return
 		}
 		config, logins := files[".gitconfig"], files[".git-credentials"]
@@ -162,12 +162,12 @@ func FuzzSSHConfig(f *testing.F) {
 	f.Fuzz(func(t *testing.T, host string) {
 		secrets := t.TempDir()
 		give(t, secrets, "s", map[string]string{"ssh-privatekey": "key", "known_hosts": "known"})
-		c := credentials{secrets: secrets, dir: "/tekton/creds"}
-		if strings.ContainsRune(host, 0) || secretsForURL(&c.sshGit)("s="+host) != nil {
+		c := credentials{secretsDir: secrets, dir: "/tekton/creds"}
+		if strings.ContainsRune(host, 0) || secretURLFlag(&c.sshGit)("s="+host) != nil {
 			return
 		}
 		files := credentialFiles{}
-		c.ssh(files)
+		c.addSSHFiles(files)
 		for path, content := range files {
 			if !filepath.IsLocal(path) {
 				t.Errorf("written to %s", path)

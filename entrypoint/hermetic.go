@@ -14,43 +14,43 @@ func (s step) spawn(path string, files []uintptr) (int, error) {
 	sys := &syscall.SysProcAttr{Setpgid: true}
 	attr := &syscall.ProcAttr{Env: os.Environ(), Files: files, Sys: sys}
 	// As in Tekton, a single step can opt in through its environment.
-	if !s.hermetic && (s.stay || os.Getenv("TEKTON_HERMETIC") != "1") {
+	if !s.hermetic && (s.stayAlive || os.Getenv("TEKTON_HERMETIC") != "1") {
 		pid, err := syscall.ForkExec(path, s.command, attr)
 		if err != nil {
-			return 0, explain(path, err)
+			return 0, explainExecError(path, err)
 		}
 		return pid, nil
 	}
 	sys.Cloneflags = syscall.CLONE_NEWUSER | syscall.CLONE_NEWNET | syscall.CLONE_NEWNS
-	sys.UidMappings, sys.GidMappings = allIDs("/proc/self/uid_map", os.Geteuid()), allIDs("/proc/self/gid_map", os.Getegid())
+	sys.UidMappings, sys.GidMappings = identityIDMap("/proc/self/uid_map", os.Geteuid()), identityIDMap("/proc/self/gid_map", os.Getegid())
 	sys.GidMappingsEnableSetgroups = true
 	pid, err := syscall.ForkExec(path, s.command, attr)
 	if errors.Is(err, syscall.EPERM) { // without CAP_SETUID, a process may map only its own IDs
-		sys.UidMappings, sys.GidMappings = oneID(os.Geteuid()), oneID(os.Getegid())
+		sys.UidMappings, sys.GidMappings = singleIDMap(os.Geteuid()), singleIDMap(os.Getegid())
 		sys.GidMappingsEnableSetgroups = false
 		pid, err = syscall.ForkExec(path, s.command, attr)
 	}
 	if err != nil {
-		return 0, fmt.Errorf("%w (in hermetic mode, the node and the seccomp profile must allow user namespaces)", explain(path, err))
+		return 0, fmt.Errorf("%w (in hermetic mode, the node and the seccomp profile must allow user namespaces)", explainExecError(path, err))
 	}
 	return pid, nil
 }
 
-func oneID(id int) []syscall.SysProcIDMap {
+func singleIDMap(id int) []syscall.SysProcIDMap {
 	return []syscall.SysProcIDMap{{ContainerID: id, HostID: id, Size: 1}}
 }
 
-// allIDs maps every ID of the container's user namespace to itself.
-func allIDs(mapFile string, own int) []syscall.SysProcIDMap {
+// identityIDMap maps every ID of the container's user namespace to itself.
+func identityIDMap(mapFile string, ownID int) []syscall.SysProcIDMap {
 	raw, err := os.ReadFile(mapFile)
 	if err != nil {
-		return oneID(own)
+		return singleIDMap(ownID)
 	}
 	var ranges []syscall.SysProcIDMap
 	for line := range strings.Lines(string(raw)) {
 		var first, outside, size int
 		if _, err := fmt.Sscan(line, &first, &outside, &size); err != nil {
-			return oneID(own)
+			return singleIDMap(ownID)
 		}
 		ranges = append(ranges, syscall.SysProcIDMap{ContainerID: first, HostID: first, Size: size})
 	}

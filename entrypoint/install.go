@@ -5,29 +5,28 @@ import (
 	"os"
 )
 
-// install copies the program to where the steps of the pod find it, for clusters
-// that cannot mount an image as a volume. The copy appears complete or not at
-// all: an init container that was killed half-way is started again.
+// install copies a binary into the pod's shared volume, on clusters without image volumes. The copy
+// is atomic, because the init container may be killed and restarted.
 func install(source, destination string) error {
-	from, err := os.Open(source)
+	src, err := os.Open(source)
 	if err != nil {
 		return err
 	}
-	defer from.Close()
-	half := destination + ".part"
-	if err := os.Remove(half); err != nil && !os.IsNotExist(err) {
+	defer src.Close()
+	tempPath := destination + ".part"
+	if err := os.Remove(tempPath); err != nil && !os.IsNotExist(err) {
 		return err
 	}
-	to, err := os.OpenFile(half, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o555)
+	dst, err := os.OpenFile(tempPath, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o555)
 	if err != nil {
 		return err
 	}
-	defer to.Close()
-	if _, err := io.Copy(to, from); err != nil {
+	defer dst.Close()
+	if _, err := io.Copy(dst, src); err != nil {
 		return err
 	}
-	if err := to.Close(); err != nil {
+	if err := dst.Close(); err != nil {
 		return err
 	}
-	return os.Rename(half, destination)
+	return os.Rename(tempPath, destination)
 }

@@ -35,7 +35,7 @@ func TestInitCopiesTheProgram(t *testing.T) {
 	}
 }
 
-func TestInitSaysWhatIsWrong(t *testing.T) {
+func TestInitReportsErrors(t *testing.T) {
 	for _, args := range [][]string{{"init"}, {"init", "a"}, {"init", "a", "b", "c"}} {
 		out, err := exec.Command(program, args...).CombinedOutput()
 		if err == nil || err.Error() != "exit status 2" {

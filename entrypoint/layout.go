@@ -9,40 +9,38 @@ import (
 	"strconv"
 )
 
-// Entries of a step's run directory, next to its post file.
 const (
-	statusDir    = "status"   // exitCode and results/
-	startedFile  = "started"  // exists once the step's container runs
-	reportedFile = "reported" // the task results that the step reported
+	statusDir    = "status"   // holds exitCode and results/
+	startedFile  = "started"  // exists once the step's container has started
+	reportedFile = "reported" // lists the task results that the step reported
 )
 
-// layout locates the state of a pod's steps. Step i owns runDir/i, a volume
+// podLayout locates the state of a pod's steps. Step i owns runDir/i, a volume
 // that all other containers mount read-only.
-type layout struct {
+type podLayout struct {
 	runDir string
 	steps  []string // container names in order
 }
 
-func (l *layout) addFlags(f *flag.FlagSet) {
+func (l *podLayout) addFlags(f *flag.FlagSet) {
 	f.StringVar(&l.runDir, "run_dir", "/tekton/run", "`directory` with one numbered subdirectory per step")
-	f.Func("steps", "comma-separated container `names` of all steps, in order", names(&l.steps))
+	f.Func("steps", "comma-separated container `names` of all steps, in order", commaList(&l.steps))
 }
 
-func (l layout) path(step int, name string) string {
+func (l podLayout) path(step int, name string) string {
 	return filepath.Join(l.runDir, strconv.Itoa(step), name)
 }
 
-// resultsOf returns the results directory of a step. Without -steps, all steps
+// stepResultsDir returns the results directory of a step. Without -steps, all steps
 // keep their state under sharedDir.
-func (l layout) resultsOf(container, sharedDir string) string {
+func (l podLayout) stepResultsDir(container, sharedDir string) string {
 	if i := slices.Index(l.steps, container); i >= 0 {
 		return filepath.Join(l.path(i, statusDir), "results")
 	}
 	return filepath.Join(sharedDir, container, "results")
 }
 
-// startedFiles lists the files that exist once all step containers run.
-func (l layout) startedFiles() []string {
+func (l podLayout) startedFiles() []string {
 	files := make([]string, len(l.steps))
 	for i := range files {
 		files[i] = l.path(i, startedFile)
@@ -50,15 +48,14 @@ func (l layout) startedFiles() []string {
 	return files
 }
 
-// announceStart creates what other steps expect to exist from the start, and
-// then marks this container as started.
+// announceStart creates the paths that other steps expect, then marks this container as started.
 func (s step) announceStart() error {
 	if len(s.steps) == 0 {
 		return nil
 	}
 	err := errors.Join(makeDir(filepath.Join(s.metadataDir, "results")), s.linkSteps())
 	// Written after an error too, or the earlier steps would wait forever.
-	return errors.Join(err, writeOver(s.ownFile(startedFile), ""))
+	return errors.Join(err, overwrite(s.runDirPath(startedFile), ""))
 }
 
 // linkSteps fills this container's private /tekton/steps with a link to each
@@ -77,5 +74,4 @@ func (s step) linkSteps() error {
 	return nil
 }
 
-// ownFile returns a path in this step's run directory.
-func (s step) ownFile(name string) string { return filepath.Join(filepath.Dir(s.postFile), name) }
+func (s step) runDirPath(name string) string { return filepath.Join(filepath.Dir(s.postFile), name) }

@@ -49,7 +49,7 @@ func TestFirstStepWaitsForAllContainers(t *testing.T) {
 	equal(t, "exit status", steps[0].exit(), 0)
 }
 
-func TestResultsDoNotAddUp(t *testing.T) {
+func TestUnchangedResultsAreReportedOnce(t *testing.T) {
 	p := newPod(t)
 	const write = "printf %01500d 0 > ../../results/"
 	steps := p.isolated([]string{"-results", "a,b,c"}, write+"a", write+"b", write+"c", "printf new > ../../results/a")

@@ -5,13 +5,12 @@ import (
 	"os"
 )
 
-// Exit statuses of the program itself. As in Tekton, a command that cannot start
-// gives exitFailed.
+// The entrypoint's exit codes. As in Tekton, a command that cannot start gives exitFailed.
 const (
 	exitFailed    = 1
 	exitUsage     = 2
-	exitSignalled = 128 // plus the number of the signal that ended a wait
-	exitKilled    = -1  // a signal ended the command; as a process status, 255
+	exitSignalled = 128 // plus the signal number
+	exitKilled    = -1  // the command was killed by a signal; becomes 255
 )
 
 func main() {
@@ -26,8 +25,8 @@ func main() {
 			os.Exit(runSupervisor(args[1:]))
 		case "results":
 			os.Exit(runCollector(args[1:]))
-		case "pause": // as an affinity assistant
-			<-listen()
+		case "pause": // used by affinity assistant pods
+			<-notifySignals()
 			return
 		}
 	}
@@ -35,45 +34,42 @@ func main() {
 }
 
 func runStep(args []string) int {
-	signals := listen() // first: process 1 without a handler is deaf to SIGTERM
+	signals := notifySignals() // must come first: PID 1 ignores SIGTERM until it has a handler
 	s, err := parseStep(args)
 	if err != nil {
-		complainf("%v", err)
-		// As far as the flags were read, the later steps learn of it: else they
-		// would wait until the run times out.
+		logf("%v", err)
+		// Record the failure, or the later steps would wait until the run times out.
 		_ = s.announceStart() // the step fails anyway
-		return s.record(neverRan(exitUsage, ""))
+		return s.record(outcomeWithoutCommand(exitUsage, ""))
 	}
 	return s.run(signals)
 }
 
 func runInstall(args []string) int {
 	if len(args) == 0 || len(args)%2 != 0 {
-		complainf("usage: entrypoint init SOURCE DESTINATION [SOURCE DESTINATION]...")
+		logf("usage: entrypoint init SOURCE DESTINATION [SOURCE DESTINATION]...")
 		return exitUsage
 	}
 	for ; len(args) > 0; args = args[2:] {
 		if err := install(args[0], args[1]); err != nil {
-			complainf("copying the entrypoint: %v", err)
+			logf("copying the entrypoint: %v", err)
 			return exitFailed
 		}
 	}
 	return 0
 }
 
-// runMkdir creates the working directories of the steps.
 func runMkdir(dirs []string) int {
 	for _, dir := range dirs {
 		if err := os.MkdirAll(dir, 0o755); err != nil {
-			complainf("creating a working directory: %v", err)
+			logf("creating a working directory: %v", err)
 			return exitFailed
 		}
 	}
 	return 0
 }
 
-// complainf tells whoever reads the step's log. What the program has to say is
-// mixed with what the command says there, hence the prefix.
-func complainf(format string, args ...any) {
+// logf writes to the step's log, with a prefix to distinguish it from the command's output.
+func logf(format string, args ...any) {
 	fmt.Fprintf(os.Stderr, "entrypoint: "+format+"\n", args...)
 }

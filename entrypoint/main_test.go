@@ -254,7 +254,7 @@ func soon(t *testing.T, story func(p *pod) (waited *container, news time.Time)) 
 	for range 5 {
 		waited, news := story(newPod(t))
 		took := waited.startedAt().Sub(news)
-		if took <= doubtInterval/2 {
+		if took <= recheckInterval/2 {
 			return
 		}
 		late = append(late, took)

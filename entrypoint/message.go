@@ -2,6 +2,8 @@ package main
 
 import (
 	"bytes"
+	"compress/flate"
+	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -10,41 +12,37 @@ import (
 	"strings"
 )
 
-// maxMessage is how much of a container's termination message kubelet keeps, at
-// most: in a pod of many containers it is less, and the controller says how much.
+// maxMessage is the kubelet's termination message limit. Pods with many containers get less.
 const maxMessage = 4096
 
-// maxForeign is how much of what a command wrote to the termination message is
-// read: what does not fit a message sixteen times over has no use as one.
-const maxForeign = 16 * maxMessage
+// maxCommandMessage limits how much is read of a termination message written by the command.
+const maxCommandMessage = 16 * maxMessage
 
-// maxUncompressed is the largest message that the controller decompresses.
-const maxUncompressed = 1 << 20
+// maxUncompressedSize is the largest message that the controller decompresses.
+const maxUncompressedSize = 1 << 20
 
-// entryType tells whose an entry of the termination message is. The numbers are
-// Tekton's.
+// entryType classifies an entry of the termination message. The values match Tekton's.
 type entryType int
 
 const (
 	taskResult    entryType = 1
-	internal      entryType = 3
+	internalEntry entryType = 3
 	stepResult    entryType = 4
 	stepArtifacts entryType = 5
 	taskArtifacts entryType = 6
 )
 
-// shared reports whether all steps can write the entry's file.
-func (t entryType) shared() bool { return t == taskResult || t == taskArtifacts }
+// isTaskLevel reports whether all steps can write the entry's file.
+func (t entryType) isTaskLevel() bool { return t == taskResult || t == taskArtifacts }
 
-// entry is one element of the array that the termination message is.
+// An entry is one element of the termination message, which is a JSON array.
 type entry struct {
 	Key   string    `json:"key"`
 	Value string    `json:"value"`
 	Type  entryType `json:"type"`
 }
 
-// messageTooLargeError says which results do not fit. Its first line is what
-// Tekton prints, word for word: people search for it.
+// messageTooLargeError lists the results that do not fit. Its first line matches Tekton's error.
 type messageTooLargeError struct {
 	limit int
 	sizes []string
@@ -55,105 +53,102 @@ func (e *messageTooLargeError) Error() string {
 		"entrypoint: result %s", e.limit, strings.Join(e.sizes, ", "))
 }
 
-// writeMessage leaves at the termination path what the controller shall know.
-// If the results make it too large it leaves the rest, and says so.
-func (s step) writeMessage(end ending) error {
-	about := end.entries(s.continueOnError)
-	if !end.ran {
-		return s.leave(about)
+// writeMessage writes the termination message. Unreadable or oversized results become an error
+// entry.
+func (s step) writeMessage(exit outcome) error {
+	status := exit.statusEntries(s.continueOnError)
+	if !exit.ran {
+		return s.writeEntries(status)
 	}
-	all, err := s.withResults(about)
+	all, err := s.withResults(status)
 	if err != nil {
-		return errors.Join(err, s.leave(s.withFailure(about, err)))
+		return errors.Join(err, s.writeEntries(s.withFailure(status, err)))
 	}
-	return errors.Join(s.leave(all), s.saveReported(all))
+	return errors.Join(s.writeEntries(all), s.saveReported(all))
 }
 
-// withFailure adds why the results are missing, shortened to fit the message.
-func (s step) withFailure(about []entry, err error) []entry {
+// withFailure appends an entry that explains the missing results, truncated to fit the message.
+func (s step) withFailure(status []entry, err error) []entry {
 	key, text := "ResultError", err.Error()
-	if large, is := errors.AsType[*messageTooLargeError](err); is {
+	if large, ok := errors.AsType[*messageTooLargeError](err); ok {
 		key, text = "TooLarge", fmt.Sprintf("%s (a step can report %d bytes, JSON included)", strings.Join(large.sizes, ", "), large.limit)
 	}
 	for ; text != ""; text = text[:len(text)*9/10] {
-		if all := append(slices.Clip(about), entry{key, text, internal}); len(encode(all)) <= s.maxMessage {
+		if all := append(slices.Clip(status), entry{key, text, internalEntry}); len(encodeJSON(all)) <= s.maxMessage {
 			return all
 		}
 	}
-	return about
+	return status
 }
 
-// withResults puts what the command produced before what is said about it.
-func (s step) withResults(about []entry) ([]entry, error) {
-	if s.resultsElsewhere {
-		return about, s.copyLinkedResults()
+func (s step) withResults(status []entry) ([]entry, error) {
+	if s.resultsInSidecar {
+		return status, s.copyLinkedResults()
 	}
 	results, err := s.readResults()
 	if err != nil {
 		return nil, err
 	}
-	all := lastOfEach(slices.Concat(s.heard(), results, about))
-	if len(s.message(all)) > s.maxMessage {
-		return nil, s.tooLarge(all)
+	all := dedupEntries(slices.Concat(s.commandEntries(), results, status))
+	if len(s.encodeMessage(all)) > s.maxMessage {
+		return nil, s.tooLargeError(all)
 	}
 	return all, nil
 }
 
-// message is what goes into the termination message: JSON that a person can read,
-// unless only less readable words fit.
-func (s step) message(entries []entry) []byte {
-	plain := encode(entries)
-	if s.compress && len(plain) > s.maxMessage && len(plain) <= maxUncompressed {
-		return compressed(plain)
+// encodeMessage returns the entries as JSON, compressed only if allowed and necessary to fit.
+func (s step) encodeMessage(entries []entry) []byte {
+	plain := encodeJSON(entries)
+	if s.compress && len(plain) > s.maxMessage && len(plain) <= maxUncompressedSize {
+		return compressMessage(plain)
 	}
 	return plain
 }
 
-func (s step) leave(entries []entry) error {
+func (s step) writeEntries(entries []entry) error {
 	if s.terminationPath == "" {
 		return nil
 	}
-	if err := writeOver(s.terminationPath, string(s.message(entries))); err != nil {
+	if err := overwrite(s.terminationPath, string(s.encodeMessage(entries))); err != nil {
 		return fmt.Errorf("writing the termination message: %w", err)
 	}
 	return nil
 }
 
-// heard is what the command itself left at the termination path, as far as it
-// may: declared results in the message's own form. Anything else would be lost
-// in silence, so it is told.
-func (s step) heard() []entry {
-	content, err := readRegular(s.terminationPath, maxForeign)
+// commandEntries returns the declared results that the command wrote to the termination message. It
+// drops anything else with a warning.
+func (s step) commandEntries() []entry {
+	content, err := readRegular(s.terminationPath, maxCommandMessage)
 	if len(content) == 0 {
 		return nil
 	}
-	entries, all := s.declared(content)
-	if err != nil || !all {
-		complainf("the command wrote to the termination message %s: only declared results in Tekton's format are kept", s.terminationPath)
+	entries, keptAll := s.filterDeclared(content)
+	if err != nil || !keptAll {
+		logf("the command wrote to the termination message %s: only declared results in Tekton's format are kept", s.terminationPath)
 	}
 	return entries
 }
 
-// declared picks the declared results out of a message that anybody may have
-// written. all is false if that leaves something out.
-func (s step) declared(message []byte) (entries []entry, all bool) {
+// filterDeclared returns the declared results in an untrusted message, and whether it kept
+// everything.
+func (s step) filterDeclared(message []byte) (entries []entry, keptAll bool) {
 	var elements []json.RawMessage
 	if json.Unmarshal(message, &elements) != nil {
 		return nil, false
 	}
-	all = true
+	keptAll = true
 	for _, element := range elements {
 		var e entry
-		if json.Unmarshal(element, &e) != nil || !s.declares(e) {
-			all = false
+		if json.Unmarshal(element, &e) != nil || !s.isDeclared(e) {
+			keptAll = false
 			continue
 		}
 		entries = append(entries, e)
 	}
-	return entries, all
+	return entries, keptAll
 }
 
-func (s step) declares(e entry) bool {
+func (s step) isDeclared(e entry) bool {
 	switch e.Type {
 	case taskResult:
 		return slices.Contains(s.results, e.Key)
@@ -164,26 +159,25 @@ func (s step) declares(e entry) bool {
 	}
 }
 
-// entries are the program's own words about how the step went.
-func (end ending) entries(continueOnError bool) []entry {
-	// RFC 3339 with milliseconds, as Tekton's reader parses it.
+// statusEntries returns the internal entries that describe the outcome.
+func (exit outcome) statusEntries(continueOnError bool) []entry {
+	// Tekton parses RFC 3339 with milliseconds.
 	const layout = "2006-01-02T15:04:05.000Z07:00"
-	about := []entry{{Key: "StartedAt", Value: end.started.UTC().Format(layout), Type: internal}}
-	if end.reason != "" {
-		about = append(about, entry{Key: "Reason", Value: end.reason, Type: internal})
+	status := []entry{{Key: "StartedAt", Value: exit.startedAt.UTC().Format(layout), Type: internalEntry}}
+	if exit.reason != "" {
+		status = append(status, entry{Key: "Reason", Value: exit.reason, Type: internalEntry})
 	}
-	if end.signalled {
-		about = append(about, entry{Key: "Signalled", Value: "true", Type: internal})
+	if exit.signalled {
+		status = append(status, entry{Key: "Signalled", Value: "true", Type: internalEntry})
 	}
-	if end.own() && end.code != 0 && continueOnError {
-		about = append(about, entry{Key: "ExitCode", Value: strconv.Itoa(end.code), Type: internal})
+	if exit.commandExited() && exit.code != 0 && continueOnError {
+		status = append(status, entry{Key: "ExitCode", Value: strconv.Itoa(exit.code), Type: internalEntry})
 	}
-	return about
+	return status
 }
 
-// lastOfEach keeps the last entry of each key and type, which is the one that
-// readers of the message take. The rest would only use up its 4096 bytes.
-func lastOfEach(entries []entry) []entry {
+// dedupEntries saves space by keeping only the last entry of each key and type, which readers use.
+func dedupEntries(entries []entry) []entry {
 	type id struct {
 		key string
 		t   entryType
@@ -201,22 +195,40 @@ func lastOfEach(entries []entry) []entry {
 	return kept
 }
 
-func (s step) tooLarge(entries []entry) error {
+func (s step) tooLargeError(entries []entry) error {
 	var sizes []string
 	for _, e := range entries {
-		if e.Type != internal {
+		if e.Type != internalEntry {
 			sizes = append(sizes, describeSize(e.Key, int64(len(e.Value))))
 		}
 	}
 	return &messageTooLargeError{limit: s.maxMessage, sizes: sizes}
 }
 
-func encode(entries []entry) []byte {
+func encodeJSON(entries []entry) []byte {
 	var b bytes.Buffer
 	e := json.NewEncoder(&b)
-	e.SetEscapeHTML(false) // it would take six bytes of 4096 for each < > &
+	e.SetEscapeHTML(false) // escaping would expand each <, > and & to six bytes
 	if err := e.Encode(entries); err != nil {
-		panic(err) // strings and numbers only
+		panic(err) // strings and integers always encode
 	}
 	return bytes.TrimSuffix(b.Bytes(), []byte("\n"))
+}
+
+// compressedPrefix is Tekton's marker for a compressed termination message.
+const compressedPrefix = "tknz:"
+
+func compressMessage(message []byte) []byte {
+	var b bytes.Buffer
+	w, err := flate.NewWriter(&b, flate.BestCompression)
+	if err == nil {
+		_, err = w.Write(message)
+	}
+	if err == nil {
+		err = w.Close()
+	}
+	if err != nil {
+		panic(err) // the level is valid, and Buffer writes never fail
+	}
+	return append([]byte(compressedPrefix), base64.StdEncoding.EncodeToString(b.Bytes())...)
 }

@@ -22,13 +22,13 @@ func FuzzDeclared(f *testing.F) {
 	}
 	s := step{results: []string{"r"}, stepResults: []string{"s"}}
 	f.Fuzz(func(t *testing.T, message []byte) {
-		kept, _ := s.declared(message)
+		kept, _ := s.filterDeclared(message)
 		for _, e := range kept {
 			if !(e.Type == taskResult && e.Key == "r" || e.Type == stepResult && e.Key == "s") {
 				t.Fatalf("kept %+v", e)
 			}
 		}
-		again, all := s.declared(encode(kept))
+		again, all := s.filterDeclared(encodeJSON(kept))
 		if len(again) != len(kept) || !all {
 			t.Fatalf("kept %+v, then %+v", kept, again)
 		}
@@ -48,7 +48,7 @@ func FuzzEncode(f *testing.F) {
 	f.Add("r", "\xff\xfe\xed\xa0\x80")
 	f.Fuzz(func(t *testing.T, key, value string) {
 		var got []entry
-		if err := json.Unmarshal(encode([]entry{{key, value, taskResult}}), &got); err != nil {
+		if err := json.Unmarshal(encodeJSON([]entry{{key, value, taskResult}}), &got); err != nil {
 			t.Fatal(err)
 		}
 		if utf8.ValidString(value) && got[0].Value != value {
@@ -81,8 +81,8 @@ func FuzzParseStep(f *testing.F) {
 	})
 }
 
-func TestTheLastOfEachKeyIsKept(t *testing.T) {
-	got := lastOfEach([]entry{{"a", "1", taskResult}, {"b", "2", taskResult}, {"a", "3", stepResult}, {"a", "4", taskResult}})
+func TestDedupEntriesKeepsLastValue(t *testing.T) {
+	got := dedupEntries([]entry{{"a", "1", taskResult}, {"b", "2", taskResult}, {"a", "3", stepResult}, {"a", "4", taskResult}})
 	want := []entry{{"b", "2", taskResult}, {"a", "3", stepResult}, {"a", "4", taskResult}}
 	if len(got) != len(want) {
 		t.Fatalf("got %v", got)

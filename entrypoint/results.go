@@ -12,17 +12,17 @@ import (
 	"unicode/utf8"
 )
 
-// maxObject is the size limit of a Kubernetes object, and so of any result.
-const maxObject = 3 << 19
+// maxObjectSize is the size limit of a Kubernetes object, and so of any result.
+const maxObjectSize = 3 << 19
 
 func isLink(file string) bool {
 	info, err := os.Lstat(file)
 	return err == nil && info.Mode()&fs.ModeSymlink != 0
 }
 
-// resolve returns the target of file if it is a symbolic link, and file itself
-// otherwise. The target must be in a workspace or be another result.
-func (s step) resolve(file string) (string, error) {
+// resolveLink follows file if it is a symlink. The target must be in a workspace or be another
+// result.
+func (s step) resolveLink(file string) (string, error) {
 	if !isLink(file) {
 		return file, nil
 	}
@@ -41,29 +41,29 @@ func (s step) resolve(file string) (string, error) {
 	return "", errors.New("it is a link to a file outside the workspaces; copy the file instead")
 }
 
-// readResultFile is readBelow for a result, which may be a link into a workspace.
-func (s step) readResultFile(file string, elements int) ([]byte, int64, error) {
-	target, err := s.resolve(file)
+// readResultFile reads a result, which may be a symlink into a workspace.
+func (s step) readResultFile(file string, untrustedDepth int) ([]byte, int64, error) {
+	target, err := s.resolveLink(file)
 	if err != nil {
 		return nil, 0, err
 	}
-	return readBelow(target, elements, maxObject)
+	return readLimited(target, untrustedDepth, maxObjectSize)
 }
 
 // inheritedResults returns the task results that earlier steps reported. This
 // step reports only changes, so results do not add up across steps.
 func (s step) inheritedResults() map[string]string {
-	values := map[string]string{}
+	reported := map[string]string{}
 	for i := range s.steps {
 		var entries []entry
-		if raw, err := readRegular(s.path(i, reportedFile), maxObject); err != nil || json.Unmarshal(raw, &entries) != nil {
+		if raw, err := readRegular(s.path(i, reportedFile), maxObjectSize); err != nil || json.Unmarshal(raw, &entries) != nil {
 			continue // the step has not run, or reported nothing
 		}
 		for _, e := range entries {
-			values[e.Key] = e.Value
+			reported[e.Key] = e.Value
 		}
 	}
-	return values
+	return reported
 }
 
 // linkedResults returns what task results link to before the command runs. An
@@ -71,7 +71,7 @@ func (s step) inheritedResults() map[string]string {
 func (s step) linkedResults() map[string]string {
 	values := map[string]string{}
 	for _, file := range s.resultFiles() {
-		if file.kind.shared() && isLink(file.path) {
+		if file.kind.isTaskLevel() && isLink(file.path) {
 			if content, _, err := s.readResultFile(file.path, 1); err == nil {
 				values[file.name] = asUTF8(content)
 			}
@@ -91,19 +91,18 @@ func asUTF8(content []byte) string {
 
 // saveReported records this step's task results for inheritedResults.
 func (s step) saveReported(entries []entry) error {
-	entries = slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return !e.Type.shared() })
+	entries = slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return !e.Type.isTaskLevel() })
 	if len(s.steps) == 0 || len(entries) == 0 {
 		return nil
 	}
-	return writeOver(s.ownFile(reportedFile), string(encode(entries)))
+	return overwrite(s.runDirPath(reportedFile), string(encodeJSON(entries)))
 }
 
-// resultFile is the location of one declared result.
 type resultFile struct {
-	name     string
-	path     string
-	elements int // see readBelow
-	kind     entryType
+	name           string
+	path           string
+	untrustedDepth int // see openDir
+	kind           entryType
 }
 
 func (s step) resultFiles() []resultFile {
@@ -119,9 +118,9 @@ func (s step) resultFiles() []resultFile {
 
 // readChanged reads a result. changed is false if it is absent or inherited.
 func (s step) readChanged(file resultFile) (value string, changed bool, err error) {
-	old, inherited := s.inherited[file.name]
-	inherited = inherited && file.kind.shared()
-	content, size, err := s.readResultFile(file.path, file.elements)
+	old, inherited := s.inheritedValues[file.name]
+	inherited = inherited && file.kind.isTaskLevel()
+	content, size, err := s.readResultFile(file.path, file.untrustedDepth)
 	switch {
 	case errors.Is(err, fs.ErrNotExist), inherited && errors.Is(err, fs.ErrPermission):
 		return "", false, nil
@@ -133,18 +132,17 @@ func (s step) readChanged(file resultFile) (value string, changed bool, err erro
 	if value = asUTF8(content); inherited && value == old {
 		return "", false, nil
 	}
-	if before, ok := s.linked[file.name]; ok && file.kind.shared() && value == before && isLink(file.path) {
+	if before, ok := s.linkedValues[file.name]; ok && file.kind.isTaskLevel() && value == before && isLink(file.path) {
 		return "", false, fmt.Errorf("result %q is another container's link to a file that this step did not write; copy the file instead", file.name)
 	}
 	if !utf8.Valid(content) {
-		complainf("result %s is not UTF-8: invalid bytes are replaced with U+FFFD", file.name)
+		logf("result %s is not UTF-8: invalid bytes are replaced with U+FFFD", file.name)
 	}
 	return value, true, nil
 }
 
 func describeSize(name string, size int64) string { return fmt.Sprintf("%q has %d bytes", name, size) }
 
-// readResults reads the declared results that this step has to report.
 func (s step) readResults() ([]entry, error) {
 	var entries []entry
 	for _, file := range s.resultFiles() {

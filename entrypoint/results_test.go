@@ -8,7 +8,7 @@ import (
 )
 
 // Results of the task and of the step, to the byte.
-func TestResultsAreKeptAsTheyAre(t *testing.T) {
+func TestResultBytesArePreserved(t *testing.T) {
 	p := newPod(t)
 	results, own := p.path("results"), p.path("steps", "step-0", "results")
 	c := p.sh("echo 1.2.3 > "+results+"/version; printf '\\t\"a<b>&\\\\\\n\\n' > "+results+"/odd; : > "+results+"/empty; printf x > "+own+"/digest",
@@ -22,7 +22,7 @@ func TestResultsAreKeptAsTheyAre(t *testing.T) {
 
 // In a pod of many containers kubelet keeps less of each message. What it would cut
 // off would be lost without a word.
-func TestResultsThatDoNotFitALowerLimit(t *testing.T) {
+func TestResultsOverMaxMessageFailStep(t *testing.T) {
 	p := newPod(t)
 	flags := []string{"-results", "r", "-max_message", "1024"}
 	p.sh("printf %900s > "+p.path("results", "r"), flags...).wants(0)
@@ -31,24 +31,24 @@ func TestResultsThatDoNotFitALowerLimit(t *testing.T) {
 }
 
 // Only what is declared is a result.
-func TestUndeclaredResultsAreNone(t *testing.T) {
+func TestUndeclaredResultsAreIgnored(t *testing.T) {
 	p := newPod(t)
 	p.sh("echo x > "+p.path("results", "secret"), "-results", "version").wants(0).tells()
 }
 
-func TestResultsOfAFailedStepCount(t *testing.T) {
+func TestFailedStepReportsResults(t *testing.T) {
 	p := newPod(t)
 	p.sh("printf cause > "+p.path("results", "why")+"; exit 1", "-results", "why").wants(1).tells("1/why", "cause")
 }
 
-func TestBytesThatAreNotUTF8(t *testing.T) {
+func TestInvalidUTF8IsReplaced(t *testing.T) {
 	p := newPod(t)
 	p.sh(`printf 'a\377b' > `+p.path("results", "r"), "-results", "r").wants(0).tells("1/r", "a\ufffdb").says("result r is not UTF-8")
 }
 
 // A step that means harm leaves something else than a file where a later step,
 // with other rights and secrets, collects results.
-func TestHostileResults(t *testing.T) {
+func TestNonRegularResultFilesAreRejected(t *testing.T) {
 	for name, plant := range map[string]struct{ line, says string }{
 		"a link to a secret":      {"ln -s ../secret r", "it is a link"},
 		"a named pipe":            {"mkfifo r", "it is a named pipe"},
@@ -67,7 +67,7 @@ func TestHostileResults(t *testing.T) {
 	}
 }
 
-func TestADeviceAsResult(t *testing.T) {
+func TestDeviceResultIsRejected(t *testing.T) {
 	p := newPod(t)
 	if err := syscall.Mknod(p.path("results", "r"), syscall.S_IFCHR|0o666, 1<<8|5); err != nil {
 		t.Skipf("making /dev/zero needs more rights: %v", err)
@@ -77,7 +77,7 @@ func TestADeviceAsResult(t *testing.T) {
 
 // A step of another user has left a result that this one must not read. It has
 // reported it already.
-func TestAResultOfAnotherUser(t *testing.T) {
+func TestUnreadableInheritedResultIsIgnored(t *testing.T) {
 	if os.Getuid() != 0 {
 		t.Skip("only root can run steps as somebody else")
 	}
@@ -92,7 +92,7 @@ func TestAResultOfAnotherUser(t *testing.T) {
 const tektonsWords = "Termination message is above max allowed size 4096, caused by large task result."
 
 // 1 GiB that takes no room on the disk must take none in memory either.
-func TestAHugeResult(t *testing.T) {
+func TestHugeResultIsNotLoadedIntoMemory(t *testing.T) {
 	p := newPod(t)
 	c := p.sh("truncate -s 1G "+p.path("results", "r"), "-results", "r")
 	c.wants(exitFailed).says(tektonsWords).tells("3/TooLarge", `"r" has 1073741824 bytes (a step can report 4096 bytes, JSON included)`)
@@ -103,7 +103,7 @@ func TestAHugeResult(t *testing.T) {
 }
 
 // Each fits, together they do not.
-func TestResultsThatDoNotFitTogether(t *testing.T) {
+func TestCombinedResultsOverLimitFailStep(t *testing.T) {
 	p := newPod(t)
 	fill := func(name string, n string) string {
 		return "head -c " + n + " /dev/zero | tr '\\0' x > " + p.path("results", name) + ";"
@@ -114,16 +114,16 @@ func TestResultsThatDoNotFitTogether(t *testing.T) {
 }
 
 // 4096 bytes are allowed, the 4097th is not.
-func TestTheLargestResultThatFits(t *testing.T) {
+func TestMessageLimitIsExact(t *testing.T) {
 	p := newPod(t)
-	around := len(encode([]entry{{"r", "", taskResult}, {"StartedAt", "2026-01-01T00:00:00.000Z", internal}}))
+	around := len(encodeJSON([]entry{{"r", "", taskResult}, {"StartedAt", "2026-01-01T00:00:00.000Z", internalEntry}}))
 	p.must(os.WriteFile(p.path("results", "r"), []byte(strings.Repeat("x", maxMessage-around)), 0o644))
 	p.sh("true", "-results", "r").wants(0)
 	p.sh("printf x >> "+p.path("results", "r"), "-results", "r").wants(exitFailed).says(tektonsWords)
 }
 
 // Encoders that think of web pages make six bytes of each of these.
-func TestMarkupTakesNoMoreRoomThanItHas(t *testing.T) {
+func TestResultsAreNotHTMLEscaped(t *testing.T) {
 	p := newPod(t)
 	page := strings.Repeat("<&>", 1200)
 	p.must(os.WriteFile(p.path("results", "r"), []byte(page), 0o644))
@@ -131,7 +131,7 @@ func TestMarkupTakesNoMoreRoomThanItHas(t *testing.T) {
 }
 
 // Images that know Tekton write the message themselves.
-func TestACommandThatWritesTheMessageItself(t *testing.T) {
+func TestCommandMayWriteResultsToTerminationMessage(t *testing.T) {
 	p := newPod(t)
 	c := p.sh("", "-results", "digest,other")
 	forged := `[{"key":"digest","value":"sha256:1","type":1},{"key":"digest","value":"sha256:2","type":1},{"key":"other","value":"from the message","type":1},` +
@@ -143,7 +143,7 @@ func TestACommandThatWritesTheMessageItself(t *testing.T) {
 	}
 }
 
-func TestACommandThatWritesProse(t *testing.T) {
+func TestFreeTextTerminationMessageIsDropped(t *testing.T) {
 	p := newPod(t)
 	c := p.sh("")
 	c.Args[len(c.Args)-1] = "echo 'all is well' > " + c.message
@@ -151,7 +151,7 @@ func TestACommandThatWritesProse(t *testing.T) {
 }
 
 // stdoutConfig and stderrConfig: the log is complete, and so is the file.
-func TestOutputIsKeptInFiles(t *testing.T) {
+func TestOutputIsCopiedToFiles(t *testing.T) {
 	p := newPod(t)
 	out, errs := p.path("results", "sub", "out"), p.path("results", "err")
 	c := p.sh("seq 1 20000; echo oops >&2", "-stdout_path", out, "-stderr_path", errs).wants(0)
@@ -170,7 +170,7 @@ func TestOutputAsResult(t *testing.T) {
 	p.sh("echo 1; sleep 0.1; echo 2 >&2", "-stdout_path", r, "-stderr_path", r, "-results", "r").wants(0).tells("1/r", "0\n1\n2\n")
 }
 
-func TestOutputIsNotKeptThroughALink(t *testing.T) {
+func TestOutputPathSymlinkIsRejected(t *testing.T) {
 	p := newPod(t)
 	p.must(os.WriteFile(p.path("precious"), []byte("precious"), 0o644))
 	p.must(os.Symlink(p.path("precious"), p.path("results", "r")))
@@ -179,7 +179,7 @@ func TestOutputIsNotKeptThroughALink(t *testing.T) {
 }
 
 // The file cannot be written: the log is still complete, the step has failed.
-func TestOutputThatCannotBeKept(t *testing.T) {
+func TestUnwritableOutputFileFailsStep(t *testing.T) {
 	p := newPod(t)
 	c := p.sh("seq 1 50000", "-stdout_path", "/dev/full").wants(exitFailed).says("copying output to /dev/full", "no space left")
 	equal(t, "lines in the log", strings.Count(c.stdout.String(), "\n"), 50000)

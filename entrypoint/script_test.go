@@ -9,7 +9,7 @@ import (
 
 // A script travels in the arguments, in pieces, since one argument holds no more
 // than 128 KiB.
-func TestAScriptInPieces(t *testing.T) {
+func TestScriptCanSpanFlags(t *testing.T) {
 	p := newPod(t)
 	file := p.path("scripts", "script-0")
 	text := "#!/bin/sh\nset -e\necho \"$0 $1\"\n#" + strings.Repeat("x", 300<<10) + "\necho end \"$(wc -c < $0)\"\n"
@@ -25,7 +25,7 @@ func TestAScriptInPieces(t *testing.T) {
 	equal(t, "script", p.read("scripts", "script-0") == text, true)
 }
 
-func TestAScriptOfAnotherUser(t *testing.T) {
+func TestScriptRunsAsAnotherUser(t *testing.T) {
 	if os.Getuid() != 0 {
 		t.Skip("only root can run steps as somebody else")
 	}
@@ -42,14 +42,14 @@ func TestAScriptOfAnotherUser(t *testing.T) {
 
 // It is the last line of the script that counts for the message: the file was
 // written a moment before.
-func TestAScriptWhoseInterpreterIsNotInTheImage(t *testing.T) {
+func TestMissingScriptInterpreterIsReported(t *testing.T) {
 	p := newPod(t)
 	file := p.path("scripts", "script-0")
 	p.step([]string{"-script_file", file, "-script", "#!/usr/bin/perl7\n"}, file).wants(exitFailed).says(`interpreter "/usr/bin/perl7"`)
 }
 
 // An earlier step has put a link, a file or a pipe where the script will be.
-func TestAScriptIsNotWrittenOverAnything(t *testing.T) {
+func TestScriptDoesNotOverwriteExistingPath(t *testing.T) {
 	for name, plant := range map[string]string{
 		"link":     "ln -s ../precious script-1",
 		"file":     "echo echo mine > script-1; chmod 755 script-1",
@@ -71,7 +71,7 @@ func TestAScriptIsNotWrittenOverAnything(t *testing.T) {
 
 // A step's metadata directory that is a link would have results of the step
 // written and read elsewhere.
-func TestAMetadataDirectoryThatIsALink(t *testing.T) {
+func TestMetadataDirectorySymlinkIsRejected(t *testing.T) {
 	p := newPod(t)
 	p.must(os.Mkdir(p.path("elsewhere"), 0o777))
 	p.must(os.Symlink(p.path("elsewhere"), p.path("steps", "step-0")))

@@ -49,7 +49,7 @@ func TestOwnSignalsAreNotForwarded(t *testing.T) {
 	equal(t, "heard", p.read("workspace", "heard"), "<none>")
 }
 
-func TestACommandThatASignalEnds(t *testing.T) {
+func TestCommandKilledByForwardedSignal(t *testing.T) {
 	p := newPod(t)
 	c := p.sh("echo > ready; sleep 60").start()
 	p.appears("workspace", "ready")
@@ -60,7 +60,7 @@ func TestACommandThatASignalEnds(t *testing.T) {
 
 // As process 1 it is handed every orphan of the container. None stays a zombie,
 // none is taken for the command.
-func TestProcessOneReapsOrphans(t *testing.T) {
+func TestPID1ReapsOrphans(t *testing.T) {
 	if os.Getuid() != 0 {
 		t.Skip("only root can make a pid namespace")
 	}
@@ -86,7 +86,7 @@ func TestProcessOneReapsOrphans(t *testing.T) {
 
 // What the command leaves behind does not keep the step from ending, not even
 // with the step's output in its hands.
-func TestABackgroundProcessDoesNotHoldTheStep(t *testing.T) {
+func TestBackgroundProcessDoesNotBlockStep(t *testing.T) {
 	p := newPod(t)
 	c := p.sh("setsid sleep 300 & echo $! > sleeper; echo done", "-output_grace", "10ms", "-stdout_path", p.path("results", "out"))
 	c.Stdout, c.Stderr = nil, nil // else this test would wait for the sleeper
@@ -99,7 +99,7 @@ func TestABackgroundProcessDoesNotHoldTheStep(t *testing.T) {
 
 // Nor does one that prints faster than the log takes it: the pipe is full again
 // whenever it has been read.
-func TestABackgroundProcessThatPrintsDoesNotHoldTheStep(t *testing.T) {
+func TestBackgroundOutputDoesNotBlockStep(t *testing.T) {
 	p := newPod(t)
 	c := p.sh("yes & sleep 0.3; echo done", "-output_grace", "10ms", "-stdout_path", p.path("results", "out"))
 	c.Stdout, c.Stderr = slow{}, nil

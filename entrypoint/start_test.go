@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-func TestExitStatusIsTheCommands(t *testing.T) {
+func TestCommandExitCodeIsPropagated(t *testing.T) {
 	p := newPod(t)
 	p.sh("exit 42").wants(42)
 }
@@ -23,7 +23,7 @@ func TestExitStatusOfASignal(t *testing.T) {
 
 // The command has what the container has: environment, working directory,
 // standard streams, arguments to the byte.
-func TestTheCommandGetsWhatTheContainerHas(t *testing.T) {
+func TestCommandInheritsContainerEnvironment(t *testing.T) {
 	p := newPod(t)
 	c := p.step(nil, "/bin/sh", "-c", `pwd; echo "$COLOUR"; cat; printf '<%s>' "$@" >&2`, "sh", "-results", "", "two words", "--", "$(x)")
 	c.Env = append(os.Environ(), "COLOUR=blue")
@@ -33,7 +33,7 @@ func TestTheCommandGetsWhatTheContainerHas(t *testing.T) {
 	equal(t, "stderr", c.stderr.String(), "<-results><><two words><--><$(x)>")
 }
 
-func TestACommandIsLookedUpInThePathOfTheContainer(t *testing.T) {
+func TestCommandIsFoundInContainerPATH(t *testing.T) {
 	p := newPod(t)
 	p.must(os.Mkdir(p.path("no"), 0o755))
 	p.must(os.Mkdir(p.path("bin"), 0o755))
@@ -45,7 +45,7 @@ func TestACommandIsLookedUpInThePathOfTheContainer(t *testing.T) {
 	equal(t, "stdout", c.stdout.String(), "hello\n")
 }
 
-func TestAPathIsRelativeToTheWorkingDirectory(t *testing.T) {
+func TestRelativeCommandUsesWorkingDirectory(t *testing.T) {
 	p := newPod(t)
 	p.must(os.WriteFile(p.path("workspace", "greet"), []byte("#!/bin/sh\necho hello"), 0o755))
 	p.step(nil, "./greet").wants(0)
@@ -55,7 +55,7 @@ func TestAPathIsRelativeToTheWorkingDirectory(t *testing.T) {
 }
 
 // What goes wrong at the start, and what a person is told about it.
-func TestACommandThatDoesNotStart(t *testing.T) {
+func TestStartFailuresAreExplained(t *testing.T) {
 	type story struct {
 		command string // in the workspace, unless the name has no slash
 		file    string
@@ -90,7 +90,7 @@ func TestACommandThatDoesNotStart(t *testing.T) {
 
 // A program linked for glibc in an image with musl: execve says "no such file"
 // about a file that everybody can see.
-func TestAProgramWithoutItsLoader(t *testing.T) {
+func TestMissingLoaderIsExplained(t *testing.T) {
 	p := newPod(t)
 	p.must(os.WriteFile(p.path("workspace", "tool"), withoutLoader(t), 0o755))
 	p.step(nil, "./tool").wants(exitFailed).says(`"./tool" is there`, "loader")
@@ -122,7 +122,7 @@ func withoutLoader(t *testing.T) []byte {
 }
 
 // An unprivileged user meets a directory that is closed to it.
-func TestAClosedDirectory(t *testing.T) {
+func TestInaccessibleDirectoryIsExplained(t *testing.T) {
 	if os.Getuid() != 0 {
 		t.Skip("only root can run steps as somebody else")
 	}

@@ -13,74 +13,71 @@ import (
 const (
 	reasonSkipped         = "Skipped"
 	reasonTimeoutExceeded = "TimeoutExceeded"
-	reasonNextStepNotTold = "NextStepNotTold"
+	reasonPostFileFailed  = "NextStepNotTold"
 )
 
-// ending is how a step came to its end.
-type ending struct {
-	started time.Time // of the command or, where it never ran, of the attempt
-	ran     bool      // the command did, so there may be results
-	code    int       // the command's exit code, or this program's for want of one
-	reason  string    // set when it was not the command that chose to end
-	passed  bool      // the step was not to run, and the next one is
+// An outcome describes how a step finished.
+type outcome struct {
+	startedAt     time.Time // when the command started, or when the step gave up
+	ran           bool      // the command ran, so results may exist
+	code          int       // the command's exit code, or else the entrypoint's
+	reason        string    // set if the step was skipped, timed out or could not write its post file
+	skippedByWhen bool      // a when expression was false; the next step still runs
 
 	signalled bool // the container received a signal while the command ran
 }
 
-// own says whether code is the command's own. Only then can the steps go on
-// after a failure.
-func (end ending) own() bool { return end.ran && end.reason == "" }
+// commandExited reports whether code came from the command, which onError: continue requires.
+func (exit outcome) commandExited() bool { return exit.ran && exit.reason == "" }
 
-// neverRan is the ending of a step whose command did not get to run.
-func neverRan(code int, reason string) ending {
-	return ending{started: time.Now(), code: code, reason: reason}
+func outcomeWithoutCommand(code int, reason string) outcome {
+	return outcome{startedAt: time.Now(), code: code, reason: reason}
 }
 
-// run is the life of a step: wait, start, record. It returns the exit status.
+// run waits for the previous step, runs the command and records the outcome. It returns the exit
+// code.
 func (s step) run(signals <-chan os.Signal) int {
-	if err := errors.Join(s.credentials.layOut(), s.announceStart(), s.wait(signals)); err != nil {
-		complainf("not starting %s: %v", s.command[0], err)
-		return s.record(notStarted(err))
+	if err := errors.Join(s.credentials.writeFiles(), s.announceStart(), s.wait(signals)); err != nil {
+		logf("not starting %s: %v", s.command[0], err)
+		return s.record(outcomeOfWaitError(err))
 	}
-	s.inherited, s.linked = s.inheritedResults(), s.linkedResults()
+	s.inheritedValues, s.linkedValues = s.inheritedResults(), s.linkedResults()
 	status := s.record(s.startOrPause(signals))
-	if s.stay && status == 0 {
-		awaitEnd(signals)
+	if s.stayAlive && status == 0 {
+		waitForTermination(signals)
 	}
 	return status
 }
 
-// awaitEnd keeps the container of a sidecar that has done its work: one that ends
-// is started again by kubelet, and would do it once more.
-func awaitEnd(signals <-chan os.Signal) {
+// waitForTermination keeps a finished native sidecar alive, or the kubelet would run it again.
+func waitForTermination(signals <-chan os.Signal) {
 	for sig := range signals {
-		if ends(number(sig)) {
+		if terminates(signalNumber(sig)) {
 			return
 		}
 	}
 }
 
-func (s step) start(signals <-chan os.Signal) (ending, error) {
-	switch runs, err := s.fill(); {
+func (s step) start(signals <-chan os.Signal) (outcome, error) {
+	switch shouldRun, err := s.substituteResults(); {
 	case err != nil:
-		return ending{}, err
-	case !runs:
-		complainf("step skipped: a when expression is false")
-		return ending{reason: reasonSkipped, passed: true}, nil
+		return outcome{}, err
+	case !shouldRun:
+		logf("step skipped: a when expression is false")
+		return outcome{reason: reasonSkipped, skippedByWhen: true}, nil
 	}
 	if err := s.prepare(); err != nil {
-		return ending{}, err
+		return outcome{}, err
 	}
 	path, err := lookPath(s.command[0], os.Getenv("PATH"))
 	if err != nil {
-		return ending{}, err
+		return outcome{}, err
 	}
 	return s.execute(path, signals)
 }
 
-// prepare makes what the command expects to find. It runs after the wait: the
-// steps before this one have ended by then, and can no longer change what is
-// checked here.
+// prepare creates the step's directories and script. It runs after the earlier steps have finished,
+// so they cannot tamper with the checked paths.
 func (s step) prepare() error {
 	if s.metadataDir != "" {
 		if err := makeDir(s.metadataDir); err != nil {
@@ -98,7 +95,7 @@ func (s step) prepare() error {
 	if s.scriptFile == "" {
 		return nil
 	}
-	if s.stay || s.exec { // kubelet starts sidecars again, and the file may be there
+	if s.stayAlive || s.exec { // a restarted sidecar finds its old script
 		if err := os.Remove(s.scriptFile); err != nil && !errors.Is(err, os.ErrNotExist) {
 			return err
 		}
@@ -106,57 +103,56 @@ func (s step) prepare() error {
 	return writeNew(s.scriptFile, s.scriptText(), 0o755)
 }
 
-// record writes down how the step ended, in the order in which it may be read:
-// who sees the post file finds the rest complete. It returns the exit status.
-func (s step) record(end ending) int {
-	goesOn := end.passed || end.own() && (end.code == 0 || s.continueOnError)
-	err := s.writeMessage(end)
+// record writes the termination message, the exit code and, last, the post file. It returns the
+// container's exit code.
+func (s step) record(exit outcome) int {
+	runNext := exit.skippedByWhen || exit.commandExited() && (exit.code == 0 || s.continueOnError)
+	err := s.writeMessage(exit)
 	// As in Tekton, oversized results fail this step but do not skip the next one.
 	_, tooLarge := errors.AsType[*messageTooLargeError](err)
 	recorded := err == nil || tooLarge
-	if recorded && (end.own() || end.passed) && s.metadataDir != "" {
-		codeErr := writeOver(filepath.Join(s.metadataDir, "exitCode"), strconv.Itoa(end.code))
+	if recorded && (exit.commandExited() || exit.skippedByWhen) && s.metadataDir != "" {
+		codeErr := overwrite(filepath.Join(s.metadataDir, "exitCode"), strconv.Itoa(exit.code))
 		recorded, err = codeErr == nil, errors.Join(err, codeErr)
 	}
-	if postErr := s.post(goesOn && recorded || s.debugContinues(end)); postErr != nil {
+	if postErr := s.writePostFile(runNext && recorded || s.debugContinues(exit)); postErr != nil {
 		err = errors.Join(err, fmt.Errorf("telling the next step: %w", postErr))
-		// Where nothing can be written at all, the next step would wait for ever: the
-		// controller learns of it by the message, and ends the pod.
-		if s.post(false) != nil {
-			end.reason = reasonNextStepNotTold
-			err = errors.Join(err, s.writeMessage(end))
+		// Without any post file the next step would wait forever. This reason makes the controller
+		// stop the pod.
+		if s.writePostFile(false) != nil {
+			exit.reason = reasonPostFileFailed
+			err = errors.Join(err, s.writeMessage(exit))
 		}
 	}
 	switch {
 	case err != nil:
-		complainf("%v", err)
+		logf("%v", err)
 		return exitFailed
-	case goesOn:
+	case runNext:
 		return 0
 	default:
-		return end.code
+		return exit.code
 	}
 }
 
-// post tells the next step, if there is one, to start or to skip.
-func (s step) post(goesOn bool) error {
+// writePostFile signals the next step, if there is one, to run or to skip.
+func (s step) writePostFile(runNext bool) error {
 	switch {
 	case s.postFile == "":
 		return nil
-	case goesOn:
-		return writeOver(s.postFile, "")
+	case runNext:
+		return overwrite(s.postFile, "")
 	default:
-		return writeOver(s.postFile+".err", "")
+		return overwrite(s.postFile+".err", "")
 	}
 }
 
-// notStarted is the ending of a step whose wait came to nothing.
-func notStarted(err error) ending {
-	if stopped, is := errors.AsType[stoppedError](err); is {
-		return neverRan(exitSignalled+int(stopped.signal), reasonSkipped)
+func outcomeOfWaitError(err error) outcome {
+	if stopped, ok := errors.AsType[stoppedError](err); ok {
+		return outcomeWithoutCommand(exitSignalled+int(stopped.signal), reasonSkipped)
 	}
 	if errors.Is(err, errEarlierStep) {
-		return neverRan(exitFailed, reasonSkipped)
+		return outcomeWithoutCommand(exitFailed, reasonSkipped)
 	}
-	return neverRan(exitFailed, "")
+	return outcomeWithoutCommand(exitFailed, "")
 }

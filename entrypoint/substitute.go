@@ -13,9 +13,9 @@ import (
 	"strings"
 )
 
-// fill substitutes results of earlier steps into the environment, the when
-// expressions and the command, in that order, and reports whether the step runs.
-func (s *step) fill() (runs bool, err error) {
+// substituteResults substitutes results of earlier steps into the environment, the when expressions
+// and the command, in that order. It reports whether the step should run.
+func (s *step) substituteResults() (shouldRun bool, err error) {
 	sub := substitution{step: s}
 	for _, v := range s.environment {
 		value, err := sub.text(v.value)
@@ -24,13 +24,13 @@ func (s *step) fill() (runs bool, err error) {
 		}
 		if err != nil {
 			// A when expression may guard against exactly this value.
-			if runs, whenErr := sub.allHold(); whenErr == nil && !runs {
+			if shouldRun, whenErr := sub.evaluateAllWhen(); whenErr == nil && !shouldRun {
 				return false, nil
 			}
 			return false, err
 		}
 	}
-	if runs, err := sub.allHold(); err != nil || !runs {
+	if shouldRun, err := sub.evaluateAllWhen(); err != nil || !shouldRun {
 		return false, err
 	}
 	command := make([]template, len(s.command))
@@ -57,15 +57,15 @@ func (sub *substitution) checkWritten(field ...template) {
 		if p.Ref == "" || sub.stopped {
 			continue
 		}
-		if _, err := sub.read(p.Ref); errors.Is(err, fs.ErrNotExist) {
-			complainf("%s was not written, so it and the remaining references to step results are not replaced", spelling(p.Ref))
+		if _, err := sub.readResult(p.Ref); errors.Is(err, fs.ErrNotExist) {
+			logf("%s was not written, so it and the remaining references to step results are not replaced", taskSyntax(p.Ref))
 			sub.stopped = true
 		}
 	}
 }
 
-// spelling returns a reference in the form that a Task uses.
-func spelling(ref string) string {
+// taskSyntax formats a reference as it is written in a Task.
+func taskSyntax(ref string) string {
 	container, result, _ := strings.Cut(ref, "/")
 	if name, key := splitKey(result); strings.Trim(key, "*0123456789") != "" {
 		result = name + "." + key
@@ -78,16 +78,16 @@ func splitKey(ref string) (whole, key string) {
 	return whole, strings.TrimSuffix(key, "]")
 }
 
-func (sub *substitution) allHold() (bool, error) {
+func (sub *substitution) evaluateAllWhen() (bool, error) {
 	for _, c := range sub.step.when {
-		if holds, err := sub.holds(c); err != nil || !holds {
+		if holds, err := sub.evaluateWhen(c); err != nil || !holds {
 			return false, err
 		}
 	}
 	return true, nil
 }
 
-func (sub *substitution) holds(c condition) (bool, error) {
+func (sub *substitution) evaluateWhen(c whenExpression) (bool, error) {
 	if len(c.CEL) > 0 {
 		parts, err := sub.parts(c.CEL)
 		if err != nil {
@@ -103,7 +103,7 @@ func (sub *substitution) holds(c condition) (bool, error) {
 	return slices.Contains(values, input) == (c.Operator == "in"), err
 }
 
-// list fills a list, in which a reference to a whole array expands in place.
+// list substitutes into each element. A reference to a whole array expands in place.
 func (sub *substitution) list(field []template) ([]string, error) {
 	sub.checkWritten(field...)
 	var out []string
@@ -125,11 +125,11 @@ func (sub *substitution) elements(t template) ([]string, error) {
 		text, err := sub.text(t)
 		return []string{text}, err
 	}
-	raw, err := sub.read(t[0].Ref)
+	raw, err := sub.readResult(t[0].Ref)
 	if err != nil {
 		return nil, err
 	}
-	return arrayOf(t[0].Ref, raw)
+	return parseArray(t[0].Ref, raw)
 }
 
 func (sub *substitution) text(t template) (string, error) {
@@ -158,9 +158,9 @@ func (sub *substitution) parts(t template) ([]string, error) {
 // value returns a result, or the element or key of it that ref names.
 func (sub *substitution) value(ref string) (string, error) {
 	if sub.stopped {
-		return spelling(ref), nil
+		return taskSyntax(ref), nil
 	}
-	raw, err := sub.read(ref)
+	raw, err := sub.readResult(ref)
 	if err != nil {
 		return "", err
 	}
@@ -172,7 +172,7 @@ func (sub *substitution) value(ref string) (string, error) {
 		return "", fmt.Errorf("result %s: an array can only be a whole element of command or args", ref)
 	}
 	if i, err := strconv.Atoi(key); err == nil && !bytes.HasPrefix(bytes.TrimSpace(raw), []byte("{")) {
-		array, err := arrayOf(ref, raw)
+		array, err := parseArray(ref, raw)
 		if err != nil {
 			return "", err
 		}
@@ -197,7 +197,7 @@ func unquote(raw []byte) string {
 	return text
 }
 
-func arrayOf(ref string, raw []byte) ([]string, error) {
+func parseArray(ref string, raw []byte) ([]string, error) {
 	var array []string
 	if len(raw) > 0 && json.Unmarshal(raw, &array) != nil {
 		return nil, fmt.Errorf("result %s is not a JSON array of strings", ref)
@@ -205,11 +205,11 @@ func arrayOf(ref string, raw []byte) ([]string, error) {
 	return array, nil
 }
 
-func (sub *substitution) read(ref string) ([]byte, error) {
+func (sub *substitution) readResult(ref string) ([]byte, error) {
 	s := sub.step
 	whole, _ := splitKey(ref)
 	container, name, _ := strings.Cut(whole, "/")
-	raw, _, err := s.readResultFile(filepath.Join(s.resultsOf(container, filepath.Dir(s.metadataDir)), name), 2)
+	raw, _, err := s.readResultFile(filepath.Join(s.stepResultsDir(container, filepath.Dir(s.metadataDir)), name), 2)
 	if err != nil {
 		return nil, fmt.Errorf("result %s: %w", whole, err)
 	}

@@ -42,23 +42,23 @@ func parseSupervisor(args []string) (supervisor, error) {
 }
 
 func runSupervisor(args []string) int {
-	signals := listen()
+	signals := notifySignals()
 	s, err := parseSupervisor(args)
 	if err != nil {
-		complainf("%v", err)
+		logf("%v", err)
 		return exitUsage
 	}
 	pid, err := s.start()
 	if err != nil {
-		complainf("not starting %s: %v", s.command[0], err)
+		logf("not starting %s: %v", s.command[0], err)
 		return exitStartError
 	}
 	code, stopped := s.wait(pid, signals)
 	if !stopped {
 		return code
 	}
-	if err := s.report(code); err != nil {
-		complainf("reporting the sidecar's exit code: %v", err)
+	if err := s.reportExitCode(code); err != nil {
+		logf("reporting the sidecar's exit code: %v", err)
 		return code
 	}
 	return 0
@@ -72,7 +72,7 @@ func (s supervisor) start() (int, error) {
 	}
 	pid, err := syscall.ForkExec(path, s.command, &syscall.ProcAttr{Env: os.Environ(), Files: []uintptr{0, 1, 2}})
 	if err != nil {
-		return 0, explain(path, err)
+		return 0, explainExecError(path, err)
 	}
 	return pid, nil
 }
@@ -84,21 +84,21 @@ func (s supervisor) wait(pid int, signals <-chan os.Signal) (code int, stopped b
 	finished := make(chan error, 1)
 	go func() {
 		steps := collector{waitFiles: []string{s.lastPostFile}}
-		finished <- await(steps.waitFiles, steps.ended, nil)
+		finished <- await(steps.waitFiles, steps.stepsFinished, nil)
 	}()
-	var overdue <-chan time.Time
+	var killTimer <-chan time.Time
 	for {
 		// Kill fails only if the command has exited, which the next iteration sees.
 		select {
 		case sig := <-signals:
-			_ = syscall.Kill(pid, number(sig))
+			_ = syscall.Kill(pid, signalNumber(sig))
 		case err := <-finished:
 			if err != nil {
-				complainf("stopping the sidecar, because waiting for the steps failed: %v", err)
+				logf("stopping the sidecar, because waiting for the steps failed: %v", err)
 			}
-			stopped, overdue = err == nil, time.After(s.grace)
+			stopped, killTimer = err == nil, time.After(s.grace)
 			_ = syscall.Kill(pid, syscall.Signal(s.stopSignal))
-		case <-overdue:
+		case <-killTimer:
 			_ = syscall.Kill(pid, syscall.SIGKILL)
 		case status := <-exited:
 			if status.Signaled() {
@@ -109,11 +109,11 @@ func (s supervisor) wait(pid int, signals <-chan os.Signal) (code int, stopped b
 	}
 }
 
-// report puts the exit code in front of the command's own termination message. The
+// reportExitCode puts the exit code in front of the command's own termination message. The
 // controller parses that line.
-func (s supervisor) report(code int) error {
+func (s supervisor) reportExitCode(code int) error {
 	line := fmt.Sprintf("stopped after the steps with exit code %d\n", code)
-	own, _ := readRegular(s.terminationPath, maxObject) // most commands write none
-	own = own[max(0, len(own)+len(line)-maxMessage):]   // the kubelet keeps only the end of a longer file
-	return os.WriteFile(s.terminationPath, append([]byte(line), own...), 0o666)
+	message, _ := readRegular(s.terminationPath, maxObjectSize)   // most commands write no message
+	message = message[max(0, len(message)+len(line)-maxMessage):] // the kubelet keeps only the end of a longer file
+	return os.WriteFile(s.terminationPath, append([]byte(line), message...), 0o666)
 }

@@ -9,71 +9,70 @@ import (
 	"time"
 )
 
-// errEarlierStep says that an earlier step failed, or was skipped itself.
+// errEarlierStep means that an earlier step failed or was skipped.
 var errEarlierStep = errors.New("Skipping step because a previous step failed") //nolint:staticcheck // Tekton's text, which Pipelines-as-Code matches
 
-// stoppedError says that a signal came while the step was waiting.
+// stoppedError means that a terminating signal arrived while the step was waiting.
 type stoppedError struct{ signal syscall.Signal }
 
 func (e stoppedError) Error() string { return "stopped while waiting: " + e.signal.String() }
 
-// wait returns when all of the step's wait files are there and all step
-// containers have started.
+// wait blocks until the step's wait files exist and all step containers have started.
 func (s step) wait(signals <-chan os.Signal) error {
 	if err := await(s.waitFiles, s.ready, signals); err != nil {
 		return err
 	}
-	all := step{waitFiles: s.startedFiles()}
-	return await(all.waitFiles, all.ready, signals)
+	allStarted := step{waitFiles: s.startedFiles()}
+	return await(allStarted.waitFiles, allStarted.ready, signals)
 }
 
-// await returns when ready says so, which it is asked whenever something happens
-// near one of the files.
+// await blocks until ready returns true or an error. It calls ready whenever the files may have
+// changed.
 func await(files []string, ready func() (bool, error), signals <-chan os.Signal) error {
 	if ready, err := ready(); ready || err != nil {
-		return err // most often step 0, which needs no watch
+		return err // usually the first step, which needs no watch
 	}
 	w := newWatcher()
 	defer w.Close()
 	for {
-		// Watch first, then look: what comes in between is news of the watch.
+		// Watch before checking, so that no change is missed in between.
 		for _, file := range files {
-			w.Follow(file)
+			w.Watch(file)
 		}
 		if ready, err := ready(); ready || err != nil {
 			return err
 		}
 		select {
-		case <-w.News():
-		case <-time.After(w.LookAgain()):
+		case <-w.Changed():
+		case <-time.After(w.PollInterval()):
 		case sig := <-signals:
-			if sig := number(sig); ends(sig) {
+			if sig := signalNumber(sig); terminates(sig) {
 				return stoppedError{sig}
 			}
 		}
 	}
 }
 
-// ready says whether all wait files are there. A file's `.err` is an error.
+// ready reports whether all wait files exist. It returns errEarlierStep for an ".err" file.
 func (s step) ready() (bool, error) {
-	all := true
+	allReady := true
 	for _, file := range s.waitFiles {
-		there, err := s.arrived(file)
+		exists, err := s.waitFileReady(file)
 		if err != nil {
 			return false, err
 		}
-		all = all && there
+		allReady = allReady && exists
 	}
-	return all, nil
+	return allReady, nil
 }
 
-func (s step) arrived(file string) (bool, error) {
-	info, err := os.Stat(file) // following links: the downward API makes its files as links
+func (s step) waitFileReady(file string) (bool, error) {
+	info, err := os.Stat(file) // follows symlinks, which downward API volumes use
 	switch {
 	case err == nil && (!s.waitContent || info.Size() > 0):
 		return true, nil
 	case err != nil && !errors.Is(err, fs.ErrNotExist):
-		return false, fmt.Errorf("waiting for the step before: %w", err) // it would never end
+		return false, fmt.Errorf("waiting for the step before: %w", err) // retrying would wait forever
 	}
 	if _, err := os.Stat(file + ".err"); err == nil {
 		return false, errEarlierStep

@@ -8,108 +8,97 @@ import (
 )
 
 const (
-	// pollInterval is how often to look where there is no inotify. At 50 ms a
-	// person does not notice the wait, and a hundred steps that wait on one node
-	// take a few percent of one core.
+	// pollInterval applies without inotify. A hundred waiting steps use a few percent of one core.
 	pollInterval = 50 * time.Millisecond
 
-	// doubtInterval is how often to look although inotify works: it is silent
-	// about changes made on the other side of a file system that a sandbox (Kata
-	// over virtiofs, gVisor over its gofer) shares with its host.
-	doubtInterval = 5 * time.Second
+	// recheckInterval applies with inotify, which misses host-side changes under Kata and gVisor.
+	recheckInterval = 5 * time.Second
 )
 
-// watchFor are the ways in which a file appears in a directory or gets its
-// content: made, moved in (the downward API renames a link), written.
-const watchFor = syscall.IN_CREATE | syscall.IN_MOVED_TO | syscall.IN_MODIFY | syscall.IN_ONLYDIR
+// watchMask includes IN_MOVED_TO because the downward API renames a symlink into place.
+const watchMask = syscall.IN_CREATE | syscall.IN_MOVED_TO | syscall.IN_MODIFY | syscall.IN_ONLYDIR
 
-// watcher tells that something happened near the files it follows. It does not
-// tell what: who is told looks again. One goroutine reads events, from
-// newWatcher to Close.
+// A watcher signals that watched files may have changed. Its goroutine runs until Close.
 type watcher struct {
-	fd      int      // of inotify; Fd() would make it blocking
-	inotify *os.File // owns fd; nil: the kernel had none for us
-	blind   bool     // something is not watched, so News may stay silent for ever
-	news    chan struct{}
-	done    chan struct{}
+	fd       int      // inotify's descriptor, saved because File.Fd would make it blocking
+	inotify  *os.File // owns fd; nil if inotify is unavailable
+	mustPoll bool     // a watch could not be added, so changes may be missed
+	changed  chan struct{}
+	done     chan struct{}
 }
 
 func newWatcher() *watcher {
-	w := &watcher{news: make(chan struct{}, 1), done: make(chan struct{})}
+	w := &watcher{changed: make(chan struct{}, 1), done: make(chan struct{})}
 	fd, err := syscall.InotifyInit1(syscall.IN_CLOEXEC | syscall.IN_NONBLOCK)
 	if err != nil {
-		w.blind = true
+		w.mustPoll = true
 		close(w.done)
 		return w
 	}
 	w.fd, w.inotify = fd, os.NewFile(uintptr(fd), "inotify")
-	go w.read()
+	go w.readEvents()
 	return w
 }
 
-// News has a value when something happened since it was last read.
-func (w *watcher) News() <-chan struct{} { return w.news }
+// Changed receives a value after one or more inotify events.
+func (w *watcher) Changed() <-chan struct{} { return w.changed }
 
-// LookAgain is how long to wait for news before looking without any.
-func (w *watcher) LookAgain() time.Duration {
-	if w.blind {
+// PollInterval returns how long to wait for an event before checking the files anyway.
+func (w *watcher) PollInterval() time.Duration {
+	if w.mustPoll {
 		return pollInterval
 	}
-	return doubtInterval
+	return recheckInterval
 }
 
-// Follow watches the directory of file or, while that is not there, the nearest
-// one above it that is. Following twice costs nothing: the kernel keeps one
-// watch per directory.
-func (w *watcher) Follow(file string) {
-	for !w.blind {
+// Watch watches the nearest existing parent directory of file. It is idempotent.
+func (w *watcher) Watch(file string) {
+	for !w.mustPoll {
 		missing := w.watchNearest(filepath.Dir(file))
 		if missing == "" {
 			return
 		}
-		// The missing directory may have been made before the watch above it
-		// was. If it was not, its making will be news.
+		// Retry if the missing directory was created before its parent was watched.
 		if _, err := os.Lstat(missing); err != nil {
 			return
 		}
 	}
 }
 
-// watchNearest watches dir or what there is of its parents, and returns the
-// first directory on the way to dir that is missing.
+// watchNearest watches dir or its nearest existing parent, and returns the first missing directory.
 func (w *watcher) watchNearest(dir string) (missing string) {
 	for {
-		_, err := syscall.InotifyAddWatch(w.fd, dir, watchFor)
+		_, err := syscall.InotifyAddWatch(w.fd, dir, watchMask)
 		switch {
 		case err == nil:
 			return missing
 		case err == syscall.ENOENT && dir != filepath.Dir(dir):
 			missing, dir = dir, filepath.Dir(dir)
-		default: // no watches left (ENOSPC), or not ours to read
-			w.blind = true
+		default: // out of watches (ENOSPC), or permission denied
+			w.mustPoll = true
 			return ""
 		}
 	}
 }
 
-// Close ends the watch and its goroutine.
+// Close stops the watcher and waits for its goroutine.
 func (w *watcher) Close() {
 	if w.inotify != nil {
-		_ = w.inotify.Close() // wakes the reader; there is nothing to lose
+		_ = w.inotify.Close() // unblocks the reader
 	}
 	<-w.done
 }
 
-func (w *watcher) read() {
+func (w *watcher) readEvents() {
 	defer close(w.done)
 	events := make([]byte, 4096)
 	for {
 		if _, err := w.inotify.Read(events); err != nil {
-			return // closed
+			return // the watcher was closed
 		}
 		select {
-		case w.news <- struct{}{}:
-		default: // told already
+		case w.changed <- struct{}{}:
+		default: // a notification is already pending
 		}
 	}
 }

@@ -13,7 +13,7 @@ func TestMkdirCreatesWorkingDirectories(t *testing.T) {
 	equal(t, "directories", p.sh("find . -type d | sort").wants(0).stdout.String(), ".\n./a\n./a/b\n./c\n")
 }
 
-func TestMkdirReportsAFileInTheWay(t *testing.T) {
+func TestMkdirReportsConflictingFile(t *testing.T) {
 	p := newPod(t)
 	p.must(os.WriteFile(p.path("workspace", "file"), nil, 0o644))
 	out, err := exec.Command(program, "mkdir", p.path("workspace", "file")).CombinedOutput()

@@ -14,13 +14,12 @@ import (
 
 var errNotFound = errors.New("not found in the image")
 
-// lookPath finds the file of a command as execvp does: a name without a slash
-// is looked up in path, which is the container's, not that of this image.
+// lookPath resolves a command like execvp: it searches path for a name that has no slash.
 func lookPath(name, path string) (string, error) {
 	if strings.ContainsRune(name, '/') {
-		return name, executable(name)
+		return name, checkExecutable(name)
 	}
-	var refused error
+	var firstErr error
 	for _, dir := range filepath.SplitList(path) {
 		if dir == "" {
 			dir = "." // POSIX: an empty element is the working directory
@@ -29,26 +28,25 @@ func lookPath(name, path string) (string, error) {
 		if !strings.ContainsRune(file, '/') {
 			file = "./" + file
 		}
-		switch err := executable(file); {
+		switch err := checkExecutable(file); {
 		case err == nil:
 			return file, nil
-		case !errors.Is(err, errNotFound) && refused == nil:
-			refused = err
+		case !errors.Is(err, errNotFound) && firstErr == nil:
+			firstErr = err
 		}
 	}
-	if refused != nil {
-		return "", refused
+	if firstErr != nil {
+		return "", firstErr
 	}
 	return "", fmt.Errorf("command %q not found: the image has it in no directory of PATH=%s", name, path)
 }
 
-// executable says what is wrong with file as a command, without running it.
-func executable(file string) error {
+func checkExecutable(file string) error {
 	info, err := os.Stat(file)
 	switch {
 	case errors.Is(err, syscall.EACCES):
 		return fmt.Errorf("command %q: a parent directory is not accessible to user %d", file, os.Getuid())
-	case err != nil: // not there, a loop of links, a file where a directory should be
+	case err != nil: // missing file, symlink loop, or a parent that is not a directory
 		return fmt.Errorf("command %q %w", file, errNotFound)
 	case info.IsDir():
 		return fmt.Errorf("command %q is a directory", file)
@@ -60,13 +58,12 @@ func executable(file string) error {
 	return nil
 }
 
-// explain turns what execve said about a file that is there into what is the
-// matter. ENOENT then is about the file's interpreter, which misleads everybody.
-func explain(file string, err error) error {
+// explainExecError explains an execve error for an existing file. ENOENT refers to the interpreter.
+func explainExecError(file string, err error) error {
 	interpreter, isScript := shebang(file)
 	switch {
-	case errors.Is(err, syscall.ENOENT) && isScript && executable(interpreter) != nil:
-		return fmt.Errorf("the script's first line asks for the interpreter %q, which the image does not have%s", interpreter, carriageReturn(interpreter))
+	case errors.Is(err, syscall.ENOENT) && isScript && checkExecutable(interpreter) != nil:
+		return fmt.Errorf("the script's first line asks for the interpreter %q, which the image does not have%s", interpreter, carriageReturnHint(interpreter))
 	case errors.Is(err, syscall.ENOENT):
 		return fmt.Errorf("command %q is there, but the image does not have the loader that it, or its interpreter, was linked for (a glibc program in a musl image?)", file)
 	case errors.Is(err, syscall.ENOEXEC):
@@ -78,22 +75,21 @@ func explain(file string, err error) error {
 	}
 }
 
-// shebang is the interpreter that the first line of a script names.
+// shebang returns the interpreter in a file's #! line, and whether the file has such a line.
 func shebang(file string) (string, bool) {
 	f, err := os.Open(file)
 	if err != nil {
 		return "", false
 	}
 	defer f.Close()
-	// The kernel looks at 256 bytes. An end without newline is no error here.
+	// The kernel reads 256 bytes and does not require a newline.
 	line, _ := bufio.NewReader(io.LimitReader(f, 256)).ReadString('\n')
 	line, isScript := strings.CutPrefix(strings.TrimSuffix(line, "\n"), "#!")
 	interpreter, _, _ := strings.Cut(strings.Trim(line, " \t"), " ")
 	return interpreter, isScript
 }
 
-// carriageReturn points out what cannot be seen: a script edited on Windows.
-func carriageReturn(interpreter string) string {
+func carriageReturnHint(interpreter string) string {
 	if strings.HasSuffix(interpreter, "\r") {
 		return `: the script has Windows line ends, the \r is taken for a part of the name`
 	}

@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// Claim 15.
-func TestSidecarThatHasDoneItsWorkStays(t *testing.T) {
+// Protocol rule 15: -stay keeps the container alive.
+func TestNativeSidecarStaysAliveAfterSuccess(t *testing.T) {
 	p := newPod(t)
 	c := p.step([]string{"-stay", "-script", "#!/bin/sh\necho done > " + p.path("run", "done") + "\n", "-script_file", p.path("scripts", "sidecar")}, p.path("scripts", "sidecar"))
 	c.start()
@@ -21,7 +21,7 @@ func TestSidecarThatHasDoneItsWorkStays(t *testing.T) {
 	equal(t, "exit status", c.exit(), 0)
 }
 
-func TestSidecarThatFailsEndsAndRunsAnew(t *testing.T) {
+func TestFailedNativeSidecarRerunsAfterRestart(t *testing.T) {
 	p := newPod(t)
 	flags := []string{"-stay", "-script", "#!/bin/sh\nexit 3\n", "-script_file", p.path("scripts", "sidecar")}
 	p.step(flags, p.path("scripts", "sidecar")).wants(3)

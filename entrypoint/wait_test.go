@@ -11,7 +11,7 @@ import (
 )
 
 // All containers of a pod start at once, in whatever order. The steps do not.
-func TestStepsTakeTurns(t *testing.T) {
+func TestStepsRunInOrder(t *testing.T) {
 	p := newPod(t)
 	clone := p.sh("echo clone >> log")
 	build := p.sh("echo build >> log")
@@ -35,7 +35,7 @@ func TestStepsTakeTurns(t *testing.T) {
 
 // inotify must be what ends the wait: without it the next look would be five
 // seconds away.
-func TestTheNextStepStartsAtOnce(t *testing.T) {
+func TestInotifyStartsNextStepImmediately(t *testing.T) {
 	if !inotifyWorks() {
 		t.Skip("no inotify instance to be had on this machine now")
 	}
@@ -58,7 +58,7 @@ func inotifyWorks() bool {
 }
 
 // A full node gives out no inotify instances. Steps take turns there too.
-func TestWithoutInotifyItLooksAgain(t *testing.T) {
+func TestWaitPollsWithoutInotify(t *testing.T) {
 	const none = "echo 0 > /proc/sys/user/max_inotify_instances && "
 	if out, err := exec.Command("unshare", "-Ur", "sh", "-c", none+"true").CombinedOutput(); err != nil {
 		t.Skipf("no user namespaces here: %s", out)
@@ -80,7 +80,7 @@ func TestWithoutInotifyItLooksAgain(t *testing.T) {
 }
 
 // Steps may run as different users: what root's step leaves, another's can read.
-func TestStepsOfDifferentUsers(t *testing.T) {
+func TestStepsCanRunAsDifferentUsers(t *testing.T) {
 	if os.Getuid() != 0 {
 		t.Skip("only root can run steps as somebody else")
 	}
@@ -118,7 +118,7 @@ func TestAllWaitFilesAreNeeded(t *testing.T) {
 }
 
 // The downward API shows a file through links that it swaps by renaming.
-func TestWaitForContentOfADownwardFile(t *testing.T) {
+func TestWaitForDownwardAPIFileContent(t *testing.T) {
 	soon(t, func(p *pod) (*container, time.Time) {
 		p.must(os.MkdirAll(p.path("downward", "..v1"), 0o755))
 		p.must(os.WriteFile(p.path("downward", "..v1", "ready"), nil, 0o644))
@@ -140,7 +140,7 @@ func TestWaitForContentOfADownwardFile(t *testing.T) {
 }
 
 // The pod is deleted while a step still waits: kubelet sends SIGTERM to all.
-func TestASignalEndsTheWait(t *testing.T) {
+func TestSignalInterruptsWait(t *testing.T) {
 	p := newPod(t)
 	p.sh("true")
 	second := p.sh("echo ran > ran").start()

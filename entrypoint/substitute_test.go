@@ -12,8 +12,8 @@ func (p *pod) give(line string) {
 	p.sh("cd " + p.path("steps", "step-0", "results") + " && " + line).wants(0)
 }
 
-// Claim 14: a text, an element, a key, and an array that becomes several arguments.
-func TestResultsOfEarlierStepsAreFilledIn(t *testing.T) {
+// Protocol rule 14: strings, elements, keys and whole arrays.
+func TestStepResultsAreSubstituted(t *testing.T) {
 	p := newPod(t)
 	p.give(`printf foo > text; printf '["a b","$(x)"]' > list; printf '{"url":"example.com"}' > object`)
 	c := p.step([]string{
@@ -27,7 +27,7 @@ func TestResultsOfEarlierStepsAreFilledIn(t *testing.T) {
 }
 
 // Keys of an object may be numbers; whether it is an object is for the result to say.
-func TestNumbersAsKeys(t *testing.T) {
+func TestObjectResultAllowsNumericKeys(t *testing.T) {
 	p := newPod(t)
 	p.give(`printf ' {"0":"zero","-1":"below"}' > object; printf '["first"]' > list; printf 0 > text`)
 	c := p.step([]string{"-arg", "1", "-ref", "step-0/object[0]", "-ref", "step-0/object[-1]", "-ref", "step-0/list[0]"}, "echo", "")
@@ -38,7 +38,7 @@ func TestNumbersAsKeys(t *testing.T) {
 }
 
 // A value that looks like a reference is a value.
-func TestFilledValuesAreNotLookedAtAgain(t *testing.T) {
+func TestSubstitutionIsNotRecursive(t *testing.T) {
 	p := newPod(t)
 	p.give(`printf secret > token; printf '$(steps.0.results.token)' > sly`)
 	c := p.step([]string{"-arg", "1", "-ref", "step-0/sly"}, "echo", "")
@@ -46,7 +46,7 @@ func TestFilledValuesAreNotLookedAtAgain(t *testing.T) {
 	equal(t, "output", c.stdout.String(), "$(steps.0.results.token)\n")
 }
 
-func TestEnvironmentIsFilled(t *testing.T) {
+func TestResultsAreSubstitutedIntoEnvironment(t *testing.T) {
 	p := newPod(t)
 	p.give(`printf foo > text`)
 	c := p.sh("echo $RESULT", "-env", "RESULT", "-text", "is ", "-ref", "step-0/text")
@@ -54,8 +54,8 @@ func TestEnvironmentIsFilled(t *testing.T) {
 	equal(t, "output", c.stdout.String(), "is foo\n")
 }
 
-// Claim 14, the other half.
-func TestWhatCannotBeFilledInBreaksTheStep(t *testing.T) {
+// Protocol rule 14: a result of the wrong type fails the step.
+func TestInvalidSubstitutionFailsStep(t *testing.T) {
 	for ref, says := range map[string]string{
 		"step-0/text[*]":   "is not a JSON array of strings",
 		"step-0/text[0]":   "is not a JSON array of strings",
@@ -74,7 +74,7 @@ func TestWhatCannotBeFilledInBreaksTheStep(t *testing.T) {
 
 // A step that means harm puts a link where its directory was, to have the next
 // one read a file of its own.
-func TestDirectoryOfResultsThatBecameALink(t *testing.T) {
+func TestResultsDirectorySymlinkIsRejected(t *testing.T) {
 	p := newPod(t)
 	p.must(os.Mkdir(p.path("private"), 0o700))
 	p.must(os.WriteFile(p.path("private", "token"), []byte("secret"), 0o600))
@@ -82,14 +82,14 @@ func TestDirectoryOfResultsThatBecameALink(t *testing.T) {
 	p.step([]string{"-arg", "1", "-ref", "step-0/token"}, "echo", "").wants(exitFailed).says("results is in the way of a directory: it is a link")
 }
 
-func TestReferencesStayInside(t *testing.T) {
+func TestReferencesRejectPathTraversal(t *testing.T) {
 	for _, ref := range []string{"../x", "x", "x/", "/x", "step-0/../x", "step-0/..", "./x", "step-0/a/b"} {
 		newPod(t).step([]string{"-arg", "1", "-ref", ref}, "echo", "").wants(exitUsage).says("want step/result")
 	}
 }
 
-// Claim 13.
-func TestConditions(t *testing.T) {
+// Protocol rule 13: -when.
+func TestWhenExpressions(t *testing.T) {
 	for when, runs := range map[string]bool{
 		`[]`: true,
 		`[{"input":[{"text":"a"}],"operator":"in","values":[[{"text":"b"}],[{"text":"a"}]]}]`:                                                                                              true,
@@ -115,7 +115,7 @@ func TestConditions(t *testing.T) {
 }
 
 // More than fits into one argument.
-func TestLongConditionsComeInPieces(t *testing.T) {
+func TestWhenExpressionsCanSpanFlags(t *testing.T) {
 	long := strings.Repeat("x", 100<<10)
 	conditions := `[{"input":[{"text":"` + long + `"}],"operator":"in","values":[[{"text":"` + long + `"}]]}]`
 	c := newPod(t).sh("echo runs", "-when", conditions[:90<<10], "-when", conditions[90<<10:180<<10], "-when", conditions[180<<10:])
@@ -123,7 +123,7 @@ func TestLongConditionsComeInPieces(t *testing.T) {
 	equal(t, "output", c.stdout.String(), "runs\n")
 }
 
-func TestConditionThatCannotBeJudged(t *testing.T) {
+func TestInvalidWhenExpressionFailsStep(t *testing.T) {
 	p := newPod(t)
 	p.give("printf [] > list")
 	p.sh("true", "-when", `[{"input":[{"ref":"step-0/list[0]"}],"operator":"in","values":[[{"text":"a"}]]}]`).

@@ -1,0 +1,86 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"syscall"
+	"time"
+)
+
+// execute runs the command to completion in a new process group. It avoids os/exec, whose Wait
+// would race with PID 1's reaping of orphans.
+func (s step) execute(path string, signals <-chan os.Signal) (outcome, error) {
+	if s.exec {
+		return outcome{}, explainExecError(path, syscall.Exec(path, s.command, os.Environ()))
+	}
+	out, err := s.openStreams()
+	if err != nil {
+		return outcome{}, err
+	}
+	pid, err := s.spawn(path, out.childFDs())
+	out.closeWriteEnds()
+	if err != nil {
+		return outcome{}, err // the copying goroutines exit with this process
+	}
+	exit := s.waitForCommand(pid, signals)
+	if exit.commandExited() && !exit.signalled {
+		exit.signalled = out.awaitClosed(s.outputGrace, signals)
+	}
+	if err := out.finish(); err != nil {
+		return outcome{}, err
+	}
+	return exit, nil
+}
+
+// waitForCommand forwards signals and enforces the timeout until the command exits.
+func (s step) waitForCommand(pid int, signals <-chan os.Signal) outcome {
+	exited := make(chan syscall.WaitStatus, 1)
+	go func() { exited <- reap(pid) }()
+
+	var timeout <-chan time.Time
+	if s.timeout > 0 {
+		timer := time.NewTimer(s.timeout)
+		defer timer.Stop()
+		timeout = timer.C
+	}
+	timedOut, signalled := false, false
+	for {
+		select {
+		case sig := <-signals:
+			signalled = true
+			signalGroup(pid, signalNumber(sig))
+		case <-timeout:
+			timedOut = true
+			logf("%s ran longer than its timeout of %v, killing it", s.command[0], s.timeout)
+			signalGroup(pid, syscall.SIGKILL)
+			_ = syscall.Kill(pid, syscall.SIGKILL) // the command may have left its process group
+		case status := <-exited:
+			if timedOut {
+				return outcome{ran: true, code: exitFailed, reason: reasonTimeoutExceeded}
+			}
+			return outcome{ran: true, code: exitCode(status), signalled: signalled}
+		}
+	}
+}
+
+// reap waits for pid to exit, and reaps any orphans that exit first.
+func reap(pid int) syscall.WaitStatus {
+	for {
+		var status syscall.WaitStatus
+		exitedPID, err := syscall.Wait4(-1, &status, 0, nil)
+		switch {
+		case err == syscall.EINTR:
+		case err != nil: // unreachable: nothing else waits for children
+			panic(fmt.Sprintf("waiting for process %d: %v", pid, err))
+		case exitedPID == pid:
+			return status
+		}
+	}
+}
+
+func exitCode(status syscall.WaitStatus) int {
+	if status.Signaled() {
+		return exitKilled
+	}
+	return status.ExitStatus()
+}

@@ -1,0 +1,108 @@
+package main
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// A template is a sequence of literal text and references to results of earlier steps. Each segment
+// is a separate flag, so literal text is never parsed as a reference.
+type template []segment
+
+type segment struct {
+	Text string `json:"text,omitempty"`
+	Ref  string `json:"ref,omitempty"` // step-NAME/RESULT, optionally followed by [*], [INDEX] or [KEY]
+
+	Artifact string `json:"-"` // see artifactText
+}
+
+type envVar struct {
+	name  string
+	value template
+}
+
+type whenExpression struct {
+	Input    template   `json:"input"`
+	Operator string     `json:"operator"`
+	Values   []template `json:"values"`
+	CEL      template   `json:"cel"` // if set, the other fields are ignored
+}
+
+// checkRef rejects a result reference that could escape the step directories.
+func checkRef(ref string) error {
+	container, rest, ok := strings.Cut(ref, "/")
+	result, _, _ := strings.Cut(rest, "[")
+	if !ok || strings.ContainsRune(container, '[') || container == "" || container == ".." || container == "." || result == "" || result == ".." || result == "." || strings.ContainsRune(result, '/') {
+		return fmt.Errorf("%q: want step/result", ref)
+	}
+	return nil
+}
+
+// templateParser handles -arg and -env, which start a template, and -text and -ref, which extend
+// it.
+type templateParser struct {
+	step          *step
+	appendSegment func(segment)
+}
+
+func (t *templateParser) startArg(index string) error {
+	i, err := strconv.Atoi(index)
+	if err != nil || i < 0 {
+		return errors.New("want the number of an argument")
+	}
+	if t.step.arguments == nil {
+		t.step.arguments = map[int]template{}
+	}
+	t.step.arguments[i] = template{}
+	t.appendSegment = func(p segment) { t.step.arguments[i] = append(t.step.arguments[i], p) }
+	return nil
+}
+
+func (t *templateParser) startEnv(name string) error {
+	t.step.environment = append(t.step.environment, envVar{name: name})
+	last := len(t.step.environment) - 1
+	t.appendSegment = func(p segment) {
+		t.step.environment[last].value = append(t.step.environment[last].value, p)
+	}
+	return nil
+}
+
+func (t *templateParser) addText(text string) error { return t.add(segment{Text: text}) }
+
+func (t *templateParser) addRef(ref string) error {
+	if err := checkRef(ref); err != nil {
+		return err
+	}
+	return t.add(segment{Ref: ref})
+}
+
+func (t *templateParser) add(p segment) error {
+	if t.appendSegment == nil {
+		return errors.New("comes after -arg or -env")
+	}
+	t.appendSegment(p)
+	return nil
+}
+
+// parseWhen decodes and validates the concatenated values of -when.
+func parseWhen(raw string) ([]whenExpression, error) {
+	var expressions []whenExpression
+	if err := json.Unmarshal([]byte(raw), &expressions); err != nil {
+		return nil, fmt.Errorf("-when: %w", err)
+	}
+	for _, c := range expressions {
+		if len(c.CEL) == 0 && c.Operator != "in" && c.Operator != "notin" {
+			return nil, fmt.Errorf("-when: operator %q: must be in or notin", c.Operator)
+		}
+		for _, p := range slices.Concat(append(c.Values, c.Input, c.CEL)...) {
+			if p.Ref != "" && checkRef(p.Ref) != nil {
+				return nil, fmt.Errorf("-when: %w", checkRef(p.Ref))
+			}
+		}
+	}
+	return expressions, nil
+}
