@@ -35,22 +35,20 @@ import (
 	"millrace/reflector"
 )
 
-// Clients is what the program asks of the world outside, and what it learned
-// from it before it began: see questions.
+// Clients holds the external clients, and the values that startup reads from the API server.
 type Clients struct {
 	Tekton     rest.Interface // tekton.dev/v1
 	TektonBeta rest.Interface // tekton.dev/v1beta1, for StepActions and CustomRuns
-	Core       rest.Interface // v1, for the reflector of pods
+	Core       rest.Interface // v1, for reflectors
 	CoreV1     typedcorev1.CoreV1Interface
 
-	// What holds the webhook's caBundle: admissionregistration.k8s.io/v1 and
-	// apiextensions.k8s.io/v1.
+	// The API groups whose objects hold the webhook's caBundle.
 	registration, extensions rest.Interface
 
 	leases coordination.LeasesGetter
-	lock   resourcelock.Interface // the leader's Lease; used only with leader election
+	lock   resourcelock.Interface // the leader Lease
 
-	pulse *reflector.Pulse // beats with every request that the server has answered well
+	pulse *reflector.Pulse // notified of every successful request
 
 	Images    taskrun.Images
 	Resolvers *resolver.Service
@@ -58,54 +56,52 @@ type Clients struct {
 	Recorder  *events.Recorder
 	close     func() // stops the resolvers and the recorder
 
-	// The following is what is learned.
-	Settings        *settings.Settings           // what the ConfigMaps say
-	configMaps      map[string]*corev1.ConfigMap // as they were found
+	// The startup steps set the fields below.
+	Settings        *settings.Settings
+	configMaps      map[string]*corev1.ConfigMap // as read at startup
 	EntrypointImage string
 	EntrypointMode  taskrun.Mode
 }
 
-// newClients makes the clients, and asks nobody. Its errors are of rc, and of
-// --registry-mirror.
-func newClients(cfg config.Config, rc *rest.Config, registry *metrics.Registry, traces *tracing.Tracer) (*Clients, error) {
-	rc = rest.CopyConfig(rc)
-	rc.UserAgent = "millrace/" + cfg.Version
-	// No limiter of the client's own: it would delay a watch that has to be
-	// opened again behind a burst of pods. The server has priority and fairness,
-	// and the stages back off by their own states.
-	rc.QPS = -1
+// newClients builds the clients without sending a request.
+func newClients(cfg config.Config, restConfig *rest.Config, registry *metrics.Registry, tracer *tracing.Tracer) (*Clients, error) {
+	restConfig = rest.CopyConfig(restConfig)
+	restConfig.UserAgent = "millrace/" + cfg.Version
+	// Disable client-side rate limiting, which would queue a watch behind a burst of pod creations.
+	// The server has API Priority and Fairness, and each stage has its own backoff.
+	restConfig.QPS = -1
 	pulse := &reflector.Pulse{}
-	rc.Wrap(patience)
-	rc.Wrap(registry.Transport())
-	rc.Wrap(beats(pulse))
-	rc.Wrap(traces.Transport())
-	httpClient, err := rest.HTTPClientFor(rc)
+	restConfig.Wrap(withHeaderTimeout)
+	restConfig.Wrap(registry.Transport())
+	restConfig.Wrap(pulseOnSuccess(pulse))
+	restConfig.Wrap(tracer.Transport())
+	httpClient, err := rest.HTTPClientFor(restConfig)
 	if err != nil {
 		return nil, fmt.Errorf("client of the API server: %w", err)
 	}
 	c := &Clients{pulse: pulse}
-	if c.Tekton, err = rawClient(rc, httpClient, schema.GroupVersion{Group: crds.Group, Version: crds.Version}); err != nil {
+	if c.Tekton, err = rawClient(restConfig, httpClient, schema.GroupVersion{Group: crds.Group, Version: crds.Version}); err != nil {
 		return nil, err
 	}
-	if c.TektonBeta, err = rawClient(rc, httpClient, schema.GroupVersion{Group: crds.Group, Version: crds.VersionStepActions}); err != nil {
+	if c.TektonBeta, err = rawClient(restConfig, httpClient, schema.GroupVersion{Group: crds.Group, Version: crds.VersionStepActions}); err != nil {
 		return nil, err
 	}
-	if c.registration, err = rawClient(rc, httpClient, admissionv1.SchemeGroupVersion); err != nil {
+	if c.registration, err = rawClient(restConfig, httpClient, admissionv1.SchemeGroupVersion); err != nil {
 		return nil, err
 	}
-	if c.extensions, err = rawClient(rc, httpClient, schema.GroupVersion{Group: "apiextensions.k8s.io", Version: "v1"}); err != nil {
+	if c.extensions, err = rawClient(restConfig, httpClient, schema.GroupVersion{Group: "apiextensions.k8s.io", Version: "v1"}); err != nil {
 		return nil, err
 	}
-	// Pods are written as protobuf, which the server reads at a fraction of JSON's cost.
-	binary := rest.CopyConfig(rc)
-	binary.ContentType = runtime.ContentTypeProtobuf
-	binary.AcceptContentTypes = runtime.ContentTypeProtobuf + "," + runtime.ContentTypeJSON
-	core, err := typedcorev1.NewForConfigAndClient(binary, httpClient)
+	// Protobuf is much cheaper than JSON for the API server to decode.
+	protobufConfig := rest.CopyConfig(restConfig)
+	protobufConfig.ContentType = runtime.ContentTypeProtobuf
+	protobufConfig.AcceptContentTypes = runtime.ContentTypeProtobuf + "," + runtime.ContentTypeJSON
+	core, err := typedcorev1.NewForConfigAndClient(protobufConfig, httpClient)
 	if err != nil {
 		return nil, fmt.Errorf("client of v1: %w", err)
 	}
 	c.CoreV1, c.Core = core, core.RESTClient()
-	leases, err := coordination.NewForConfigAndClient(binary, httpClient)
+	leases, err := coordination.NewForConfigAndClient(protobufConfig, httpClient)
 	if err != nil {
 		return nil, fmt.Errorf("client of coordination.k8s.io/v1: %w", err)
 	}
@@ -131,10 +127,9 @@ func newClients(cfg config.Config, rc *rest.Config, registry *metrics.Registry, 
 	return c, nil
 }
 
-// questions are all that has to be learned from the API server before there is anything to
-// wire. What follows has its own ways to go on asking.
-func (c *Clients) questions(cfg config.Config, registry *metrics.Registry) []question {
-	return []question{
+// startupSteps returns the API reads that must succeed before the informers can be built.
+func (c *Clients) startupSteps(cfg config.Config, registry *metrics.Registry) []startupStep {
+	return []startupStep{
 		{"the settings", func(ctx context.Context) (err error) {
 			if c.configMaps, err = GetConfigMaps(ctx, cfg.Namespace, c.CoreV1); err == nil {
 				c.Settings = newSettings(ctx, cfg.Namespace, c.configMaps, registry, c.Recorder)
@@ -152,18 +147,17 @@ func (c *Clients) questions(cfg config.Config, registry *metrics.Registry) []que
 	}
 }
 
-// beats lets a pulse know of each success: the first after an outage wakes all
-// who back off.
-func beats(pulse *reflector.Pulse) func(http.RoundTripper) http.RoundTripper {
-	return func(next http.RoundTripper) http.RoundTripper { return beat{pulse, next} }
+// pulseOnSuccess reports each successful response to pulse, which ends backoffs after an outage.
+func pulseOnSuccess(pulse *reflector.Pulse) func(http.RoundTripper) http.RoundTripper {
+	return func(next http.RoundTripper) http.RoundTripper { return pulseTransport{pulse, next} }
 }
 
-type beat struct {
+type pulseTransport struct {
 	pulse *reflector.Pulse
 	next  http.RoundTripper
 }
 
-func (b beat) RoundTrip(req *http.Request) (*http.Response, error) {
+func (b pulseTransport) RoundTrip(req *http.Request) (*http.Response, error) {
 	resp, err := b.next.RoundTrip(req)
 	if err == nil && resp.StatusCode < http.StatusMultipleChoices {
 		b.pulse.Beat()
@@ -171,11 +165,11 @@ func (b beat) RoundTrip(req *http.Request) (*http.Response, error) {
 	return resp, err
 }
 
-// WrappedRoundTripper lets client-go find the transport below.
-func (b beat) WrappedRoundTripper() http.RoundTripper { return b.next }
+// WrappedRoundTripper lets client-go reach the underlying transport.
+func (b pulseTransport) WrappedRoundTripper() http.RoundTripper { return b.next }
 
-func rawClient(rc *rest.Config, httpClient *http.Client, gv schema.GroupVersion) (rest.Interface, error) {
-	raw := rest.CopyConfig(rc)
+func rawClient(restConfig *rest.Config, httpClient *http.Client, gv schema.GroupVersion) (rest.Interface, error) {
+	raw := rest.CopyConfig(restConfig)
 	raw.GroupVersion, raw.APIPath = &gv, "/apis"
 	raw.NegotiatedSerializer = scheme.Codecs.WithoutConversion()
 	c, err := rest.RESTClientForConfigAndClient(raw, httpClient)
@@ -185,8 +179,7 @@ func rawClient(rc *rest.Config, httpClient *http.Client, gv schema.GroupVersion)
 	return c, nil
 }
 
-// entrypointImage is the image that runs' pods get the entrypoint from: the one
-// of the configuration, or of the pod that this process runs in.
+// entrypointImage returns the configured entrypoint image, or else the controller's own image.
 func entrypointImage(ctx context.Context, cfg config.Config, core typedcorev1.CoreV1Interface) (string, error) {
 	if cfg.EntrypointImage != "" {
 		return cfg.EntrypointImage, nil
@@ -195,26 +188,24 @@ func entrypointImage(ctx context.Context, cfg config.Config, core typedcorev1.Co
 	if err != nil {
 		return "", fmt.Errorf("find the entrypoint image (or set --entrypoint-image): %w", err)
 	}
-	mine := slices.IndexFunc(pod.Spec.Containers, func(c corev1.Container) bool { return c.Name == ownContainer })
-	return pod.Spec.Containers[max(mine, 0)].Image, nil
+	index := slices.IndexFunc(pod.Spec.Containers, func(c corev1.Container) bool { return c.Name == controllerContainer })
+	return pod.Spec.Containers[max(index, 0)].Image, nil
 }
 
-// ownContainer is this process's, as the Deployment names it: a service mesh may have put
-// its own before it. Who names it otherwise has the first one taken.
-const ownContainer = "controller"
+// controllerContainer is looked up by name, because a service mesh may inject a container first.
+const controllerContainer = "controller"
 
-// entrypointMode is the configured one; but a server that is too old for image
-// volumes would not refuse them, it would leave them out in silence.
+// entrypointMode replaces ModeAuto on older servers, which silently drop image volumes.
 func entrypointMode(ctx context.Context, cfg config.Config, core rest.Interface) (taskrun.Mode, error) {
 	mode := taskrun.Mode(cfg.EntrypointMode)
 	if mode != taskrun.ModeAuto {
 		return mode, nil
 	}
-	answer := core.Get().AbsPath("/version").Do(ctx)
-	if err := answer.Error(); err != nil { // which is in the server's words; Raw's is not
+	result := core.Get().AbsPath("/version").Do(ctx)
+	if err := result.Error(); err != nil { // unlike Raw, Error includes the server's message
 		return "", fmt.Errorf("the API server's version: %w", err)
 	}
-	raw, err := answer.Raw()
+	raw, err := result.Raw()
 	if err != nil {
 		return "", fmt.Errorf("the API server's version: %w", err)
 	}
@@ -226,12 +217,11 @@ func entrypointMode(ctx context.Context, cfg config.Config, core rest.Interface)
 	if err != nil {
 		return "", fmt.Errorf("the API server's version %q: %w", server.GitVersion, err)
 	}
-	if server.Major == "1" && minor < imageVolumesSince {
+	if server.Major == "1" && minor < imageVolumesMinorVersion {
 		return taskrun.ModeInitContainer, nil
 	}
 	return mode, nil
 }
 
-// imageVolumesSince is the minor version of Kubernetes that has image volumes
-// unless somebody turned them off (KEP-4639: on by default in 1.35, GA in 1.36).
-const imageVolumesSince = 35
+// imageVolumesMinorVersion is the first Kubernetes 1.x with image volumes on by default (KEP-4639).
+const imageVolumesMinorVersion = 35

@@ -28,7 +28,7 @@ func infoVersion(version string) string { return tektonVersion + "-millrace." + 
 //
 // The manifests cannot contain the settings ConfigMaps: kubectl apply would delete
 // the keys of every earlier apply, whether that was Tekton's release or a user's file.
-func (p *program) publishConfigMaps(ctx context.Context) {
+func (p *process) publishConfigMaps(ctx context.Context) {
 	if p.cfg.WebhookBind == "" {
 		return // another installation may own the API and these ConfigMaps
 	}

@@ -11,8 +11,8 @@ import (
 // it reaches only on ready replicas. Waiting for that list would deadlock. The informer
 // stays exempt while it retries, because every page needs the webhook. Workers still wait
 // for all caches.
-func (p *program) withoutAwaitingConversion(informers []Informer) []Informer {
-	if p.hook.listener == nil {
+func (p *process) withoutAwaitingConversion(informers []Informer) []Informer {
+	if p.webhook.listener == nil {
 		return informers
 	}
 	return slices.DeleteFunc(informers, func(c Informer) bool {

@@ -17,28 +17,27 @@ import (
 	"millrace/internal/guard"
 )
 
-// serveDebug serves /debug until ctx ends. People look there; so that the address
-// is taken, or that nobody may be asked about them, is logged, and no reason to end.
-func serveDebug(ctx context.Context, cfg config.Config, rc *rest.Config, on Host, pages http.Handler) error {
+// serveDebug serves /debug until ctx is cancelled. The pages are optional, so it only logs errors.
+func serveDebug(ctx context.Context, cfg config.Config, restConfig *rest.Config, host Host, pages http.Handler) error {
 	if cfg.DebugBind == "" {
 		return nil
 	}
 	err := func() error {
-		listener, err := on.Listen(ctx, "tcp", cfg.DebugBind)
+		listener, err := host.Listen(ctx, "tcp", cfg.DebugBind)
 		if err != nil {
 			return err
 		}
-		defer listener.Close() // the server has closed it already, if there was one
-		guarded, err := guardOf(rc, cfg.Version)
+		defer listener.Close() // in case Serve is never reached
+		debugGuard, err := newDebugGuard(restConfig, cfg.Version)
 		if err != nil {
 			return err
 		}
-		// No WriteTimeout: the live page has no end, and sees to its own patience.
+		// There is no WriteTimeout, because the live page streams and sets its own deadlines.
 		server := &http.Server{
-			Handler:           guarded.Wrap(pages),
+			Handler:           debugGuard.Wrap(pages),
 			ReadHeaderTimeout: 5 * time.Second,
 			IdleTimeout:       2 * time.Minute,
-			MaxHeaderBytes:    32 << 10, // whose token is longer has none
+			MaxHeaderBytes:    32 << 10, // also bounds the token size
 			BaseContext:       func(net.Listener) context.Context { return ctx },
 		}
 		defer context.AfterFunc(ctx, func() { server.Close() })()
@@ -53,22 +52,18 @@ func serveDebug(ctx context.Context, cfg config.Config, rc *rest.Config, on Host
 	return nil
 }
 
-// Questions about who may see /debug are the controller's own to the API server, which
-// shares what it has among its users fairly: strangers with made-up tokens, each another,
-// must not use up the controller's part. Those who look on cost two in ten seconds.
-const questionsPerSecond, questionsAtOnce = 5, 20
+// The review rate is limited so that invalid tokens cannot use up the controller's API share.
+const reviewQPS, reviewBurst = 5, 20
 
-// guardOf asks the API server who may see /debug. Its questions wait for nobody else's,
-// and nobody waits behind them. What would have to wait for longer than the guard's
-// patience is not asked at all.
-func guardOf(rc *rest.Config, version string) (*guard.Guard, error) {
-	rc = rest.CopyConfig(rc)
-	rc.UserAgent, rc.QPS, rc.Burst, rc.RateLimiter = "millrace/"+version, questionsPerSecond, questionsAtOnce, nil
-	tokens, err := authentication.NewForConfig(rc)
+// newDebugGuard gives the guard separate rate-limited clients, so reviews never delay reconciles.
+func newDebugGuard(restConfig *rest.Config, version string) (*guard.Guard, error) {
+	restConfig = rest.CopyConfig(restConfig)
+	restConfig.UserAgent, restConfig.QPS, restConfig.Burst, restConfig.RateLimiter = "millrace/"+version, reviewQPS, reviewBurst, nil
+	tokens, err := authentication.NewForConfig(restConfig)
 	if err != nil {
 		return nil, fmt.Errorf("client of authentication.k8s.io/v1: %w", err)
 	}
-	access, err := authorization.NewForConfig(rc)
+	access, err := authorization.NewForConfig(restConfig)
 	if err != nil {
 		return nil, fmt.Errorf("client of authorization.k8s.io/v1: %w", err)
 	}

@@ -21,13 +21,13 @@ import (
 
 // The pages are there for the machine itself, and end with the program, whoever
 // still looks at them. That the address is taken does not end it.
-func TestDebugIsServedUntilItsContextEnds(t *testing.T) {
+func TestDebugServerRunsUntilCancelled(t *testing.T) {
 	listener, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	address := listener.Addr().String()
-	on := Host{Listen: func(context.Context, string, string) (net.Listener, error) { return listener, nil }}
+	host := Host{Listen: func(context.Context, string, string) (net.Listener, error) { return listener, nil }}
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	begun := make(chan struct{})
@@ -36,7 +36,7 @@ func TestDebugIsServedUntilItsContextEnds(t *testing.T) {
 	pages.HandleFunc("GET /debug/events", func(_ http.ResponseWriter, r *http.Request) { close(begun); <-r.Context().Done() })
 	ended := make(chan error, 1)
 	go func() {
-		ended <- serveDebug(ctx, config.Config{DebugBind: address}, &rest.Config{Host: "https://server"}, on, pages)
+		ended <- serveDebug(ctx, config.Config{DebugBind: address}, &rest.Config{Host: "https://server"}, host, pages)
 	}()
 	if got := get(t, "http://"+address+"/debug/key"); got != "200 because\n" {
 		t.Error(got)
@@ -62,17 +62,17 @@ func TestDebugIsServedUntilItsContextEnds(t *testing.T) {
 
 // A flood of tokens that nobody has given costs the API server what it costs at most,
 // and whoever is not asked about is told so, and sees nothing.
-func TestStrangersDoNotUseUpTheController(t *testing.T) {
+func TestTokenReviewsAreRateLimited(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var asked, refused, shown atomic.Int64
+		var source, refused, shown atomic.Int64
 		server := roundTripper(func(*http.Request) (*http.Response, error) {
-			asked.Add(1)
+			source.Add(1)
 			return &http.Response{
 				StatusCode: http.StatusCreated, Header: http.Header{"Content-Type": {"application/json"}},
 				Body: io.NopCloser(strings.NewReader(`{"kind":"TokenReview","apiVersion":"authentication.k8s.io/v1","status":{"authenticated":false}}`)),
 			}, nil
 		})
-		guarded, err := guardOf(&rest.Config{Host: "https://server", Transport: server, QPS: -1}, "test")
+		guarded, err := newDebugGuard(&rest.Config{Host: "https://server", Transport: server, QPS: -1}, "test")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -94,8 +94,8 @@ func TestStrangersDoNotUseUpTheController(t *testing.T) {
 		}
 		all.Wait()
 		// Those of the last second are asked about within the guard's ten.
-		if most := int64(questionsAtOnce + 20*questionsPerSecond); asked.Load() > most || asked.Load() < questionsAtOnce {
-			t.Errorf("the API server was asked %d times, want at most %d", asked.Load(), most)
+		if most := int64(reviewBurst + 20*reviewQPS); source.Load() > most || source.Load() < reviewBurst {
+			t.Errorf("the API server was asked %d times, want at most %d", source.Load(), most)
 		}
 		if refused.Load() != strangers || shown.Load() != 0 {
 			t.Errorf("%d were refused, %d saw the page", refused.Load(), shown.Load())

@@ -31,7 +31,7 @@ type InformerHooks struct {
 // InformerHooks returns the hooks for a resource. If the resource has a
 // controller, call [Scope.ControllerHooks] first.
 func (s *Scope) InformerHooks(resource string) InformerHooks {
-	return InformerHooks{s, resource, observe(s.Metrics, s.program.shown, s.Tracer, resource)}
+	return InformerHooks{s, resource, informerTrace(s.Metrics, s.process.inspector, s.Tracer, resource)}
 }
 
 // FIFO adds the hooks to a FIFO's configuration.
@@ -43,14 +43,14 @@ func (h InformerHooks) FIFO(cfg fifo.Config) fifo.Config {
 // Sink drops objects outside the scope's namespaces before they reach the FIFO.
 // An API server that cannot select by shard sends all objects.
 func (h InformerHooks) Sink(deltas *fifo.FIFO) reflector.Sink {
-	return shard.Over(deltas, h.scope.of, h.trace.Foreign)
+	return shard.Over(deltas, h.scope.hashRange, h.trace.Foreign)
 }
 
 // Reflector adds the hooks and the scope's namespaces to a reflector's configuration.
 func (h InformerHooks) Reflector(cfg reflector.Config) reflector.Config {
 	s := h.scope
-	cfg.Namespace, cfg.ShardSelector, cfg.ShardFiltered = s.Config.WatchNamespace, s.of.Selector(), true
-	cfg.Pulse, cfg.Rand, cfg.Trace = s.API.pulse, s.program.on.Random(h.resource), h.trace.Source
+	cfg.Namespace, cfg.ShardSelector, cfg.ShardFiltered = s.Config.WatchNamespace, s.hashRange.Selector(), true
+	cfg.Pulse, cfg.Rand, cfg.Trace = s.API.pulse, s.process.host.Random(h.resource), h.trace.Source
 	for _, c := range s.controllers {
 		if c.resource == h.resource {
 			cfg.Facets = slices.Concat(cfg.Facets, c.tracing.Facets(), s.pruneFacets(h.resource))
@@ -89,7 +89,7 @@ type ControllerHooks struct {
 // The wiring must call their Queue and Register methods.
 func (s *Scope) ControllerHooks(name, resource string) *ControllerHooks {
 	h := &ControllerHooks{scope: s, name: name, resource: resource,
-		debug: s.program.shown.Controller(name, resource), tracing: s.Tracer.Controller(name)}
+		debug: s.process.inspector.Controller(name, resource), tracing: s.Tracer.Controller(name)}
 	s.controllers = append(s.controllers, h)
 	return h
 }

@@ -43,51 +43,49 @@ func newInformer(client rest.Interface, resource string, strip transform.Func, h
 	return c
 }
 
-// observe is what hears of the chain of a resource: metrics, whoever asks at /debug,
-// and tracing.
-func observe(registry *metrics.Registry, shown *inspect.Inspector, traces *tracing.Tracer, resource string) metrics.Chain {
-	seen, show := registry.Chain(resource), shown.Resource(resource)
-	watch := seen.Watch
-	seen.Source = traces.Resource(resource).Source(show.Source(seen.Source))
-	seen.Watch = func(source *reflector.Reflector, f *fifo.FIFO, store *indexer.Indexer) {
+// informerTrace connects an informer to metrics, the debug page and tracing.
+func informerTrace(registry *metrics.Registry, inspector *inspect.Inspector, tracer *tracing.Tracer, resource string) metrics.Chain {
+	trace, debugHooks := registry.Chain(resource), inspector.Resource(resource)
+	watch := trace.Watch
+	trace.Source = tracer.Resource(resource).Source(debugHooks.Source(trace.Source))
+	trace.Watch = func(source *reflector.Reflector, f *fifo.FIFO, store *indexer.Indexer) {
 		watch(source, f, store)
-		show.Attach(source, f, store)
+		debugHooks.Attach(source, f, store)
 	}
-	return seen
+	return trace
 }
 
-// run starts both ends of the chain; also are handlers behind its own.
-func (c Informer) run(ctx context.Context, parts *errgroup.Group, also ...func(indexer.Change)) {
-	handlers := slices.Concat(c.Handlers, also)
-	parts.Go(func() error { return c.Reflector.Run(ctx) })
-	parts.Go(func() error { return c.Run(ctx, c.FIFO, handlers...) })
+// run starts the reflector and the indexer. extraHandlers run after c.Handlers.
+func (c Informer) run(ctx context.Context, group *errgroup.Group, extraHandlers ...func(indexer.Change)) {
+	handlers := slices.Concat(c.Handlers, extraHandlers)
+	group.Go(func() error { return c.Reflector.Run(ctx) })
+	group.Go(func() error { return c.Run(ctx, c.FIFO, handlers...) })
 }
 
-// Source is the cache as a pool waits for it.
+// Source returns the sync state that a worker pool waits for.
 func (c Informer) Source() reconcile.Source {
 	return reconcile.Source{Name: c.Name(), Synced: c.Synced(), LastError: c.Reflector.LastError}
 }
 
-// runPacked is run, and packs what nobody reads and nobody is at work for.
-func (c Informer) runPacked(ctx context.Context, parts *errgroup.Group, after time.Duration) {
+// runPacked is like run, and also compresses objects that have been unused for the given time.
+func (c Informer) runPacked(ctx context.Context, group *errgroup.Group, after time.Duration) {
 	if after == 0 {
-		c.run(ctx, parts)
+		c.run(ctx, group)
 		return
 	}
-	returned := indexer.PackTrace{Swept: giveBack()}
-	packer := indexer.NewPacker(c.Indexer, indexer.PackConfig{After: after, Live: c.Live, Trace: returned})
-	c.run(ctx, parts, packer.Handle)
-	parts.Go(func() error { return packer.Run(ctx) })
+	trace := indexer.PackTrace{Swept: freeMemoryAfterSweeps()}
+	packer := indexer.NewPacker(c.Indexer, indexer.PackConfig{After: after, Live: c.Live, Trace: trace})
+	c.run(ctx, group, packer.Handle)
+	group.Go(func() error { return packer.Run(ctx) })
 }
 
-// giveBack returns the memory to the system that packing has freed, after each sweep
-// until which it was much. Left to itself the runtime keeps for long what it once had in
-// use: after a start with fifty thousand runs, more than they take then.
-func giveBack() func(indexer.Sweep) {
-	const much = 32 << 20
+// freeMemoryAfterSweeps returns memory to the OS whenever compression has freed 32 MiB. The runtime
+// would otherwise keep the startup peak for a long time.
+func freeMemoryAfterSweeps() func(indexer.Sweep) {
+	const threshold = 32 << 20
 	freed := int64(0)
 	return func(s indexer.Sweep) {
-		if freed += s.Freed; freed > much {
+		if freed += s.Freed; freed > threshold {
 			debug.FreeOSMemory()
 			freed = 0
 		}

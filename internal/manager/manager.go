@@ -34,18 +34,15 @@ import (
 	"millrace/wire"
 )
 
-// Host is what the program takes from the machine that it runs on. Its zero
-// value is that machine; a simulation hands in one without sockets and luck.
+// Host lets a simulation replace the network and randomness. The zero value uses the real ones.
 type Host struct {
-	// Listen opens the port of /metrics, /healthz and /readyz. Default: TCP.
+	// Listen opens the metrics, debug and webhook ports.
 	Listen func(ctx context.Context, network, address string) (net.Listener, error)
-	// Random is a source of jitter for the chain of a resource. Default: the
-	// system's.
+	// Random returns the source of backoff jitter for a resource's reflector.
 	Random func(resource string) rand.Source
-	// Handling is called before a change of a resource is handled, by the goroutine
-	// that handles it. Default: nothing.
+	// Handling is called on the informer's goroutine before it handles each change.
 	Handling func(resource string)
-	// Collector is how a collector of traces is reached. Default: by TCP.
+	// Collector is the transport for exporting traces.
 	Collector http.RoundTripper
 }
 
@@ -54,256 +51,241 @@ func (m Host) withDefaults() Host {
 		m.Listen = new(net.ListenConfig).Listen
 	}
 	if m.Random == nil {
-		m.Random = func(string) rand.Source { return nil } // which is the reflector's default
+		m.Random = func(string) rand.Source { return nil } // nil selects the reflector's default
 	}
 	return m
 }
 
-// program is what a process has once, whatever its share of the work.
-type program struct {
-	cfg      config.Config
-	rc       *rest.Config
-	on       Host
-	wiring   Wiring
-	api      *Clients
-	registry *metrics.Registry
-	shown    *inspect.Inspector
-	traces   *tracing.Tracer // nil if tracing is off
+// process holds the state that outlives changes of the shard's namespace range.
+type process struct {
+	cfg        config.Config
+	restConfig *rest.Config
+	host       Host
+	wiring     Wiring
+	api        *Clients
+	registry   *metrics.Registry
+	inspector  *inspect.Inspector
+	tracer     *tracing.Tracer // nil if tracing is off
 
-	listener net.Listener // of /metrics, /healthz and /readyz
-	probing  atomic.Pointer[probes]
-	settings []settingsChain
-	hook     hook
+	listener          net.Listener // serves /metrics, /healthz and /readyz
+	currentProbes     atomic.Pointer[probes]
+	settingsInformers []settingsInformer
+	webhook           webhookServer
 
-	share  atomic.Pointer[Scope] // nil while this replica has none
-	member *shard.Member         // nil if there is one share, of everything
-	leader *shard.Leader         // nil if there are several
+	scope  atomic.Pointer[Scope] // nil while this replica has no range
+	member *shard.Member         // nil unless sharding is on
+	leader *shard.Leader         // nil if sharding is on
 
-	contends  atomic.Pointer[time.Time] // since when, for the Lease of a shard
-	hasShared atomic.Bool               // it has been ready with a share of its own: see ready
+	electionStart     atomic.Pointer[time.Time] // when this replica began competing for a shard Lease
+	wasReadyWithRange atomic.Bool               // see ready
 
-	neededConversion sync.Map // names of informers: see withoutAwaitingConversion
+	neededConversion sync.Map // informer names; see withoutAwaitingConversion
 }
 
-// work is what live lets this process do: it starts what has to live as long as the
-// caches, and returns what is to be done while ctx lives, which returns when it is.
-type work func(caching context.Context, parts *errgroup.Group) func(ctx context.Context) error
+// A runMode starts the informers, which run until cacheCtx is cancelled. It returns a function that
+// runs the workers.
+type runMode func(cacheCtx context.Context, group *errgroup.Group) func(ctx context.Context) error
 
-// Run is the program: it returns nil when ctx has ended and all that it started
-// has returned, or the error of the first part that failed. It opens its ports before
-// it asks the API server for anything, and one that is away is no failure.
-//
-// It ends in this order: workers take no more keys, and finish those in hand;
-// the Lease is given back; the caches, on which the workers lean to the last,
-// stop following the server.
-func Run(ctx context.Context, cfg config.Config, rc *rest.Config, on Host, wiring Wiring) error {
-	p, err := newProgram(cfg, rc, on, wiring)
+// Run runs the controller until ctx is cancelled or a component fails. It opens its ports first and
+// waits for an unavailable API server. On shutdown it drains the workers, releases the Lease and
+// stops the informers, in that order.
+func Run(ctx context.Context, cfg config.Config, restConfig *rest.Config, host Host, wiring Wiring) error {
+	p, err := newProcess(cfg, restConfig, host, wiring)
 	if err != nil {
 		return err
 	}
 	defer p.api.close()
-	if p.listener, err = p.on.Listen(ctx, "tcp", cfg.Bind); err != nil {
+	if p.listener, err = p.host.Listen(ctx, "tcp", cfg.Bind); err != nil {
 		return fmt.Errorf("--bind-address=%s: %w", cfg.Bind, err)
 	}
-	mayWork, lose := context.WithCancelCause(context.WithoutCancel(ctx))
-	defer lose(nil)
-	if p.hook, err = newHook(ctx, cfg, p.api, p.registry, p.on, p.from); err != nil {
+	leaseCtx, onLeaseLost := context.WithCancelCause(context.WithoutCancel(ctx))
+	defer onLeaseLost(nil)
+	if p.webhook, err = newWebhookServer(ctx, cfg, p.api, p.registry, p.host, p.reflectorConfig); err != nil {
 		return err
 	}
-	if l := p.hook.listener; l != nil {
-		defer l.Close() // who has served there has closed it already
+	if l := p.webhook.listener; l != nil {
+		defer l.Close() // in case the webhook server never starts
 	}
-	work := p.all
+	mode := p.unshardedMode
 	if cfg.Shards > 0 {
-		work = p.some
-		p.shown.Shared(p.part)
+		mode = p.shardedMode
+		p.inspector.Shared(p.rangeFraction)
 	}
-	return p.live(ctx, work(mayWork, lose))
+	return p.run(ctx, mode(leaseCtx, onLeaseLost))
 }
 
-func newProgram(cfg config.Config, rc *rest.Config, on Host, wiring Wiring) (p *program, err error) {
-	p = &program{cfg: cfg, rc: rc, on: on.withDefaults(), wiring: wiring, registry: metrics.New()}
-	p.shown = inspect.New(cfg.Version, p.leads)
-	if p.traces, err = p.tracer(); err != nil {
+func newProcess(cfg config.Config, restConfig *rest.Config, host Host, wiring Wiring) (p *process, err error) {
+	p = &process{cfg: cfg, restConfig: restConfig, host: host.withDefaults(), wiring: wiring, registry: metrics.New()}
+	p.inspector = inspect.New(cfg.Version, p.isLeading)
+	if p.tracer, err = p.newTracer(); err != nil {
 		return nil, fmt.Errorf("tracing: %w", err)
 	}
-	p.api, err = newClients(cfg, rc, p.registry, p.traces)
+	p.api, err = newClients(cfg, restConfig, p.registry, p.tracer)
 	return p, err
 }
 
-// live starts all parts, and waits for them: what there is once, and the work, as soon as
-// is learned what it goes by.
-func (p *program) live(ctx context.Context, work work) error {
-	defer p.deliver(ctx)() // when all who make spans have returned
-	// Sources and caches live until the workers are done with them.
-	caching, stopCaching := context.WithCancel(context.WithoutCancel(ctx))
-	defer stopCaching()
-	parts, caching := errgroup.WithContext(caching)
-	start := newStart(p.api.questions(p.cfg, p.registry))
-	p.probing.Store(start.probes(ctx))
-	parts.Go(func() error { return serve(caching, p.listener, p.registry.Handler(), p.probing.Load) })
-	parts.Go(func() error { return serveDebug(caching, p.cfg, p.rc, p.on, p.shown.Handler()) })
-	parts.Go(func() error {
-		defer stopCaching()
-		toldOrFailed, stop := context.WithCancel(ctx)
+// run starts the servers, completes the startup steps, and then runs the informers and workers.
+func (p *process) run(ctx context.Context, mode runMode) error {
+	defer p.startTraceExport(ctx)() // stops last, to export the final spans
+	// The informers outlive ctx, because draining workers still read the caches.
+	cacheCtx, stopCaches := context.WithCancel(context.WithoutCancel(ctx))
+	defer stopCaches()
+	group, cacheCtx := errgroup.WithContext(cacheCtx)
+	start := newStartup(p.api.startupSteps(p.cfg, p.registry))
+	p.currentProbes.Store(start.probes(ctx))
+	group.Go(func() error { return serve(cacheCtx, p.listener, p.registry.Handler(), p.currentProbes.Load) })
+	group.Go(func() error { return serveDebug(cacheCtx, p.cfg, p.restConfig, p.host, p.inspector.Handler()) })
+	group.Go(func() error {
+		defer stopCaches()
+		runCtx, stop := context.WithCancel(ctx)
 		defer stop()
-		defer context.AfterFunc(caching, stop)() // a part that fails takes the others with it
-		if !start.learn(toldOrFailed) {
+		defer context.AfterFunc(cacheCtx, stop)() // stop when any component fails
+		if !start.run(runCtx) {
 			return nil
 		}
-		p.publishConfigMaps(toldOrFailed)
-		working := p.begin(caching, parts, work)
-		p.probing.Store(p.probes(ctx))
-		if !awaitGood(toldOrFailed, p.api.Settings) {
+		p.publishConfigMaps(runCtx)
+		runWorkers := p.startComponents(cacheCtx, group, mode)
+		p.currentProbes.Store(p.probes(ctx))
+		if !awaitValidSettings(runCtx, p.api.Settings) {
 			return nil
 		}
-		return working(toldOrFailed)
+		return runWorkers(runCtx)
 	})
-	return parts.Wait()
+	return group.Wait()
 }
 
-// begin wires by what was learned, and starts that among the parts. Work begins by
-// starting the caches that it needs.
-func (p *program) begin(caching context.Context, parts *errgroup.Group, work work) func(ctx context.Context) error {
+// startComponents starts the informers and the webhook, and returns the function that runs the
+// workers.
+func (p *process) startComponents(cacheCtx context.Context, group *errgroup.Group, mode runMode) func(ctx context.Context) error {
 	for _, name := range settings.Names() {
-		p.settings = append(p.settings, p.settingsOf(name))
+		p.settingsInformers = append(p.settingsInformers, p.watchConfigMap(name))
 	}
-	working := work(caching, parts)
-	for _, c := range p.settings {
-		c.keep(caching, parts, p.api.Settings)
+	runWorkers := mode(cacheCtx, group)
+	for _, c := range p.settingsInformers {
+		c.start(cacheCtx, group, p.api.Settings)
 	}
-	p.hook.run(caching, parts)
-	return working
+	p.webhook.run(cacheCtx, group)
+	return runWorkers
 }
 
-// all is the work of one share of everything, while this process leads. Its caches are
-// warm all the time.
-func (p *program) all(mayWork context.Context, lose context.CancelCauseFunc) work {
+// unshardedMode caches all namespaces at all times, and runs the workers while this replica leads.
+func (p *process) unshardedMode(leaseCtx context.Context, onLeaseLost context.CancelCauseFunc) runMode {
 	p.leader = shard.NewLeader(p.shardLeases(), p.cfg.RetryPeriod/2)
-	leads := func(bool) {}
+	setLeaderMetric := func(bool) {}
 	if p.cfg.LeaderElect {
-		leads = p.registry.Leader(leader.LeaseName) // 0 from the start on: nobody leads who waits, for whatever
+		setLeaderMetric = p.registry.Leader(leader.LeaseName) // exports 0 until the workers start
 	}
-	return func(caching context.Context, parts *errgroup.Group) func(context.Context) error {
-		s := newScope(mayWork, p, shard.Range{})
-		s.interpose(p.on.Handling)
-		p.share.Store(s)
-		s.keep(caching, parts)
+	return func(cacheCtx context.Context, group *errgroup.Group) func(context.Context) error {
+		s := newScope(leaseCtx, p, shard.Range{})
+		s.prependHandler(p.host.Handling)
+		p.scope.Store(s)
+		s.startInformers(cacheCtx, group)
 		return func(ctx context.Context) error {
 			if !p.cfg.LeaderElect {
 				return leader.UnlessStopped(ctx, s.Work)(ctx)
 			}
 			work := func(ctx context.Context) error {
-				leads(true)
-				defer leads(false)
+				setLeaderMetric(true)
+				defer setLeaderMetric(false)
 				return s.Work(ctx)
 			}
-			return leader.Run(ctx, p.cfg, p.api.lock, leader.UnlessStopped(ctx, leader.AfterShards(p.leader, work)), lose)
+			return leader.Run(ctx, p.cfg, p.api.lock, leader.UnlessStopped(ctx, leader.AfterShards(p.leader, work)), onLeaseLost)
 		}
 	}
 }
 
-// deliver has the spans delivered until stop is called, which returns when the last of
-// them is, or has to be given up.
-func (p *program) deliver(ctx context.Context) (stop func()) {
-	if p.traces == nil {
+// startTraceExport exports spans in the background. stop waits for the final flush.
+func (p *process) startTraceExport(ctx context.Context) (stop func()) {
+	if p.tracer == nil {
 		return func() {}
 	}
 	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	var delivering errgroup.Group
-	delivering.Go(func() error { return p.traces.Run(ctx) })
+	var exporter errgroup.Group
+	exporter.Go(func() error { return p.tracer.Run(ctx) })
 	return func() {
 		cancel()
-		if err := delivering.Wait(); err != nil {
+		if err := exporter.Wait(); err != nil {
 			klog.FromContext(ctx).Error(err, "Spans are lost")
 		}
 	}
 }
 
-// tracer is nil if no collector is named.
-func (p *program) tracer() (*tracing.Tracer, error) {
+func (p *process) newTracer() (*tracing.Tracer, error) {
 	cfg := p.cfg.Tracing
 	if cfg.Off() {
-		return nil, nil //nolint:nilnil // A nil Tracer is one that is off.
+		return nil, nil //nolint:nilnil // A nil Tracer disables tracing.
 	}
 	cfg.Version, cfg.Namespace, cfg.Pod = p.cfg.Version, p.cfg.Namespace, p.cfg.PodName
-	cfg.Trace, cfg.Transport = p.registry.Tracing(), p.on.Collector
+	cfg.Trace, cfg.Transport = p.registry.Tracing(), p.host.Collector
 	return tracing.New(cfg)
 }
 
-// leads tells whether this process does the work.
-func (p *program) leads() bool {
-	s := p.share.Load()
+func (p *process) isLeading() bool {
+	s := p.scope.Load()
 	return s != nil && s.Leading(indexer.Change{})
 }
 
-// part is how much of the namespaces' hashes this process has.
-func (p *program) part() float64 {
-	s := p.share.Load()
+// rangeFraction returns the fraction of the namespace hashes that this replica covers.
+func (p *process) rangeFraction() float64 {
+	s := p.scope.Load()
 	if s == nil {
 		return 0
 	}
-	return s.of.Fraction()
+	return s.hashRange.Fraction()
 }
 
-// from is what all sources are asked in the same way.
-func (p *program) from(resource, kind string, format wire.Format) reflector.Config {
-	return reflector.Config{Kind: kind, Namespace: p.cfg.WatchNamespace, Format: format, Pulse: p.api.pulse, Rand: p.on.Random(resource)}
+func (p *process) reflectorConfig(resource, kind string, format wire.Format) reflector.Config {
+	return reflector.Config{Kind: kind, Namespace: p.cfg.WatchNamespace, Format: format, Pulse: p.api.pulse, Rand: p.host.Random(resource)}
 }
 
-// settingsOf is the chain of one of the ConfigMaps with the settings. They wake nobody:
-// what they say by then is what the next reconcile goes by.
-func (p *program) settingsOf(name string) settingsChain {
-	asked := p.from("configmaps", "ConfigMap", wire.Protobuf)
-	asked.Namespace, asked.FieldSelector = p.cfg.Namespace, "metadata.name="+name
-	c := newInformer(p.api.Core, "configmaps", p.api.Settings.Now().Transform(), observe(p.registry, p.shown, p.traces, "configmaps/"+name), asked)
-	return newSettingsChain(c, types.NamespacedName{Namespace: p.cfg.Namespace, Name: name}, p.api.configMaps[name])
+// watchConfigMap builds the informer for one settings ConfigMap. A change enqueues no runs.
+func (p *process) watchConfigMap(name string) settingsInformer {
+	source := p.reflectorConfig("configmaps", "ConfigMap", wire.Protobuf)
+	source.Namespace, source.FieldSelector = p.cfg.Namespace, "metadata.name="+name
+	c := newInformer(p.api.Core, "configmaps", p.api.Settings.Now().Transform(), informerTrace(p.registry, p.inspector, p.tracer, "configmaps/"+name), source)
+	return newSettingsInformer(c, types.NamespacedName{Namespace: p.cfg.Namespace, Name: name}, p.api.configMaps[name])
 }
 
-// probes are what the kubelet is answered, until ctx ends and after it.
-func (p *program) probes(ctx context.Context) *probes {
+func (p *process) probes(ctx context.Context) *probes {
 	return &probes{
 		ready: func() error { return p.ready(ctx) },
 		live: func() error {
-			chains, pools := p.parts()
-			return liveness(chains, pools...)()
+			informers, pools := p.informersAndPools()
+			return liveness(informers, pools...)()
 		},
 	}
 }
 
-// ready is why this replica may not be sent to. Its first share of the namespaces has to
-// be at work, so that an update waits for it; but not those that come later. They change
-// for all replicas at once, and each of them serves the webhook all the time. So it is
-// where a leader goes, and all begin.
-func (p *program) ready(ctx context.Context) error {
-	s := p.share.Load()
-	chains, changes := p.onceChains(), error(nil)
-	if !p.hasShared.Load() {
+// ready is the readiness check. It waits for this replica's first namespace range, which paces a
+// rollout. It ignores later ranges: a rebalance affects all replicas at once, and would leave the
+// webhook without endpoints.
+func (p *process) ready(ctx context.Context) error {
+	s := p.scope.Load()
+	informers, shardingErr := p.unshardedInformers(), error(nil)
+	if !p.wasReadyWithRange.Load() {
 		if s != nil {
-			chains = append(p.withoutAwaitingConversion(s.Informers()), chains...)
+			informers = append(p.withoutAwaitingConversion(s.Informers()), informers...)
 		}
-		changes = p.shared()
+		shardingErr = p.shardingReady()
 	}
-	err := errors.Join(readiness(ctx, chains...)(), changes, notGood(p.api.Settings), p.hook.ready())
+	err := errors.Join(readiness(ctx, informers...)(), shardingErr, invalidSettingError(p.api.Settings), p.webhook.ready())
 	if err == nil && p.member != nil && (s != nil || p.member.Led()) {
-		p.hasShared.Store(true)
+		p.wasReadyWithRange.Store(true)
 	}
 	return err
 }
 
-// parts are the chains and the pools that there are now.
-func (p *program) parts() (chains []Informer, pools []*reconcile.Pool) {
-	chains = p.onceChains()
-	if s := p.share.Load(); s != nil {
-		return append(s.Informers(), chains...), s.pools()
+func (p *process) informersAndPools() (informers []Informer, pools []*reconcile.Pool) {
+	informers = p.unshardedInformers()
+	if s := p.scope.Load(); s != nil {
+		return append(s.Informers(), informers...), s.pools()
 	}
-	return chains, nil
+	return informers, nil
 }
 
-// onceChains are those that there are once, whatever the share.
-func (p *program) onceChains() (chains []Informer) {
-	for _, c := range p.settings {
-		chains = append(chains, c.Informer)
+func (p *process) unshardedInformers() (informers []Informer) {
+	for _, c := range p.settingsInformers {
+		informers = append(informers, c.Informer)
 	}
-	return chains
+	return informers
 }

@@ -35,20 +35,20 @@ type Scope struct {
 	Tracer      *tracing.Tracer // nil if tracing is off
 	CloudEvents *cloudevents.Sender
 
-	program     *program
-	of          shard.Range
+	process     *process
+	hashRange   shard.Range
 	whileLeader func(reconcile.Func) reconcile.Func
 	standby     runs.Standby
 	informers   []*Informer
 	controllers []*ControllerHooks
 }
 
-// newScope wires a scope. Its reconciles are cancelled when mayWork ends.
-func newScope(mayWork context.Context, p *program, of shard.Range) *Scope {
+// newScope wires a scope. Its reconciles are cancelled when leaseCtx is.
+func newScope(leaseCtx context.Context, p *process, hashRange shard.Range) *Scope {
 	s := &Scope{
-		Config: p.cfg, API: p.api, Transform: p.api.Settings.Now().Transform(), Metrics: p.registry.Part(), Tracer: p.traces,
-		program: p, of: of,
-		whileLeader: func(fn reconcile.Func) reconcile.Func { return leader.While(mayWork, fn) },
+		Config: p.cfg, API: p.api, Transform: p.api.Settings.Now().Transform(), Metrics: p.registry.Part(), Tracer: p.tracer,
+		process: p, hashRange: hashRange,
+		whileLeader: func(fn reconcile.Func) reconcile.Func { return leader.While(leaseCtx, fn) },
 	}
 	s.CloudEvents = s.newEventSender()
 	p.wiring(s)
@@ -57,8 +57,8 @@ func newScope(mayWork context.Context, p *program, of shard.Range) *Scope {
 
 // NewTestScope wires a scope with default settings and starts no stage, so that a
 // test can drive the stages itself. The clients are closed when ctx ends.
-func NewTestScope(ctx context.Context, cfg config.Config, rc *rest.Config, wiring Wiring) (*Scope, error) {
-	p, err := newProgram(cfg, rc, Host{}, wiring)
+func NewTestScope(ctx context.Context, cfg config.Config, restConfig *rest.Config, wiring Wiring) (*Scope, error) {
+	p, err := newProcess(cfg, restConfig, Host{}, wiring)
 	if err != nil {
 		return nil, err
 	}
@@ -88,8 +88,8 @@ func (s *Scope) pools() []*reconcile.Pool {
 	return all
 }
 
-// interpose calls handling before the handlers of every informer that has any.
-func (s *Scope) interpose(handling func(resource string)) {
+// prependHandler calls handling before the handlers of every informer that has any.
+func (s *Scope) prependHandler(handling func(resource string)) {
 	for _, c := range s.informers {
 		if handling != nil && len(c.Handlers) > 0 {
 			c.Handlers = slices.Insert(c.Handlers, 0, func(indexer.Change) { handling(c.Name()) })
@@ -97,10 +97,9 @@ func (s *Scope) interpose(handling func(resource string)) {
 	}
 }
 
-// keep runs the informers until ctx ends.
-func (s *Scope) keep(ctx context.Context, parts *errgroup.Group) {
+func (s *Scope) startInformers(ctx context.Context, group *errgroup.Group) {
 	for _, c := range s.informers {
-		c.runPacked(ctx, parts, s.Config.PackAfter)
+		c.runPacked(ctx, group, s.Config.PackAfter)
 	}
 }
 

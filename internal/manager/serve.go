@@ -14,24 +14,23 @@ import (
 	"millrace/reconcile"
 )
 
-// probes are what a kubelet asks: may this replica be sent to, and must it be made
-// anew? Neither asks the API server: that it is away is no reason to restart a
-// program whose caches will be right again as soon as it is back.
+// probes holds the readiness and liveness checks. Neither contacts the API server, because a
+// restart does not help during an outage.
 type probes struct{ ready, live func() error }
 
-// serve answers /metrics, /healthz and /readyz, by the probes of the moment, until ctx ends.
-func serve(ctx context.Context, listener net.Listener, metrics http.Handler, now func() *probes) error {
+// serve serves /metrics, /healthz and /readyz until ctx is cancelled.
+func serve(ctx context.Context, listener net.Listener, metrics http.Handler, currentProbes func() *probes) error {
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", metrics)
-	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) { answer(w, now().live()) })
-	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, _ *http.Request) { answer(w, now().ready()) })
+	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) { writeProbeResult(w, currentProbes().live()) })
+	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, _ *http.Request) { writeProbeResult(w, currentProbes().ready()) })
 	server := &http.Server{
 		Handler:           mux,
 		ReadHeaderTimeout: 5 * time.Second,
-		ReadTimeout:       5 * time.Second, // of a body, which nobody needs
-		IdleTimeout:       2 * time.Minute, // Prometheus asks each minute where nobody says otherwise
+		ReadTimeout:       5 * time.Second,
+		IdleTimeout:       2 * time.Minute, // longer than Prometheus's default scrape interval
 		MaxHeaderBytes:    16 << 10,
-		// A client that does not read its metrics must not keep them.
+		// Disconnect clients that do not read the response.
 		WriteTimeout: 30 * time.Second,
 	}
 	defer context.AfterFunc(ctx, func() { server.Close() })()
@@ -41,24 +40,23 @@ func serve(ctx context.Context, listener net.Listener, metrics http.Handler, now
 	return nil
 }
 
-func answer(w http.ResponseWriter, err error) {
+func writeProbeResult(w http.ResponseWriter, err error) {
 	code, text := http.StatusOK, "ok"
 	if err != nil {
 		code, text = http.StatusServiceUnavailable, err.Error()
 	}
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	w.WriteHeader(code)
-	io.WriteString(w, text+"\n") //nolint:errcheck // who asked has gone
+	io.WriteString(w, text+"\n") //nolint:errcheck // A write fails only if the client has disconnected.
 }
 
-// readiness is nil while the program is not stopping and its caches have had
-// their first list: then this replica can lead. The error names what is missing.
-func readiness(ctx context.Context, chains ...Informer) func() error {
+// readiness returns a check that fails during shutdown and until the informers have synced.
+func readiness(ctx context.Context, informers ...Informer) func() error {
 	return func() error {
 		if ctx.Err() != nil {
 			return errors.New("stopping")
 		}
-		missing := slices.DeleteFunc(slices.Clone(chains), synced)
+		missing := slices.DeleteFunc(slices.Clone(informers), hasSynced)
 		if len(missing) == 0 {
 			return nil
 		}
@@ -70,7 +68,7 @@ func readiness(ctx context.Context, chains ...Informer) func() error {
 	}
 }
 
-func synced(c Informer) bool {
+func hasSynced(c Informer) bool {
 	select {
 	case <-c.Synced():
 		return true
@@ -79,28 +77,26 @@ func synced(c Informer) bool {
 	}
 }
 
-// unheard is how long an entry may wait for its store before the store is dead. A
-// first list of fifty thousand objects takes seconds.
-const unheard = 5 * time.Minute
+// indexerStallTimeout is how long a delta may wait in the FIFO. Even 50,000 objects take only
+// seconds.
+const indexerStallTimeout = 5 * time.Minute
 
-// liveness is nil while every part moves that should: the loops of the reflectors,
-// the stores behind them, and the workers. What only a new process can mend makes it
-// fail; an outage of the API server, however long, does not.
-func liveness(chains []Informer, pools ...*reconcile.Pool) func() error {
+// liveness returns a check that fails if a reflector, an indexer or a worker is stalled.
+func liveness(informers []Informer, pools ...*reconcile.Pool) func() error {
 	return func() error {
-		dead := make([]error, 0, 2*len(chains)+len(pools))
-		for _, c := range chains {
-			dead = append(dead, c.Reflector.Stuck(), storeStuck(c))
+		errs := make([]error, 0, 2*len(informers)+len(pools))
+		for _, c := range informers {
+			errs = append(errs, c.Reflector.Stuck(), indexerStalled(c))
 		}
 		for _, p := range pools {
-			dead = append(dead, p.Stuck())
+			errs = append(errs, p.Stuck())
 		}
-		return errors.Join(dead...)
+		return errors.Join(errs...)
 	}
 }
 
-func storeStuck(c Informer) error {
-	if since, ok := c.FIFO.Oldest(); ok && time.Since(since) > unheard {
+func indexerStalled(c Informer) error {
+	if since, ok := c.FIFO.Oldest(); ok && time.Since(since) > indexerStallTimeout {
 		return fmt.Errorf("the %s indexer is stalled: an event has waited %v in the FIFO", c.Name(), time.Since(since).Round(time.Second))
 	}
 	return nil

@@ -23,7 +23,7 @@ import (
 	"millrace/workqueue"
 )
 
-func TestReadyzNamesWhatIsMissingUntilTheFirstLists(t *testing.T) {
+func TestReadyzNamesUnsyncedInformers(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	pods, tasks := indexer.New("pods"), indexer.New("tasks")
 	ready := readiness(ctx, Informer{Indexer: pods}, Informer{Indexer: tasks})
@@ -66,16 +66,16 @@ func (s *Scope) hasListed(t *testing.T) {
 
 // All replicas get other shares at once when one comes or goes. If that made them
 // unready, the webhook, which each of them serves all the time, would have nobody left.
-func TestAShareThatChangesMakesNobodyUnreadyWhoHasBeenReady(t *testing.T) {
+func TestRebalanceKeepsReplicaReady(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
-	p := &program{member: shard.NewMember(nil, shard.MemberConfig{}), api: &Clients{Settings: settings.New(settings.Trace{})}}
-	p.contends.Store(&time.Time{})
+	p := &process{member: shard.NewMember(nil, shard.MemberConfig{}), api: &Clients{Settings: settings.New(settings.Trace{})}}
+	p.electionStart.Store(&time.Time{})
 	ready := p.probes(ctx).ready
 	if err := ready(); err != nil {
 		t.Errorf("who stands by is not ready: %v", err)
 	}
 	first := newShareWithoutLists()
-	p.share.Store(first)
+	p.scope.Store(first)
 	if err := ready(); err == nil {
 		t.Error("ready before its first share has its lists: an update would go on to the next replica")
 	}
@@ -84,7 +84,7 @@ func TestAShareThatChangesMakesNobodyUnreadyWhoHasBeenReady(t *testing.T) {
 		t.Errorf("at work on its first share: %v", err)
 	}
 	for what, next := range map[string]*Scope{"between two shares": nil, "while the next share lists": newShareWithoutLists()} {
-		p.share.Store(next)
+		p.scope.Store(next)
 		if err := ready(); err != nil {
 			t.Errorf("%s: %v", what, err)
 		}
@@ -97,28 +97,28 @@ func TestAShareThatChangesMakesNobodyUnreadyWhoHasBeenReady(t *testing.T) {
 
 // A new pod of an update has no share before one that is ending gives its own back. If it
 // was ready at once, the update would be at the next one before this one has begun.
-func TestWhoHasJustBegunAndHasNoShareIsNotReadyYet(t *testing.T) {
+func TestNewReplicaWithoutRangeIsNotReady(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := &program{member: shard.NewMember(nil, shard.MemberConfig{}), api: &Clients{Settings: settings.New(settings.Trace{})}}
+		p := &process{member: shard.NewMember(nil, shard.MemberConfig{}), api: &Clients{Settings: settings.New(settings.Trace{})}}
 		p.cfg.LeaseDuration = 15 * time.Second
 		ready := p.probes(t.Context()).ready
-		if err := ready(); !errors.Is(err, errShareMayCome) {
+		if err := ready(); !errors.Is(err, errAwaitingAssignment) {
 			t.Errorf("it does not even try to get one: %v", err)
 		}
 		now := time.Now()
-		p.contends.Store(&now)
+		p.electionStart.Store(&now)
 		time.Sleep(p.cfg.LeaseDuration - time.Second)
-		if err := ready(); !errors.Is(err, errShareMayCome) {
+		if err := ready(); !errors.Is(err, errAwaitingAssignment) {
 			t.Errorf("it may still get a share: %v", err)
 		}
 		mine := newShareWithoutLists()
 		mine.hasListed(t)
-		p.share.Store(mine)
+		p.scope.Store(mine)
 		if err := ready(); err != nil {
 			t.Errorf("it has one: %v", err)
 		}
-		p.hasShared.Store(false)
-		p.share.Store(nil)
+		p.wasReadyWithRange.Store(false)
+		p.scope.Store(nil)
 		time.Sleep(time.Second)
 		if err := ready(); err != nil {
 			t.Errorf("it has waited for one: %v", err)
@@ -126,7 +126,7 @@ func TestWhoHasJustBegunAndHasNoShareIsNotReadyYet(t *testing.T) {
 	})
 }
 
-func TestServeAnswersUntilItsContextEnds(t *testing.T) {
+func TestServeRunsUntilCancelled(t *testing.T) {
 	listener, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -154,7 +154,7 @@ func TestServeAnswersUntilItsContextEnds(t *testing.T) {
 
 // What only a new process can mend fails the liveness probe; that is told apart from
 // a server that is away.
-func TestHealthzFailsWhenAStoreTakesNothingInAnyMore(t *testing.T) {
+func TestHealthzFailsWhenIndexerStalls(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods := Informer{Indexer: indexer.New("pods")}
 		pods.FIFO = fifo.New(pods.Indexer, fifo.Config{})
@@ -167,9 +167,9 @@ func TestHealthzFailsWhenAStoreTakesNothingInAnyMore(t *testing.T) {
 			t.Errorf("while nothing happens: %v", err)
 		}
 		pods.FIFO.Bookmark("7") // nobody takes it
-		time.Sleep(unheard)
+		time.Sleep(indexerStallTimeout)
 		if err := live(); err != nil {
-			t.Errorf("after %v: %v", unheard, err)
+			t.Errorf("after %v: %v", indexerStallTimeout, err)
 		}
 		time.Sleep(time.Second)
 		if err := live(); err == nil || !strings.Contains(err.Error(), "the pods indexer is stalled: an event has waited 5m1s") {

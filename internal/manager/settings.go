@@ -19,8 +19,7 @@ import (
 	"millrace/wire"
 )
 
-// GetConfigMaps reads the ConfigMaps as they are when the program starts; those
-// that are not there are not in the map.
+// GetConfigMaps reads the settings ConfigMaps from the API server, omitting missing ones.
 func GetConfigMaps(ctx context.Context, namespace string, core typedcorev1.CoreV1Interface) (map[string]*corev1.ConfigMap, error) {
 	found := map[string]*corev1.ConfigMap{}
 	for _, name := range settings.Names() {
@@ -36,10 +35,9 @@ func GetConfigMaps(ctx context.Context, namespace string, core typedcorev1.CoreV
 	return found, nil
 }
 
-// newSettings are what the ConfigMaps say, as they were found; what comes of changes
-// is told to the log, to the metrics and to events of the ConfigMap.
+// newSettings loads the initial settings, with hooks that report to logs, metrics and Events.
 func newSettings(ctx context.Context, namespace string, found map[string]*corev1.ConfigMap, registry *metrics.Registry, recorder call.Recorder) *settings.Settings {
-	s := settings.New(tellOfSettings(klog.FromContext(ctx), namespace, registry.Settings(), recorder))
+	s := settings.New(settingsTrace(klog.FromContext(ctx), namespace, registry.Settings(), recorder))
 	for _, name := range settings.Names() {
 		if configMap := found[name]; configMap != nil {
 			s.Take(name, configMap.UID, configMap.Data)
@@ -50,7 +48,7 @@ func newSettings(ctx context.Context, namespace string, found map[string]*corev1
 	return s
 }
 
-func tellOfSettings(log klog.Logger, namespace string, gauge func(configMap, key string, invalid bool), recorder call.Recorder) settings.Trace {
+func settingsTrace(log klog.Logger, namespace string, gauge func(configMap, key string, invalid bool), recorder call.Recorder) settings.Trace {
 	return settings.Trace{
 		Changed: func(c settings.Change) {
 			log.Info("A setting has changed", "configMap", c.Key.ConfigMap, "key", c.Key.Name, "from", c.From, "to", c.To, "takesEffect", c.Key.Effect)
@@ -62,10 +60,10 @@ func tellOfSettings(log klog.Logger, namespace string, gauge func(configMap, key
 			case settings.Unknown:
 				log.Info("Warning: unknown setting ignored; check its spelling", "configMap", c.ConfigMap, "key", c.Key)
 			case settings.Invalid:
-				log.Info("Warning: a setting is not valid; "+inItsPlace(c), "configMap", c.ConfigMap, "key", c.Key, "value", c.Value, "wants", c.Wants)
+				log.Info("Warning: a setting is not valid; "+describeFallback(c), "configMap", c.ConfigMap, "key", c.Key, "value", c.Value, "wants", c.Wants)
 				gauge(c.ConfigMap, c.Key, true)
-				about := &corev1.ObjectReference{APIVersion: "v1", Kind: "ConfigMap", Namespace: namespace, Name: c.ConfigMap, UID: c.UID}
-				recorder.Event(about, corev1.EventTypeWarning, "InvalidSetting", fmt.Sprintf("%s: %.200q: %.200s; %s", c.Key, c.Value, c.Wants, inItsPlace(c)))
+				configMapRef := &corev1.ObjectReference{APIVersion: "v1", Kind: "ConfigMap", Namespace: namespace, Name: c.ConfigMap, UID: c.UID}
+				recorder.Event(configMapRef, corev1.EventTypeWarning, "InvalidSetting", fmt.Sprintf("%s: %.200q: %.200s; %s", c.Key, c.Value, c.Wants, describeFallback(c)))
 			}
 		},
 		Righted: func(c settings.Complaint) {
@@ -76,16 +74,15 @@ func tellOfSettings(log klog.Logger, namespace string, gauge func(configMap, key
 	}
 }
 
-func inItsPlace(c settings.Complaint) string {
+func describeFallback(c settings.Complaint) string {
 	if c.NeverGood {
 		return "no runs are reconciled until it is corrected"
 	}
 	return fmt.Sprintf("the value in effect is %.100q", c.InForce)
 }
 
-// notGood is why nothing is worked on: a setting that has had no good value since the
-// program began, and so says nothing that anybody could go by.
-func notGood(s *settings.Settings) error {
+// invalidSettingError returns an error for a setting that has never been valid since startup.
+func invalidSettingError(s *settings.Settings) error {
 	for _, c := range s.Complaints() {
 		if c.Fault == settings.Invalid && c.NeverGood {
 			return fmt.Errorf("ConfigMap %s: %s: %q: %s", c.ConfigMap, c.Key, c.Value, c.Wants)
@@ -94,9 +91,9 @@ func notGood(s *settings.Settings) error {
 	return nil
 }
 
-// awaitGood waits until there are settings to go by, and tells whether there are: not
-// if ctx ends first.
-func awaitGood(ctx context.Context, s *settings.Settings) bool {
+// awaitValidSettings blocks until every setting has been valid. It returns false if ctx is
+// cancelled.
+func awaitValidSettings(ctx context.Context, s *settings.Settings) bool {
 	select {
 	case <-s.Good():
 		return true
@@ -105,25 +102,23 @@ func awaitGood(ctx context.Context, s *settings.Settings) bool {
 	}
 }
 
-// A settingsChain is the chain of one ConfigMap.
-type settingsChain struct {
+// A settingsInformer watches one settings ConfigMap.
+type settingsInformer struct {
 	Informer
 
-	key types.NamespacedName
-	// begunWith is the UID of the one that the program began with; empty for none.
-	begunWith types.UID
+	key        types.NamespacedName
+	initialUID types.UID // empty if the ConfigMap did not exist at startup
 }
 
-// newSettingsChain is for the ConfigMap of that key, as it was found; nil for none.
-func newSettingsChain(c Informer, key types.NamespacedName, found *corev1.ConfigMap) settingsChain {
-	if found == nil {
-		return settingsChain{Informer: c, key: key}
+func newSettingsInformer(c Informer, key types.NamespacedName, initial *corev1.ConfigMap) settingsInformer {
+	if initial == nil {
+		return settingsInformer{Informer: c, key: key}
 	}
-	return settingsChain{c, key, found.UID}
+	return settingsInformer{c, key, initial.UID}
 }
 
-// keep runs the chain, which keeps s told about the ConfigMap.
-func (c settingsChain) keep(ctx context.Context, parts *errgroup.Group, s *settings.Settings) {
+// start runs the informer and applies every change of the ConfigMap to s.
+func (c settingsInformer) start(ctx context.Context, group *errgroup.Group, s *settings.Settings) {
 	key, log := c.key, klog.FromContext(ctx)
 	c.Handlers = []func(indexer.Change){func(change indexer.Change) {
 		if change.New == nil {
@@ -131,19 +126,19 @@ func (c settingsChain) keep(ctx context.Context, parts *errgroup.Group, s *setti
 			return
 		}
 		configMap, err := wire.Decode[corev1.ConfigMap](change.New)
-		if err != nil { // the next change of it may do better
+		if err != nil {
 			log.Error(err, "Cannot decode the ConfigMap; keeping the current settings", "configMap", key)
 			return
 		}
 		s.Take(key.Name, configMap.UID, configMap.Data)
 	}}
-	c.run(ctx, parts)
-	// Of one that was there at the start, and is gone from the first list, no event tells.
-	parts.Go(func() error {
+	c.run(ctx, group)
+	// A ConfigMap that is deleted between startup and the initial list produces no event.
+	group.Go(func() error {
 		select {
 		case <-c.Synced():
-			if _, _, there := c.Known(key); !there {
-				s.Gone(key.Name, c.begunWith)
+			if _, _, exists := c.Known(key); !exists {
+				s.Gone(key.Name, c.initialUID)
 			}
 		case <-ctx.Done():
 		}

@@ -21,7 +21,7 @@ import (
 // A wrong setting is told in the log, in a metric, and in an event of the ConfigMap:
 // each names the key; and /readyz says why nothing is worked on. When it is corrected,
 // the metric is gone, and the log says what is in force.
-func TestAWrongSettingIsToldToWhoeverCanCorrectIt(t *testing.T) {
+func TestInvalidSettingIsReportedInLogsMetricsAndEvents(t *testing.T) {
 	var log strings.Builder
 	ctx := klog.NewContext(t.Context(), textlogger.NewLogger(textlogger.NewConfig(textlogger.Output(&log))))
 	registry, events := metrics.New(), record.NewFakeRecorder(10)
@@ -42,7 +42,7 @@ func TestAWrongSettingIsToldToWhoeverCanCorrectIt(t *testing.T) {
 	told("the log", log.String(), `key="default-timeout-minutes" value="1h"`, "number of minutes", "no runs are reconciled", `key="default-timeout-minuets"`)
 	told("the event", <-events.Events, "Warning InvalidSetting", `default-timeout-minutes: "1h"`, "number of minutes")
 	told("the metrics", scraped(registry), gauge)
-	if err := notGood(s); err == nil {
+	if err := invalidSettingError(s); err == nil {
 		t.Error("/readyz does not mind")
 	} else {
 		told("/readyz", err.Error(), "config-defaults", "default-timeout-minutes", `"1h"`)
@@ -50,13 +50,13 @@ func TestAWrongSettingIsToldToWhoeverCanCorrectIt(t *testing.T) {
 
 	s.Take("config-defaults", "u1", map[string]string{"default-timeout-minutes": "7"})
 	told("the log", log.String(), `key="default-timeout-minutes" from="60" to="7"`, "for new runs")
-	if err := notGood(s); err != nil || strings.Contains(scraped(registry), gauge) || !awaitGood(t.Context(), s) {
+	if err := invalidSettingError(s); err != nil || strings.Contains(scraped(registry), gauge) || !awaitValidSettings(t.Context(), s) {
 		t.Errorf("it is corrected: %v\n%s", err, scraped(registry))
 	}
 
 	s.Take("config-defaults", "u1", map[string]string{"default-timeout-minutes": "seven"})
 	told("the event", <-events.Events, `default-timeout-minutes: "seven"`, `the value in effect is "7"`)
-	if err := notGood(s); err != nil {
+	if err := invalidSettingError(s); err != nil {
 		t.Errorf("there is a good value, and yet: %v", err)
 	}
 }
@@ -68,7 +68,7 @@ func scraped(r *metrics.Registry) string {
 }
 
 // What the ConfigMaps say is what admission fills in, and holds objects to.
-func TestAdmissionGoesByTheSettings(t *testing.T) {
+func TestAdmissionOptionsFollowSettings(t *testing.T) {
 	s := settings.New(settings.Trace{})
 	s.Take(settings.FeatureFlags, "1", map[string]string{"enable-param-enum": "true", "enable-cel-in-whenexpression": "true"})
 	s.Take(settings.ConfigDefaults, "2", map[string]string{

@@ -12,82 +12,76 @@ import (
 	"millrace/shard"
 )
 
-// some is the work of this replica's share, while it holds the Lease of a shard. Each
-// time the share changes, the workers end, then the caches, and then others may take
-// what was given up; and it begins anew, with caches that are empty. To ask a source
-// that has caches for something else would not do: what is no more in the answer would
-// look as if it had been deleted.
-func (p *program) some(mayWork context.Context, lose context.CancelCauseFunc) work {
+// shardedMode works on this replica's namespace range while it holds a shard Lease. Each new range
+// gets new informers: after a change of selector, objects that left the range would look deleted.
+func (p *process) shardedMode(leaseCtx context.Context, onLeaseLost context.CancelCauseFunc) runMode {
 	leases := p.shardLeases()
 	p.member = shard.NewMember(leases, shard.MemberConfig{
-		Poll: p.cfg.RetryPeriod, Settle: p.cfg.LeaseDuration, Weigh: p.weigh, Trace: p.registry.Sharding(),
+		Poll: p.cfg.RetryPeriod, Settle: p.cfg.LeaseDuration, Weigh: p.weights, Trace: p.registry.Sharding(),
 	})
-	begin := func(ctx context.Context, of shard.Range) error { return p.workOn(mayWork, ctx, of) }
+	runRange := func(ctx context.Context, hashRange shard.Range) error { return p.runRange(leaseCtx, ctx, hashRange) }
 	return func(context.Context, *errgroup.Group) func(context.Context) error {
 		return func(ctx context.Context) error {
 			now := time.Now()
-			p.contends.Store(&now)
-			run := func(ctx context.Context) error { return p.member.Run(ctx, begin) }
-			return leader.Run(ctx, p.cfg, leases, run, lose)
+			p.electionStart.Store(&now)
+			run := func(ctx context.Context) error { return p.member.Run(ctx, runRange) }
+			return leader.Run(ctx, p.cfg, leases, run, onLeaseLost)
 		}
 	}
 }
 
-// shardLeases are those of all shards, as this replica sees them.
-func (p *program) shardLeases() *shard.Leases {
+func (p *process) shardLeases() *shard.Leases {
 	return shard.NewLeases(p.api.leases.Leases(p.cfg.Namespace), shard.Config{
 		Shards: p.cfg.Shards, Identity: p.api.lock.Identity(), LeaseDuration: p.cfg.LeaseDuration, Timeout: p.cfg.RenewDeadline / 2, Leader: leader.LeaseName,
 	})
 }
 
-// workOn is all of a share's life.
-func (p *program) workOn(mayWork, ctx context.Context, of shard.Range) error {
-	s := newScope(mayWork, p, of)
-	p.share.Store(s)
+// runRange runs the informers and workers for one range, until ctx is cancelled.
+func (p *process) runRange(leaseCtx, ctx context.Context, hashRange shard.Range) error {
+	s := newScope(leaseCtx, p, hashRange)
+	p.scope.Store(s)
 	defer func() {
-		p.share.Store(nil)
-		p.registry.Part() // which has nothing
+		p.scope.Store(nil)
+		p.registry.Part() // drops the range's metrics
 	}()
-	caching, stopCaching := context.WithCancel(context.WithoutCancel(ctx))
-	defer stopCaching()
-	parts, caching := errgroup.WithContext(caching)
-	s.keep(caching, parts)
-	parts.Go(func() error {
-		defer stopCaching()
-		working, stop := context.WithCancel(ctx)
+	cacheCtx, stopCaches := context.WithCancel(context.WithoutCancel(ctx))
+	defer stopCaches()
+	group, cacheCtx := errgroup.WithContext(cacheCtx)
+	s.startInformers(cacheCtx, group)
+	group.Go(func() error {
+		defer stopCaches()
+		workCtx, stop := context.WithCancel(ctx)
 		defer stop()
-		defer context.AfterFunc(caching, stop)() // a part that fails takes the others with it
-		return leader.UnlessStopped(ctx, s.Work)(working)
+		defer context.AfterFunc(cacheCtx, stop)() // stop when any component fails
+		return leader.UnlessStopped(ctx, s.Work)(workCtx)
 	})
-	return parts.Wait()
+	return group.Wait()
 }
 
-var errShareMayCome = errors.New("waiting for a shard assignment")
+var errAwaitingAssignment = errors.New("waiting for a shard assignment")
 
-// shared is why this replica does not work on its share, if it has one, or on everything,
-// if it leads. A new one that has none may get that of a replica which is ending, and only
-// then is the update at the next.
-func (p *program) shared() error {
+// shardingReady returns an error while this replica waits for its range. A new replica without a
+// range stays unready for one Lease duration, because it may inherit one from a stopping replica.
+func (p *process) shardingReady() error {
 	if p.member == nil {
 		return p.leader.Ready()
 	}
-	since := p.contends.Load()
-	if p.share.Load() == nil && (since == nil || time.Since(*since) < p.cfg.LeaseDuration) {
-		return errShareMayCome
+	since := p.electionStart.Load()
+	if p.scope.Load() == nil && (since == nil || time.Since(*since) < p.cfg.LeaseDuration) {
+		return errAwaitingAssignment
 	}
 	return p.member.Ready()
 }
 
-// weigh is what the objects of the share take while they are plain, by namespace; false
-// while its caches fill.
-func (p *program) weigh() (shard.Weights, bool) {
-	s := p.share.Load()
+// weights returns the cached bytes per namespace, or false until the caches have synced.
+func (p *process) weights() (shard.Weights, bool) {
+	s := p.scope.Load()
 	if s == nil {
 		return nil, false
 	}
 	weights := shard.Weights{}
 	for _, c := range s.Informers() {
-		if !synced(c) {
+		if !hasSynced(c) {
 			return nil, false
 		}
 		addWeights(weights, c.Indexer)
@@ -95,9 +89,8 @@ func (p *program) weigh() (shard.Weights, bool) {
 	return weights, true
 }
 
-// addWeights adds a store's. What is packed weighs as much as what is not: it takes a
-// tenth, and a replica that has just begun, with all of it plain, is no heavier than
-// one that has been there for an hour.
+// addWeights counts uncompressed sizes, so that a new replica does not look heavier than an old
+// one.
 func addWeights(weights shard.Weights, store *indexer.Indexer) {
 	for key := range store.Keys() {
 		if o, ok := store.Glance(key); ok {

@@ -14,7 +14,7 @@ import (
 
 // A replica that has just been replaced has all of its share plain, the others have
 // packed theirs: it is no reason to divide anything anew.
-func TestWhatIsPackedWeighsAsMuchAsWhatIsNot(t *testing.T) {
+func TestWeightsIgnoreCompression(t *testing.T) {
 	store := indexer.New("taskruns")
 	for i := range 100 {
 		o, err := wire.Scan(wire.JSON, fmt.Appendf(nil, `{"metadata":{"namespace":"ci","name":"run-%[1]d","uid":"u%[1]d","resourceVersion":"%[1]d"}}`, i+1))

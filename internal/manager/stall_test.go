@@ -45,7 +45,7 @@ func (s *stalled) tell(c Informer, name string, n int) {
 // A handler that stalls for ten minutes holds up the chain of its own resource and no
 // other; what comes meanwhile waits once for each object, however often that changes;
 // and all of it is told when the handler goes on. (Fault 24.)
-func TestAStalledHandlerHoldsUpItsOwnChainAlone(t *testing.T) {
+func TestStalledHandlerBlocksOnlyItsInformer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const objects, changes = 100, 50
 		s := &stalled{t: t, stall: make(chan struct{}), queue: workqueue.New(workqueue.Config[types.NamespacedName]{})}

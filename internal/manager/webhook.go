@@ -31,14 +31,13 @@ import (
 	"millrace/workqueue"
 )
 
-// Names that the manifests have, too.
 const (
-	webhookSecret        = "millrace-webhook-certs" //nolint:gosec // a name
-	webhookConfiguration = "millrace-webhook"       // of both kinds
-	webhookKey           = "certificate"            // the one key of the queue
+	webhookSecret        = "millrace-webhook-certs" //nolint:gosec // the name of a Secret in the manifests
+	webhookConfiguration = "millrace-webhook"       // names both webhook configurations in the manifests
+	webhookKey           = "certificate"            // the only key in the queue
 )
 
-// convertedCRDs are those whose older version the webhook converts.
+// convertedCRDs returns the names of the CRDs that use the conversion webhook.
 func convertedCRDs() []string {
 	names := []string{crds.ResourcePipelineRuns, crds.ResourcePipelines, crds.ResourceTaskRuns, crds.ResourceTasks}
 	for i, resource := range names {
@@ -47,25 +46,21 @@ func convertedCRDs() []string {
 	return names
 }
 
-// A hook is the webhook of this replica: its server, and a chain, a queue and a pool of
-// one worker that keep its certificate. Every replica has one, whoever leads:
-//
-//	the Secret, each webhook configuration, each CRD ──▶ queue: "certificate" ──▶ Keeper ──▶ Secret, caBundles
-//
-// The zero hook is one that is off.
-type hook struct {
-	chains   []Informer
-	pool     *reconcile.Pool
-	queue    handler.Queue
-	keeper   *certificate.Keeper
-	listener net.Listener
-	cfg      webhook.Config
+// A webhookServer runs on every replica. It serves the webhook, and reconciles the certificate when
+// the Secret, a webhook configuration or a CRD changes. The zero value is disabled.
+type webhookServer struct {
+	informers []Informer
+	pool      *reconcile.Pool
+	queue     handler.Queue
+	keeper    *certificate.Keeper
+	listener  net.Listener
+	cfg       webhook.Config
 }
 
-// newHook wires it, and opens its port.
-func newHook(ctx context.Context, cfg config.Config, api *Clients, registry *metrics.Registry, on Host, from func(resource, kind string, format wire.Format) reflector.Config) (h hook, err error) {
+// newWebhookServer wires the certificate controller and opens the webhook's port.
+func newWebhookServer(ctx context.Context, cfg config.Config, api *Clients, registry *metrics.Registry, host Host, reflectorConfig func(resource, kind string, format wire.Format) reflector.Config) (h webhookServer, err error) {
 	if cfg.WebhookBind == "" {
-		return hook{}, nil
+		return webhookServer{}, nil
 	}
 	trace, watch := metrics.Queue[types.NamespacedName](registry, "certificate")
 	queue := workqueue.New(workqueue.Config[types.NamespacedName]{Name: "certificate", Trace: trace})
@@ -77,23 +72,22 @@ func newHook(ctx context.Context, cfg config.Config, api *Clients, registry *met
 		return o
 	}, Trace: registry.Webhook()}
 
-	// Of each of them one is followed, by its name: a CRD without its schemas, which are
-	// most of it, and the Secret without what is secret.
-	named := func(client rest.Interface, namespace, resource, name, kind string, cut transform.Func) Informer {
-		asked := from(resource, kind, wire.JSON)
-		asked.Namespace, asked.FieldSelector = namespace, "metadata.name="+name
-		c := newInformer(client, resource, cut, registry.Chain(resource+"/"+name), asked)
-		h.chains = append(h.chains, c)
+	// Watch each object by name. Strip the CRD schemas, which are large, and the Secret's data.
+	watchByName := func(client rest.Interface, namespace, resource, name, kind string, strip transform.Func) Informer {
+		source := reflectorConfig(resource, kind, wire.JSON)
+		source.Namespace, source.FieldSelector = namespace, "metadata.name="+name
+		c := newInformer(client, resource, strip, registry.Chain(resource+"/"+name), source)
+		h.informers = append(h.informers, c)
 		return c
 	}
-	cut := transform.Default()
-	named(api.Core, cfg.Namespace, "secrets", webhookSecret, "Secret", transform.Chain(cut, transform.Cut(wire.Path{"data"})))
-	mutating := named(api.registration, "", certificate.ResourceMutating, webhookConfiguration, "MutatingWebhookConfiguration", cut)
-	validating := named(api.registration, "", certificate.ResourceValidating, webhookConfiguration, "ValidatingWebhookConfiguration", cut)
+	strip := transform.Default()
+	watchByName(api.Core, cfg.Namespace, "secrets", webhookSecret, "Secret", transform.Chain(strip, transform.Cut(wire.Path{"data"})))
+	mutating := watchByName(api.registration, "", certificate.ResourceMutating, webhookConfiguration, "MutatingWebhookConfiguration", strip)
+	validating := watchByName(api.registration, "", certificate.ResourceValidating, webhookConfiguration, "ValidatingWebhookConfiguration", strip)
 	definitions := map[string]Informer{}
 	for _, name := range convertedCRDs() {
-		definitions[name] = named(api.extensions, "", certificate.ResourceCRDs, name, "CustomResourceDefinition",
-			transform.Chain(cut, transform.Cut(wire.Path{"spec", "versions"}, wire.Path{"status"})))
+		definitions[name] = watchByName(api.extensions, "", certificate.ResourceCRDs, name, "CustomResourceDefinition",
+			transform.Chain(strip, transform.Cut(wire.Path{"spec", "versions"}, wire.Path{"status"})))
 	}
 
 	h.keeper = certificate.New(
@@ -113,23 +107,22 @@ func newHook(ctx context.Context, cfg config.Config, api *Clients, registry *met
 		})
 	registry.Certificate(h.keeper.Expires)
 	var sources []reconcile.Source
-	for _, c := range h.chains {
+	for _, c := range h.informers {
 		sources = append(sources, c.Source())
 	}
 	h.pool = reconcile.NewPool("certificate", queue, h.reconcile, reconcile.PoolConfig{
-		Workers: 1, // which is what the Keeper wants
+		Workers: 1, // the Keeper requires a single worker
 		Trace:   registry.Pool("certificate", 1),
 		Sources: sources,
 	})
-	if h.listener, err = on.Listen(ctx, "tcp", cfg.WebhookBind); err != nil {
-		return hook{}, fmt.Errorf("--webhook-bind-address=%s: %w", cfg.WebhookBind, err)
+	if h.listener, err = host.Listen(ctx, "tcp", cfg.WebhookBind); err != nil {
+		return webhookServer{}, fmt.Errorf("--webhook-bind-address=%s: %w", cfg.WebhookBind, err)
 	}
 	return h, nil
 }
 
-// reconcile is the Keeper's, as a pool calls it. That another replica was faster is no
-// failure.
-func (h hook) reconcile(ctx context.Context, _ types.NamespacedName) (reconcile.Result, error) {
+// reconcile calls the Keeper. Losing a race with another replica causes a requeue, not an error.
+func (h webhookServer) reconcile(ctx context.Context, _ types.NamespacedName) (reconcile.Result, error) {
 	after, err := h.keeper.Reconcile(ctx)
 	if apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) {
 		return reconcile.Result{Requeue: true}, nil
@@ -137,40 +130,38 @@ func (h hook) reconcile(ctx context.Context, _ types.NamespacedName) (reconcile.
 	return reconcile.Result{RequeueAfter: after}, err
 }
 
-// run starts all of it.
-func (h hook) run(ctx context.Context, parts *errgroup.Group) {
+func (h webhookServer) run(ctx context.Context, group *errgroup.Group) {
 	if h.listener == nil {
 		return
 	}
-	// It is looked at once even if there is nothing to be followed yet.
+	// Reconcile once even if none of the watched objects exists yet.
 	h.queue.AddUrgent(types.NamespacedName{Name: webhookKey}, workqueue.Cause{Source: "webhook", Event: "start"})
-	for _, c := range h.chains {
+	for _, c := range h.informers {
 		key := func(indexer.Change) []types.NamespacedName { return []types.NamespacedName{{Name: webhookKey}} }
 		c.Handlers = []func(indexer.Change){handler.EnqueueMapped(c.Name(), h.queue, key)}
-		c.run(ctx, parts)
+		c.run(ctx, group)
 	}
-	parts.Go(func() error { return h.pool.Run(ctx) })
-	parts.Go(func() error {
+	group.Go(func() error { return h.pool.Run(ctx) })
+	group.Go(func() error {
 		return webhook.Serve(ctx, h.listener, webhook.NewHandler(h.cfg), h.keeper.Certificate, h.cfg.Trace)
 	})
 }
 
-// ready tells why the webhook cannot be asked yet.
-func (h hook) ready() error {
+func (h webhookServer) ready() error {
 	if h.listener == nil {
 		return nil
 	}
-	for _, c := range h.chains {
-		if !synced(c) {
-			return fmt.Errorf("the webhook waits for the first list of %s: %w", c.Name(), cmp.Or(c.Reflector.LastError(), errNotAsked))
+	for _, c := range h.informers {
+		if !hasSynced(c) {
+			return fmt.Errorf("the webhook waits for the first list of %s: %w", c.Name(), cmp.Or(c.Reflector.LastError(), errNoResponseYet))
 		}
 	}
 	return h.keeper.Ready()
 }
 
-var errNotAsked = errors.New("no response yet")
+var errNoResponseYet = errors.New("no response yet")
 
-// AdmissionOptions are the settings of the moment, as admission goes by them.
+// AdmissionOptions converts the settings to options for validation and defaulting.
 func AdmissionOptions(cfg config.Config, v *settings.Values) validation.Options {
 	return validation.Options{
 		Alpha:             v.APIFields == settings.Alpha,

@@ -31,7 +31,7 @@ func (t tardy) RoundTrip(req *http.Request) (*http.Response, error) {
 	return &http.Response{StatusCode: http.StatusOK, Body: read}, nil
 }
 
-func TestAnAnswerHasToBeginAndMayGoOn(t *testing.T) {
+func TestHeaderTimeoutDoesNotLimitBody(t *testing.T) {
 	for name, c := range map[string]struct {
 		server tardy
 		want   error
@@ -39,7 +39,7 @@ func TestAnAnswerHasToBeginAndMayGoOn(t *testing.T) {
 	}{
 		"slow":         {tardy{answer: 44 * time.Second}, nil, 44 * time.Second},
 		"goes on":      {tardy{answer: time.Second, body: 5 * time.Minute}, nil, 5*time.Minute + time.Second},
-		"never begins": {tardy{answer: time.Hour}, errNoAnswer, answerWithin},
+		"never begins": {tardy{answer: time.Hour}, errResponseTimeout, responseHeaderTimeout},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -48,7 +48,7 @@ func TestAnAnswerHasToBeginAndMayGoOn(t *testing.T) {
 					t.Fatal(err)
 				}
 				from := time.Now()
-				resp, err := patience(c.server).RoundTrip(req)
+				resp, err := withHeaderTimeout(c.server).RoundTrip(req)
 				if err == nil {
 					_, err = io.ReadAll(resp.Body)
 					resp.Body.Close() //nolint:errcheck // all of it was read
@@ -61,7 +61,7 @@ func TestAnAnswerHasToBeginAndMayGoOn(t *testing.T) {
 	}
 }
 
-func TestWhoGivesUpFirstIsNotToldOfTheServer(t *testing.T) {
+func TestCallerCancellationIsNotReportedAsTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
@@ -69,7 +69,7 @@ func TestWhoGivesUpFirstIsNotToldOfTheServer(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		resp, err := patience(tardy{answer: time.Hour}).RoundTrip(req)
+		resp, err := withHeaderTimeout(tardy{answer: time.Hour}).RoundTrip(req)
 		if !errors.Is(err, context.DeadlineExceeded) {
 			t.Error(err)
 		}

@@ -66,7 +66,7 @@ func (reset) RoundTrip(*http.Request) (*http.Response, error) {
 }
 
 // starting are clients of a server, by whose start nothing is known yet.
-func starting(t *testing.T, server http.RoundTripper, flags ...string) (*Clients, *start) {
+func starting(t *testing.T, server http.RoundTripper, flags ...string) (*Clients, *startup) {
 	t.Helper()
 	cfg, err := config.Parse(flags, func(string) string { return "" })
 	if err != nil {
@@ -78,13 +78,13 @@ func starting(t *testing.T, server http.RoundTripper, flags ...string) (*Clients
 		t.Fatal(err)
 	}
 	t.Cleanup(api.close)
-	return api, newStart(api.questions(cfg, registry))
+	return api, newStartup(api.startupSteps(cfg, registry))
 }
 
 // What the server says is not the last word, whatever it is: rights come after a
 // Deployment, a token is renewed in its file, a proxy speaks for a server that is away.
 // A new process would have the same.
-func TestWhateverTheServerSaysAtTheStartItIsAskedAgain(t *testing.T) {
+func TestStartupRetriesEveryError(t *testing.T) {
 	for trouble, answer := range map[string]http.RoundTripper{
 		"Unauthorized":               refused(http.StatusUnauthorized, "Unauthorized"),
 		"Forbidden":                  refused(http.StatusForbidden, "Forbidden"),
@@ -103,21 +103,21 @@ func TestWhateverTheServerSaysAtTheStartItIsAskedAgain(t *testing.T) {
 					server.troubles = append(server.troubles, answer)
 					api, start := starting(t, server, "--pod-name=millrace-1")
 					learned := make(chan bool, 1)
-					go func() { learned <- start.learn(t.Context()) }()
+					go func() { learned <- start.run(t.Context()) }()
 					failed := ""
 					for range 1200 {
 						time.Sleep(100 * time.Millisecond)
-						if err := start.missing(); err != nil && failed == "" && !errors.Is(err, errNotAsked) {
+						if err := start.pending(); err != nil && failed == "" && !errors.Is(err, errNoResponseYet) {
 							failed = err.Error()
 						}
 					}
 					if !strings.Contains(failed, trouble) {
 						t.Errorf("/readyz says %q", failed)
 					}
-					if !<-learned || !errors.Is(start.missing(), errBeingWired) {
-						t.Errorf("not learned: %v", start.missing())
+					if !<-learned || !errors.Is(start.pending(), errStartingInformers) {
+						t.Errorf("not learned: %v", start.pending())
 					}
-					if api.EntrypointImage != "registry.example.com/millrace:7" || api.EntrypointMode != taskrun.ModeInitContainer || !awaitGood(t.Context(), api.Settings) {
+					if api.EntrypointImage != "registry.example.com/millrace:7" || api.EntrypointMode != taskrun.ModeInitContainer || !awaitValidSettings(t.Context(), api.Settings) {
 						t.Errorf("learned the image %q and the mode %q", api.EntrypointImage, api.EntrypointMode)
 					}
 				})
@@ -127,7 +127,7 @@ func TestWhateverTheServerSaysAtTheStartItIsAskedAgain(t *testing.T) {
 }
 
 // What has been answered is not asked once more, and an outage sees few requests.
-func TestAServerThatIsAwayAtTheStartIsAskedSeldom(t *testing.T) {
+func TestStartupBacksOffDuringOutage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		server := &script{}
 		answered := len(settings.Names()) + 1 // and the pod
@@ -140,10 +140,10 @@ func TestAServerThatIsAwayAtTheStartIsAskedSeldom(t *testing.T) {
 		_, start := starting(t, server, "--pod-name=millrace-1")
 		ctx, stop := context.WithTimeout(t.Context(), 10*time.Minute)
 		defer stop()
-		if start.learn(ctx) {
+		if start.run(ctx) {
 			t.Error("learned from nobody")
 		}
-		if err := start.missing(); err == nil || !strings.Contains(err.Error(), "InternalError") {
+		if err := start.pending(); err == nil || !strings.Contains(err.Error(), "InternalError") {
 			t.Errorf("/readyz says %v", err)
 		}
 		if n := len(server.asked); n < answered+60 || n > answered+122 {
@@ -157,25 +157,25 @@ func TestAServerThatIsAwayAtTheStartIsAskedSeldom(t *testing.T) {
 	})
 }
 
-func TestTheEndOfTheContextEndsTheWaitForAnAnswerAtOnce(t *testing.T) {
+func TestCancellationInterruptsStartup(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, start := starting(t, tardy{answer: time.Hour}, "--pod-name=millrace-1")
 		ctx, stop := context.WithTimeout(t.Context(), 7*time.Second)
 		defer stop()
 		from := time.Now()
-		if start.learn(ctx) || time.Since(from) != 7*time.Second {
+		if start.run(ctx) || time.Since(from) != 7*time.Second {
 			t.Errorf("ended after %v", time.Since(from))
 		}
 	})
 }
 
 // Each failure is told once, with when it is tried again; nothing else is.
-func TestTheLogSaysWhatAStartWaitsFor(t *testing.T) {
+func TestStartupLogsEachFailure(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var log strings.Builder
 		ctx := klog.NewContext(t.Context(), textlogger.NewLogger(textlogger.NewConfig(textlogger.Output(&log))))
 		_, start := starting(t, &script{troubles: []http.RoundTripper{refused(http.StatusForbidden, "Forbidden")}}, "--pod-name=millrace-1")
-		if !start.learn(ctx) {
+		if !start.run(ctx) {
 			t.Fatal("not learned")
 		}
 		if lines := strings.Count(log.String(), "\n"); lines != 1 || !strings.Contains(log.String(), "feature-flags: Forbidden") || !strings.Contains(log.String(), "after=") {
