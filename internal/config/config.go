@@ -3,77 +3,77 @@
 package config
 
 import (
+	"fmt"
 	"math"
 	"regexp"
 	"slices"
 	"time"
+
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/clientcmd"
 
 	"millrace/internal/config/option"
 	"millrace/internal/tracing"
 	"millrace/shard"
 )
 
-// Config is every setting of the program that is its own. Nobody else reads flags, the
-// environment or the file, and nothing is set later: a change takes a restart. What the
-// cluster says is in internal/settings.
+// Config holds the settings that are fixed at startup. Package settings holds Tekton's ConfigMaps.
 type Config struct {
-	Version string // of the binary; set by the caller, not by the user
+	Version string // the binary's version; not configurable
 
-	File       string        // that the rest may come from; "" for none
-	Namespace  string        // where the Lease and the ConfigMaps live
-	Kubeconfig string        // "" inside a cluster
-	ManagedBy  []string      // values of spec.managedBy that make a run ours
-	Resolvers  []string      // external ones, called through ResolutionRequests
-	Resync     time.Duration // 0: never
-	Workers    int           // TaskRuns reconciled at once, and as many PipelineRuns
-	Drain      time.Duration // how long work in hand may take after a stop
-	PackAfter  time.Duration // 0: never
+	File       string        // path of the optional config file
+	Namespace  string        // holds the Lease and the ConfigMaps
+	Kubeconfig string        // empty inside a cluster
+	ManagedBy  []string      // the spec.managedBy values to reconcile
+	Resolvers  []string      // external resolvers, called through ResolutionRequests
+	Resync     time.Duration // 0 disables resyncs
+	Workers    int           // concurrent reconciles per kind of run
+	Drain      time.Duration // shutdown timeout for reconciles in flight
+	PackAfter  time.Duration // 0 disables cache compression
 
 	PruneInterval time.Duration // 0 disables cleanup
 	PruneRate     int           // deletions per second
 
-	WatchNamespace string // the only one whose runs are served; "" for all
+	WatchNamespace string // empty watches all namespaces
 
 	Bind      string // host:port of /metrics, /healthz and /readyz
-	DebugBind string // host:port of /debug; "" for none
+	DebugBind string // host:port of /debug; empty disables it
 
-	WebhookBind    string // host:port of the webhook; "" for none
-	WebhookService string // name of the Service that leads there
+	WebhookBind    string // host:port of the webhook; empty disables it
+	WebhookService string // name of the webhook's Service
 
-	Shards        int // replicas that share the work; 0: one leads, and does all of it
+	Shards        int // 0 uses a single leader
 	LeaderElect   bool
 	LeaseDuration time.Duration
 	RenewDeadline time.Duration
 	RetryPeriod   time.Duration
 
-	PodName         string // of the pod that this process runs in; "" outside a cluster
-	EntrypointImage string // "" for the image of podName
+	PodName         string // empty outside a cluster
+	EntrypointImage string // empty uses the controller's image
 	EntrypointMode  string // auto, image-volume or init-container
 	RegistryMirror  string
 
-	ResolverHosts          []string // that the built-in resolvers may contact
+	ResolverHosts          []string // hosts that the built-in resolvers may contact
 	ArtifactHub, TektonHub string
 
-	Tracing tracing.Config // as far as it is for people to say
+	Tracing tracing.Config
 
 	LogFormat string // text or json
 	Verbosity int
 }
 
-// A Row of the table that the flags, the environment, the config file, the help text
-// and the documentation all come from. A flag beats its variable, which beats the field
-// of the file, which beats the default.
+// A Row defines one option: its flag, environment variable, config file field and help text.
 type Row struct {
 	Flag  string
-	Env   string // variables, with ", " between: the first that is set counts
-	Field string // in the config file, with dots; empty: not there
+	Env   string // names separated by ", "; the first one set wins
+	Field string // dotted path in the config file; empty if there is none
 	Value option.Value
 	Help  string
 }
 
 // Rows sets each field of c to its default and returns the options bound to the fields.
 func (c *Config) Rows() []Row {
-	const anything, million = math.MaxInt32, 1_000_000
+	const unbounded, million = math.MaxInt32, 1_000_000
 	return []Row{
 		{"config", "CONFIG_FILE", "", option.Text(&c.File, ""), "path to a ControllerConfiguration file; flags and environment variables override it"},
 		{"namespace", "SYSTEM_NAMESPACE", "namespace", option.Text(&c.Namespace, "tekton-pipelines"), "namespace that holds the Lease and the ConfigMaps"},
@@ -85,11 +85,11 @@ func (c *Config) Rows() []Row {
 		{"artifact-hub-api", "ARTIFACT_HUB_API", "artifactHubAPI", option.Text(&c.ArtifactHub, "https://artifacthub.io"), "default Artifact Hub server"},
 		{"tekton-hub-api", "TEKTON_HUB_API", "tektonHubAPI", option.Text(&c.TektonHub, ""), "default Tekton Hub server"},
 		{"resync-period", "RESYNC_PERIOD", "resyncPeriod", option.Duration(&c.Resync, 10*time.Hour), "how often to reconcile every cached run; this does not relist; 0 disables it"},
-		{"workers", "WORKERS", "workers", option.Number(&c.Workers, 16, 1, anything), "number of concurrent reconciles for each kind of run"},
+		{"workers", "WORKERS", "workers", option.Number(&c.Workers, 16, 1, unbounded), "number of concurrent reconciles for each kind of run"},
 		{"drain-timeout", "DRAIN_TIMEOUT", "drainTimeout", option.Duration(&c.Drain, 25*time.Second), "how long to wait for reconciles in flight at shutdown"},
 		{"pack-after", "PACK_AFTER", "packAfter", option.Duration(&c.PackAfter, 10*time.Minute), "compress a cached object after this long without a read, unless its run is active; 0 disables it"},
 		{"prune-interval", "PRUNE_INTERVAL", "prune.interval", option.Duration(&c.PruneInterval, 0), "how often to delete the finished runs that the cleanup policy selects; 0 disables cleanup"},
-		{"prune-rate", "PRUNE_RATE", "prune.rate", option.Number(&c.PruneRate, 10, 1, anything), "maximum runs that a replica deletes per second"},
+		{"prune-rate", "PRUNE_RATE", "prune.rate", option.Number(&c.PruneRate, 10, 1, unbounded), "maximum runs that a replica deletes per second"},
 		{"bind-address", "BIND_ADDRESS", "bindAddress", option.Text(&c.Bind, ":9090"), "host:port that serves /metrics, /healthz and /readyz"},
 		{"debug-bind-address", "DEBUG_BIND_ADDRESS", "debug.bindAddress", option.Text(&c.DebugBind, "127.0.0.1:6060"), "host:port that serves /debug; clients other than loopback need an authorized token; empty disables it"},
 		{"webhook-bind-address", "WEBHOOK_BIND_ADDRESS", "webhook.bindAddress", option.Text(&c.WebhookBind, ":8443"), "host:port that serves the admission and conversion webhooks; empty disables them"},
@@ -112,7 +112,7 @@ func (c *Config) Rows() []Row {
 		{"tracing-service-name", "OTEL_SERVICE_NAME", "tracing.serviceName", option.Text(&c.Tracing.ServiceName, ""), "service.name of the spans (default: from --tracing-resource-attributes, or millrace)"},
 		{"tracing-resource-attributes", "OTEL_RESOURCE_ATTRIBUTES", "tracing.resourceAttributes", option.Text(&c.Tracing.ResourceAttributes, ""), "name=value,name=value resource attributes, URL-encoded; they override the built-in ones"},
 		{"logging-format", "LOGGING_FORMAT", "logging.format", option.Choice(&c.LogFormat, "text", "json"), "text or json"},
-		{"v", "LOG_LEVEL", "logging.verbosity", option.Number(&c.Verbosity, 0, 0, anything), "log verbosity; 2 logs the cause of each reconcile"},
+		{"v", "LOG_LEVEL", "logging.verbosity", option.Number(&c.Verbosity, 0, 0, unbounded), "log verbosity; 2 logs the cause of each reconcile"},
 	}
 }
 
@@ -128,9 +128,24 @@ func (c Config) ResolversNamespace() string {
 // MayResolve reports whether --resolvers names a resolver.
 func (c Config) MayResolve(resolver string) bool { return slices.Contains(c.Resolvers, resolver) }
 
-// Commit is the seven digits, and the word dirty, at the end of what git
-// describes a version as: Tekton's annotation pipeline.tekton.dev/release has
-// that form, and tools match it. It is empty for a version without them.
+// Commit extracts the short hash and any "-dirty" suffix from a `git describe` version, or returns
+// "". Tools expect that form in the pipeline.tekton.dev/release annotation.
 func Commit(version string) string {
 	return regexp.MustCompile(`[a-f0-9]{7}(-dirty)?$`).FindString(version)
+}
+
+// RESTConfig loads the configured kubeconfig, or else the in-cluster configuration.
+func (c Config) RESTConfig() (*rest.Config, error) {
+	if c.Kubeconfig == "" {
+		rc, err := rest.InClusterConfig()
+		if err != nil {
+			return nil, fmt.Errorf("load cluster configuration: %w (outside a cluster set --kubeconfig)", err)
+		}
+		return rc, nil
+	}
+	rc, err := clientcmd.BuildConfigFromFlags("", c.Kubeconfig)
+	if err != nil {
+		return nil, fmt.Errorf("--kubeconfig=%s: %w", c.Kubeconfig, err)
+	}
+	return rc, nil
 }

@@ -27,7 +27,7 @@ func written(t *testing.T, text string) string {
 
 const header = "apiVersion: config.millrace.dev/v1alpha1\nkind: ControllerConfiguration\n"
 
-func TestAFlagBeatsItsVariableWhichBeatsTheFileWhichBeatsTheDefault(t *testing.T) {
+func TestSourcePrecedence(t *testing.T) {
 	file := written(t, header+"workers: 2\nresyncPeriod: 2m\ndrainTimeout: 3s\nleaderElection: {leaderElect: true}\nmanagedBy: [x]\n")
 	env := func(k string) string {
 		return map[string]string{"CONFIG_FILE": file, "WORKERS": "3", "RESYNC_PERIOD": "1m", "SYSTEM_NAMESPACE": "ci"}[k]
@@ -48,7 +48,7 @@ func TestAFlagBeatsItsVariableWhichBeatsTheFileWhichBeatsTheDefault(t *testing.T
 }
 
 // The forms that manifests and people have used since the first version.
-func TestFlagsHaveTheFormsOfKubernetes(t *testing.T) {
+func TestFlagsAcceptKubernetesSyntax(t *testing.T) {
 	for _, args := range [][]string{{"--leader-elect"}, {"--leader-elect=true"}, {"--workers", "7"}, {"-v", "2"}, {"-v=2"}, {"--v=2"}, {"--managed-by="}} {
 		_, err := Parse(args, none)
 		if wrong := args[0] == "--managed-by="; (err != nil) != wrong {
@@ -57,7 +57,7 @@ func TestFlagsHaveTheFormsOfKubernetes(t *testing.T) {
 	}
 }
 
-func TestBadSettingsAreRefusedByName(t *testing.T) {
+func TestInvalidSettingErrorsNameTheOption(t *testing.T) {
 	for name, c := range map[string]struct {
 		args []string
 		env  map[string]string
@@ -129,7 +129,7 @@ func TestBadSettingsAreRefusedByName(t *testing.T) {
 }
 
 // What only looks as if it could not be.
-func TestGoodSettingsAreTaken(t *testing.T) {
+func TestValidEdgeCasesAreAccepted(t *testing.T) {
 	for name, args := range map[string][]string{
 		"no pages, no webhook":     {"--debug-bind-address=", "--webhook-bind-address=", "--webhook-service="},
 		"any free port":            {"--bind-address=127.0.0.1:0", "--debug-bind-address=127.0.0.1:0", "--webhook-bind-address=:0"},
@@ -148,7 +148,7 @@ func TestGoodSettingsAreTaken(t *testing.T) {
 // The variables that everything has which OpenTelemetry is in: those for traces alone beat
 // those for all signals, a flag beats both, and no flag is contradicted by a variable that
 // is more special.
-func TestOpenTelemetrysVariablesAreTaken(t *testing.T) {
+func TestOpenTelemetryVariables(t *testing.T) {
 	of := func(pairs ...string) map[string]string {
 		env := map[string]string{}
 		for _, pair := range pairs {
@@ -191,7 +191,7 @@ func TestOpenTelemetrysVariablesAreTaken(t *testing.T) {
 
 // Every row can be said in the file, but those that are not the same for all who may
 // read it; and a row is found again under the names that it has.
-func TestEveryRowHasItsNames(t *testing.T) {
+func TestEveryOptionHasFlagVariableAndField(t *testing.T) {
 	seen := map[string]bool{}
 	for _, r := range new(Config).Rows() {
 		for _, name := range append(strings.Split(r.Env, ", "), "--"+r.Flag, r.Field) {
@@ -206,7 +206,7 @@ func TestEveryRowHasItsNames(t *testing.T) {
 	}
 }
 
-func TestFileAsPeopleTypeIt(t *testing.T) {
+func TestConfigFileAcceptsCommonYAML(t *testing.T) {
 	const body = header + "resyncPeriod: 0\nworkers: 3\npackAfter:\nresolvers:\nlogging:\n  # format: json\ntracing: {}\n"
 	for name, text := range map[string]string{
 		"plain":            body,
@@ -234,19 +234,19 @@ func FuzzConfigFile(f *testing.F) {
 		for _, r := range c.Rows() {
 			origins = append(origins, Origin{Row: r})
 		}
-		given, err := parseConfigFile(raw, fieldsOf(origins))
+		given, err := parseConfigFile(raw, fileFields(origins))
 		if err != nil {
 			return
 		}
 		for field := range given {
-			if _, ok := fieldsOf(origins)[field]; !ok {
+			if _, ok := fileFields(origins)[field]; !ok {
 				t.Errorf("%q gives %s, which is no field", raw, field)
 			}
 		}
 	})
 }
 
-func TestTheReleaseIsTheCommitThatGitDescribes(t *testing.T) {
+func TestCommitParsesGitDescribe(t *testing.T) {
 	for version, want := range map[string]string{
 		"5b0e61e":                  "5b0e61e",
 		"5b0e61e-dirty":            "5b0e61e-dirty",

@@ -13,7 +13,7 @@ import (
 var update = flag.Bool("update", false, "rewrite the tables in docs/configuration.md")
 
 // The tables of docs/configuration.md are those of the program, row by row.
-func TestTheTablesOfTheDocsAreThoseOfTheProgram(t *testing.T) {
+func TestDocsTablesMatchOptions(t *testing.T) {
 	const page = "../../docs/configuration.md"
 	raw, err := os.ReadFile(page)
 	if err != nil {

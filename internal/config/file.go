@@ -15,15 +15,14 @@ import (
 	"millrace/internal/yamlread"
 )
 
-// The config file is versioned as objects of Kubernetes are, and those of its
-// components: what a later version of Millrace reads otherwise has another apiVersion.
+// The apiVersion and kind of the config file.
 const (
 	APIVersion = "config.millrace.dev/v1alpha1"
 	Kind       = "ControllerConfiguration"
 )
 
-// readConfigFile returns what a config file says, as text, by the paths of its fields,
-// which must be among those of fields. It is one YAML document.
+// readConfigFile returns the file's values as text, keyed by dotted path. It rejects unknown
+// fields.
 func readConfigFile(name string, fields map[string]option.Value) (map[string]string, error) {
 	file, err := os.Open(name)
 	if err != nil {
@@ -34,11 +33,11 @@ func readConfigFile(name string, fields map[string]option.Value) (map[string]str
 	if err != nil {
 		return nil, fmt.Errorf("config file: %w", err)
 	}
-	given, err := parseConfigFile(raw, fields)
+	values, err := parseConfigFile(raw, fields)
 	if err != nil {
 		return nil, fmt.Errorf("config file %s: %w", name, err)
 	}
-	return given, nil
+	return values, nil
 }
 
 func parseConfigFile(raw []byte, fields map[string]option.Value) (map[string]string, error) {
@@ -52,52 +51,50 @@ func parseConfigFile(raw []byte, fields map[string]option.Value) (map[string]str
 	if decoder.Decode(&object) != nil {
 		return nil, errors.New(`want fields: write one "key: value" on each line, starting with apiVersion`)
 	}
-	for _, head := range [...]struct{ field, want string }{{"apiVersion", APIVersion}, {"kind", Kind}} {
-		switch is, given := object[head.field]; {
-		case !given:
-			return nil, fmt.Errorf("there is no %s: want %s", head.field, head.want)
-		case is != head.want:
-			return nil, fmt.Errorf("%s is %v: want %s", head.field, is, head.want)
+	for _, required := range [...]struct{ field, want string }{{"apiVersion", APIVersion}, {"kind", Kind}} {
+		switch actual, values := object[required.field]; {
+		case !values:
+			return nil, fmt.Errorf("there is no %s: want %s", required.field, required.want)
+		case actual != required.want:
+			return nil, fmt.Errorf("%s is %v: want %s", required.field, actual, required.want)
 		}
-		delete(object, head.field)
+		delete(object, required.field)
 	}
-	given := map[string]string{}
-	return given, collect(given, "", object, fields)
+	values := map[string]string{}
+	return values, flatten(values, "", object, fields)
 }
 
-// collect puts the fields of an object, and of the objects in it, into given. The first
-// one that is wrong, in their order, is the error.
-func collect(given map[string]string, prefix string, object map[string]any, fields map[string]option.Value) error {
+// flatten adds an object's nested fields to values. It returns the first error in sorted order.
+func flatten(values map[string]string, prefix string, object map[string]any, fields map[string]option.Value) error {
 	for _, name := range slices.Sorted(maps.Keys(object)) {
 		path := prefix + name
-		to, isField := fields[path]
-		if !isField && !isPart(path, fields) {
-			return fmt.Errorf("unknown field %q%s", path, nearest(path, fields))
+		target, isField := fields[path]
+		if !isField && !isSection(path, fields) {
+			return fmt.Errorf("unknown field %q%s", path, suggestField(path, fields))
 		}
 		if object[name] == nil {
 			continue // an empty field or section keeps its defaults
 		}
 		if isField {
-			text, err := to.FromJSON(object[name])
+			text, err := target.FromJSON(object[name])
 			if err != nil {
 				return fmt.Errorf("%s %w", path, err)
 			}
-			given[path] = text
+			values[path] = text
 			continue
 		}
 		inner, isObject := object[name].(map[string]any)
 		if !isObject {
 			return fmt.Errorf("%s must be a section: put its fields on indented lines below it", path)
 		}
-		if err := collect(given, path+".", inner, fields); err != nil {
+		if err := flatten(values, path+".", inner, fields); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// isPart tells whether there are fields below the path.
-func isPart(path string, fields map[string]option.Value) bool {
+func isSection(path string, fields map[string]option.Value) bool {
 	for field := range fields {
 		if strings.HasPrefix(field, path+".") {
 			return true
@@ -106,8 +103,7 @@ func isPart(path string, fields map[string]option.Value) bool {
 	return false
 }
 
-// nearest asks for the field that was meant, if one is not far from what was written.
-func nearest(written string, fields map[string]option.Value) string {
+func suggestField(written string, fields map[string]option.Value) string {
 	best := yamlread.Nearest(written, slices.Sorted(maps.Keys(fields)))
 	if best == "" {
 		return ""

@@ -10,33 +10,32 @@ import (
 	"millrace/internal/config/option"
 )
 
-// A source is where values of the table come from.
+// A source supplies option values from flags, the environment or the config file.
 type source struct {
-	strength int                      // what is given here beats what a weaker one gives
-	name     func(Row) string         // of a row's value there, for people
-	text     func(Row) (string, bool) // false: it is not given there
+	precedence int                      // the highest wins
+	name       func(Row) string         // describes the option's location, for messages
+	lookup     func(Row) (string, bool) // returns false if the option is not set
 }
 
-// An Origin is a row, with the name of the source that its value is from.
+// An Origin pairs an option with the source of its value.
 type Origin struct {
 	Row
 
-	From     string
-	strength int // of that source
+	From       string
+	precedence int
 }
 
 // ByDefault is the origin of a value that no source sets.
 const ByDefault = "default"
 
-// Strengths of sources; that of a default is 0.
+// Source precedences. A default has precedence 0.
 const (
-	inFile = 1 + iota
-	inEnvironment
-	inFlag
+	filePrecedence = 1 + iota
+	envPrecedence
+	flagPrecedence
 )
 
-// Parse reads flags, environment and file. The error names the flag, the variable
-// or the field, and the value.
+// Parse parses args as flags and then calls Read.
 func Parse(args []string, getenv func(string) string) (Config, error) {
 	flags := pflag.NewFlagSet("millrace", pflag.ContinueOnError)
 	AddFlags(flags)
@@ -47,8 +46,7 @@ func Parse(args []string, getenv func(string) string) (Config, error) {
 	return c, err
 }
 
-// AddFlags adds those of the table. What they are set to is checked then; it counts
-// when all sources are known: see Read.
+// AddFlags registers a flag for each option. Call Read after parsing to get the Config.
 func AddFlags(flags *pflag.FlagSet) {
 	flags.SortFlags = false
 	for _, r := range new(Config).Rows() {
@@ -59,24 +57,24 @@ func AddFlags(flags *pflag.FlagSet) {
 		f := flags.VarPF(r.Value, r.Flag, shorthand, r.Help)
 		f.Annotations = map[string][]string{EnvAnnotation: {r.Env}}
 		if r.Value.Type() == "boolean" {
-			f.NoOptDefVal = "true" // --leader-elect stands without a value, likewise
+			f.NoOptDefVal = "true" // allows a bare --leader-elect
 		}
 	}
 }
 
-// EnvAnnotation is of a flag: the environment variable that may stand in its place.
+// EnvAnnotation is the flag annotation that names the equivalent environment variable.
 const EnvAnnotation = "env"
 
-// Read puts together what flags that are parsed, the environment, and the file
-// that one of them names, say; the origins are all rows in the order of the table.
+// Read merges the parsed flags, the environment and the config file, and validates the result. It
+// also returns the origin of each option, in the order of Rows.
 func Read(flags *pflag.FlagSet, getenv func(string) string) (Config, []Origin, error) {
 	var c Config
 	origins := make([]Origin, 0, len(c.Rows()))
 	for _, r := range c.Rows() {
 		origins = append(origins, Origin{Row: r, From: ByDefault})
 	}
-	given, environment := fromFlags(flags), fromEnvironmentVariables(getenv)
-	if err := take(origins, environment, given); err != nil { // to learn which file
+	commandLine, environment := fromFlags(flags), fromEnvironmentVariables(getenv)
+	if err := applySources(origins, environment, commandLine); err != nil { // resolves the config file's path
 		return c, nil, err
 	}
 	if c.File != "" {
@@ -84,40 +82,39 @@ func Read(flags *pflag.FlagSet, getenv func(string) string) (Config, []Origin, e
 		if err != nil {
 			return c, nil, err
 		}
-		if err := take(origins, file, environment, given); err != nil {
+		if err := applySources(origins, file, environment, commandLine); err != nil {
 			return c, nil, err
 		}
 	}
-	yield(origins, "tracing-traces-endpoint", "tracing-endpoint")
-	return c, origins, c.check()
+	clearIfOutranked(origins, "tracing-traces-endpoint", "tracing-endpoint")
+	return c, origins, c.validate()
 }
 
-// take sets what the sources give, where a later one beats those before it.
-func take(origins []Origin, sources ...source) error {
-	for _, from := range sources {
+// applySources sets the options from each source in turn, so later sources win.
+func applySources(origins []Origin, sources ...source) error {
+	for _, src := range sources {
 		for i, o := range origins {
-			text, ok := from.text(o.Row)
+			text, ok := src.lookup(o.Row)
 			if !ok {
 				continue
 			}
 			if err := o.Value.Set(text); err != nil {
-				return fmt.Errorf("%s=%q: %w", from.name(o.Row), text, err)
+				return fmt.Errorf("%s=%q: %w", src.name(o.Row), text, err)
 			}
-			origins[i].From, origins[i].strength = from.name(o.Row), from.strength
+			origins[i].From, origins[i].precedence = src.name(o.Row), src.precedence
 		}
 	}
 	return nil
 }
 
-// yield empties what would beat another flag's value and comes from a weaker source than
-// that: the other one's source is then why it is empty.
-func yield(origins []Origin, flag, to string) {
+// clearIfOutranked empties flag if otherFlag, which it normally overrides, has a higher precedence.
+func clearIfOutranked(origins []Origin, flag, otherFlag string) {
 	find := func(flag string) *Origin {
 		return &origins[slices.IndexFunc(origins, func(o Origin) bool { return o.Flag == flag })]
 	}
-	weak, strong := find(flag), find(to)
-	if weak.Value.String() != "" && weak.strength < strong.strength && weak.Value.Set("") == nil {
-		weak.From, weak.strength = strong.From, strong.strength
+	overriding, other := find(flag), find(otherFlag)
+	if overriding.Value.String() != "" && overriding.precedence < other.precedence && overriding.Value.Set("") == nil {
+		overriding.From, overriding.precedence = other.From, other.precedence
 	}
 }
 
@@ -125,9 +122,9 @@ func fromFlags(flags *pflag.FlagSet) source {
 	given := map[string]string{}
 	flags.Visit(func(f *pflag.Flag) { given[f.Name] = f.Value.String() })
 	return source{
-		strength: inFlag,
-		name:     func(r Row) string { return "flag --" + r.Flag },
-		text:     func(r Row) (string, bool) { text, ok := given[r.Flag]; return text, ok },
+		precedence: flagPrecedence,
+		name:       func(r Row) string { return "flag --" + r.Flag },
+		lookup:     func(r Row) (string, bool) { text, ok := given[r.Flag]; return text, ok },
 	}
 }
 
@@ -141,23 +138,22 @@ func fromEnvironmentVariables(getenv func(string) string) source {
 		return r.Env, ""
 	}
 	return source{
-		strength: inEnvironment,
-		name:     func(r Row) string { name, _ := first(r); return "environment variable " + name },
-		text:     func(r Row) (string, bool) { _, text := first(r); return text, text != "" },
+		precedence: envPrecedence,
+		name:       func(r Row) string { name, _ := first(r); return "environment variable " + name },
+		lookup:     func(r Row) (string, bool) { _, text := first(r); return text, text != "" },
 	}
 }
 
-// fromFile reads the config file, of which every field must be a row's.
 func fromFile(name string, origins []Origin) (source, error) {
-	given, err := readConfigFile(name, fieldsOf(origins))
+	given, err := readConfigFile(name, fileFields(origins))
 	return source{
-		strength: inFile,
-		name:     func(r Row) string { return "file " + name + ": " + r.Field },
-		text:     func(r Row) (string, bool) { text, ok := given[r.Field]; return text, ok },
+		precedence: filePrecedence,
+		name:       func(r Row) string { return "file " + name + ": " + r.Field },
+		lookup:     func(r Row) (string, bool) { text, ok := given[r.Field]; return text, ok },
 	}, err
 }
 
-func fieldsOf(origins []Origin) map[string]option.Value {
+func fileFields(origins []Origin) map[string]option.Value {
 	fields := map[string]option.Value{}
 	for _, o := range origins {
 		if o.Field != "" {

@@ -107,8 +107,7 @@ func ask(t *testing.T, h http.Handler, peer, url string, headers ...string) stri
 
 const far, near = "10.1.2.3:4711", "127.0.0.1:4711"
 
-// Claim 1.
-func TestWhoHasNoRightSeesNothing(t *testing.T) {
+func TestUnauthorizedRequestsAreDenied(t *testing.T) {
 	h := guarded(t, &authority{})
 	for _, c := range []struct {
 		url    string
@@ -134,7 +133,7 @@ func TestWhoHasNoRightSeesNothing(t *testing.T) {
 	}
 }
 
-func TestTheAPIServerIsToldAllThatATokenSaysOfItsUser(t *testing.T) {
+func TestAccessReviewIncludesAllUserInfo(t *testing.T) {
 	a := &authority{}
 	ask(t, guarded(t, a), far, "/debug/key?key=ci/a", "Authorization: Bearer reader")
 	want := []string{`whose is reader, for []?`, `may reader of ["people"] with map[scopes:[all]] get /debug/key?`}
@@ -143,8 +142,8 @@ func TestTheAPIServerIsToldAllThatATokenSaysOfItsUser(t *testing.T) {
 	}
 }
 
-// Claim 1: no answer is no leave, and is not remembered.
-func TestWithoutTheAPIServerNobodySeesAnything(t *testing.T) {
+// A failed review grants no access and is not cached.
+func TestFailedReviewDeniesAndIsNotCached(t *testing.T) {
 	a := &authority{down: true}
 	h := guarded(t, a)
 	if got := ask(t, h, far, "/debug/key", "Authorization: Bearer reader"); !strings.HasPrefix(got, "503 TokenReview failed: ") {
@@ -156,8 +155,7 @@ func TestWithoutTheAPIServerNobodySeesAnything(t *testing.T) {
 	}
 }
 
-// Claim 2.
-func TestTheMachineItselfIsLetInByItsOwnName(t *testing.T) {
+func TestLoopbackNeedsLocalHostHeader(t *testing.T) {
 	a := &authority{down: true}
 	h := guarded(t, a)
 	for url, want := range map[string]string{
@@ -179,8 +177,7 @@ func TestTheMachineItselfIsLetInByItsOwnName(t *testing.T) {
 	}
 }
 
-// Claim 3.
-func TestAnAnswerIsRememberedForAWhile(t *testing.T) {
+func TestDecisionsAreCachedUntilExpiry(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := &authority{}
 		h := guarded(t, a)
@@ -202,20 +199,19 @@ func TestAnAnswerIsRememberedForAWhile(t *testing.T) {
 	})
 }
 
-// Claim 3.
-func TestWhatIsRememberedIsBoundedAndHoldsNoToken(t *testing.T) {
+func TestCacheIsBoundedAndHoldsNoTokens(t *testing.T) {
 	g := New(nil, nil)
 	for i := range 5000 {
-		q, _, err := asked(&http.Request{Header: http.Header{"Authorization": {fmt.Sprintf("Bearer token-%d", i)}}, URL: httptest.NewRequest(http.MethodGet, "/debug/key", nil).URL})
+		q, _, err := parseRequest(&http.Request{Header: http.Header{"Authorization": {fmt.Sprintf("Bearer token-%d", i)}}, URL: httptest.NewRequest(http.MethodGet, "/debug/key", nil).URL})
 		if err != nil {
 			t.Fatal(err)
 		}
-		g.remember(q, nil)
+		g.cacheDecision(q, nil)
 	}
-	if n := len(g.answers); n > keepMost {
+	if n := len(g.decisions); n > maxCachedDecisions {
 		t.Errorf("%d answers", n)
 	}
-	if strings.Contains(fmt.Sprintf("%+v", g.answers), "token-4999") {
+	if strings.Contains(fmt.Sprintf("%+v", g.decisions), "token-4999") {
 		t.Error("a token is kept")
 	}
 }

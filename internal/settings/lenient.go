@@ -13,16 +13,18 @@ import (
 	"millrace/internal/yamlread"
 )
 
-// No value that Tekton starts with may keep Millrace from starting.
+// caseInsensitive accepts any letter case, as Tekton does.
 
-type anyCase struct{ option.Value }
+type caseInsensitive struct{ option.Value }
 
-func (v anyCase) Set(text string) error { return v.Value.Set(strings.ToLower(text)) }
+func (v caseInsensitive) Set(text string) error { return v.Value.Set(strings.ToLower(text)) }
 
 // choice is option.Choice, ignoring case.
-func choice[T ~string](to *T, words ...T) option.Value { return anyCase{option.Choice(to, words...)} }
+func choice[T ~string](field *T, words ...T) option.Value {
+	return caseInsensitive{option.Choice(field, words...)}
+}
 
-func lowercaseWords(text string) ([]string, error) { return words(strings.ToLower(text)) }
+func parseLowercaseList(text string) ([]string, error) { return parseList(strings.ToLower(text)) }
 
 // errPartlyApplied is returned for a value that took effect as on Tekton, but not as written.
 var errPartlyApplied = errors.New("the value is only partly applied")
@@ -39,8 +41,7 @@ func (v yamlValue[T]) Set(text string) error {
 	return nil
 }
 
-// document is a setting in YAML.
-func document[T any](to *T) option.Value {
+func yamlOption[T any](field *T) option.Value {
 	var none T
 	parse := func(text string) (value T, err error) {
 		if _, err = yamlread.DecodeLenient([]byte(text), &value); err != nil {
@@ -48,7 +49,7 @@ func document[T any](to *T) option.Value {
 		}
 		return value, nil
 	}
-	return yamlValue[T]{option.Of(to, none, "YAML", parse, func(value T) string {
+	return yamlValue[T]{option.Of(field, none, "YAML", parse, func(value T) string {
 		text, err := yaml.Marshal(value)
 		if err != nil || string(text) == "null\n" {
 			return ""
@@ -70,7 +71,7 @@ func tektonStartsWith(k Key, text string) bool {
 	switch k.Type() {
 	case "integer", "minutes":
 		n, err := strconv.Atoi(text)
-		return err == nil && (k.Name != "max-result-size" || n < tooLarge)
+		return err == nil && (k.Name != "max-result-size" || n < resultSizeLimit)
 	case "duration":
 		_, err := time.ParseDuration(text)
 		return err == nil

@@ -7,7 +7,7 @@ import (
 	"millrace/internal/settings"
 )
 
-func TestValuesValidInTektonStart(t *testing.T) {
+func TestValuesThatTektonAcceptsDoNotBlockStartup(t *testing.T) {
 	s := settings.New(settings.Trace{})
 	s.Take(settings.FeatureFlags, "1", map[string]string{
 		"enable-api-fields": "Stable", "results-from": "Sidecar-Logs", "max-result-size": "0", "keep-pod-on-cancel": "T",

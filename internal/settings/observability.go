@@ -40,7 +40,7 @@ func (v *Values) observabilityKeys() []Key {
 	m, e := &v.Metrics, &v.Events
 	return []Key{
 		{FeatureFlags, "send-cloudevents-for-runs", AtOnce, "send CloudEvents for CustomRuns", option.Boolean(&e.CustomRuns, true)},
-		{ConfigDefaults, "default-cloud-events-sink", AtOnce, "used if config-events has no sink", sink(&e.defaultSink)},
+		{ConfigDefaults, "default-cloud-events-sink", AtOnce, "used if config-events has no sink", sinkURL(&e.defaultSink)},
 
 		{ConfigObservability, "metrics.taskrun.level", AtOnce, "most specific label: namespace, task or taskrun", choice(&m.TaskRunLevel, "task", "taskrun", "namespace")},
 		{ConfigObservability, "metrics.pipelinerun.level", AtOnce, "most specific label: namespace, pipeline or pipelinerun", choice(&m.PipelineRunLevel, "pipeline", "pipelinerun", "namespace")},
@@ -51,27 +51,27 @@ func (v *Values) observabilityKeys() []Key {
 		{ConfigObservability, "metrics.taskrun.throttle.enable-namespace", AtOnce, "label throttled TaskRuns with the namespace", unlessFalse(&m.ThrottleNamespace)},
 		{ConfigObservability, "metrics.max-series", AtOnce, "label sets per run metric; Millrace only", option.Number(&m.MaxSeries, 2000, 1, math.MaxInt32)},
 
-		{ConfigEvents, "sink", AtOnce, "URL that receives CloudEvents", sink(&e.sink)},
+		{ConfigEvents, "sink", AtOnce, "URL that receives CloudEvents", sinkURL(&e.sink)},
 		{ConfigEvents, "formats", AtOnce, "must be tektonv1", choice(&e.format, "tektonv1")},
 	}
 }
 
 // initialValues treats the default of each observability key as its last valid value.
-func initialValues() last {
-	initial := last{}
+func initialValues() lastValidValues {
+	initial := lastValidValues{}
 	for _, k := range new(Values).observabilityKeys() {
-		initial[id{k.ConfigMap, k.Name}] = ""
+		initial[keyID{k.ConfigMap, k.Name}] = ""
 	}
 	return initial
 }
 
 // unlessFalse is a boolean as Tekton's metrics read it: any text but "false" is true.
-func unlessFalse(to *bool) option.Value {
-	return option.Of(to, false, "boolean", func(text string) (bool, error) { return text != "false", nil }, strconv.FormatBool)
+func unlessFalse(field *bool) option.Value {
+	return option.Of(field, false, "boolean", func(text string) (bool, error) { return text != "false", nil }, strconv.FormatBool)
 }
 
-func sink(to *string) option.Value {
-	return option.Of(to, "", "URL", func(text string) (string, error) {
+func sinkURL(field *string) option.Value {
+	return option.Of(field, "", "URL", func(text string) (string, error) {
 		if u, err := url.Parse(text); err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
 			return "", errors.New("want a URL that starts with http:// or https://")
 		}

@@ -9,99 +9,95 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// A Fault is why a key of a ConfigMap does not do what it says.
+// A Fault is the reason why a ConfigMap key has no effect.
 type Fault string
 
-// The faults.
+// Values of Fault.
 const (
 	Invalid   Fault = "is not valid"
 	NotServed Fault = "is not served"
 	Unknown   Fault = "is not known"
 )
 
-// A Complaint is about one key of a ConfigMap, as it is.
+// A Complaint reports an invalid, unsupported or unknown ConfigMap key.
 type Complaint struct {
 	ConfigMap, Key, Value string
-	UID                   types.UID // of the ConfigMap
+	UID                   types.UID // the ConfigMap's UID
 	Fault                 Fault
-	// Of an invalid value: what is wanted, and what is in force in its place. Without a
-	// good one before, that is a default which nobody has asked for: see Settings.Good.
+	// For an invalid value, Wants is the parse error and InForce is the value used instead.
+	// NeverGood means that the key has had no valid value since startup.
 	Wants, InForce string
 	NeverGood      bool
 }
 
-// a configMap is one as it was last seen.
 type configMap struct {
 	uid  types.UID
 	data map[string]string
 }
 
-// last are texts that were good, by the keys that have had one: empty for a default.
-type last map[id]string
+// lastValidValues holds the last valid text of each key that has had one. Empty means the default.
+type lastValidValues map[keyID]string
 
-type id struct{ configMap, key string }
+type keyID struct{ configMap, key string }
 
-// A reading is what the ConfigMaps come to.
-type reading struct {
+type parseResult struct {
 	values     *Values
-	texts      []string // of the values, in the order of the table
+	texts      []string // the effective values, in the order of Keys
 	complaints []Complaint
 }
 
-// read parses the ConfigMaps. A value that is not valid leaves the last good one, or
-// the default, in force. It is a function of its arguments, and changes good: a key
-// whose value is fine has it there then. Of a ConfigMap that nobody has seen yet nobody
-// knows.
-func read(from map[string]configMap, good last) reading {
+// parseConfigMaps parses all keys, falling back to lastValid for an invalid value. It records valid
+// values in lastValid, except for ConfigMaps that have not been loaded yet.
+func parseConfigMaps(configMaps map[string]configMap, lastValid lastValidValues) parseResult {
 	v := new(Values)
-	r := reading{values: v}
-	var all []Complaint
-	served := map[id]bool{}
+	r := parseResult{values: v}
+	var complaints []Complaint
+	supported := map[keyID]bool{}
 	for _, k := range v.keys() {
-		at := id{k.ConfigMap, k.Name}
-		served[at] = true
-		given, seen := from[k.ConfigMap]
-		text := trim(k, given.data[k.Name])
-		if err := set(k, text); err != nil {
-			good.tolerate(k, text, err)
-			before, had := good[at]
-			_ = set(k, before) // which it took then
-			all = append(all, Complaint{ConfigMap: k.ConfigMap, Key: k.Name, Value: text, UID: given.uid, Fault: Invalid, Wants: err.Error(), InForce: k.Text(), NeverGood: !had})
-		} else if seen {
-			good[at] = text
+		id := keyID{k.ConfigMap, k.Name}
+		supported[id] = true
+		cm, loaded := configMaps[k.ConfigMap]
+		text := trim(k, cm.data[k.Name])
+		if err := setUnlessEmpty(k, text); err != nil {
+			lastValid.tolerate(k, text, err)
+			previous, hasValid := lastValid[id]
+			_ = setUnlessEmpty(k, previous) // it parsed successfully before
+			complaints = append(complaints, Complaint{ConfigMap: k.ConfigMap, Key: k.Name, Value: text, UID: cm.uid, Fault: Invalid, Wants: err.Error(), InForce: k.Text(), NeverGood: !hasValid})
+		} else if loaded {
+			lastValid[id] = text
 		}
 		r.texts = append(r.texts, k.Text())
 	}
-	for name, given := range from {
-		for key, value := range given.data {
+	for name, cm := range configMaps {
+		for key, value := range cm.data {
 			value = strings.TrimSpace(value)
-			if served[id{name, key}] || value == "" || strings.HasPrefix(key, "_") { // _example is documentation
+			if supported[keyID{name, key}] || value == "" || strings.HasPrefix(key, "_") { // _example is documentation
 				continue
 			}
-			if fault, is := ignored(name, key, value); is {
-				all = append(all, Complaint{ConfigMap: name, Key: key, Value: value, UID: given.uid, Fault: fault})
+			if fault, warn := classifyIgnoredKey(name, key, value); warn {
+				complaints = append(complaints, Complaint{ConfigMap: name, Key: key, Value: value, UID: cm.uid, Fault: fault})
 			}
 		}
 	}
-	slices.SortFunc(all, func(a, b Complaint) int {
+	slices.SortFunc(complaints, func(a, b Complaint) int {
 		return cmp.Or(-cmp.Compare(a.ConfigMap, b.ConfigMap), cmp.Compare(a.Key, b.Key))
 	})
-	r.complaints = all
+	r.complaints = complaints
 	return r
 }
 
-// tolerate gives a key a last good value if Tekton starts with its rejected text.
-func (good last) tolerate(k Key, text string, err error) {
-	at := id{k.ConfigMap, k.Name}
+// tolerate gives a key a last valid value if Tekton would start with its rejected text.
+func (lastValid lastValidValues) tolerate(k Key, text string, err error) {
+	id := keyID{k.ConfigMap, k.Name}
 	if errors.Is(err, errPartlyApplied) {
-		good[at] = text
-	} else if _, had := good[at]; !had && tektonStartsWith(k, text) {
-		good[at] = ""
+		lastValid[id] = text
+	} else if _, hasValid := lastValid[id]; !hasValid && tektonStartsWith(k, text) {
+		lastValid[id] = ""
 	}
 }
 
-// set sets a key, of which an empty text is the default.
-func set(k Key, text string) error {
+// setUnlessEmpty keeps the default if text is empty.
+func setUnlessEmpty(k Key, text string) error {
 	if text == "" {
 		return nil
 	}

@@ -1,38 +1,11 @@
-// Package settings is what the administrator of the cluster says in Tekton's
-// ConfigMaps (see Names), as far as it is served.
+// Package settings parses Tekton's ConfigMaps and holds their current values.
 //
-//	              ┌ a chain for each ConfigMap ────────────────┐
-//	API server ──▶│ reflector ──▶ fifo ──▶ indexer ──▶ handler │──Take──▶ Settings ──Now──▶ each reconcile,
-//	              └────────────────────────────────────────────┘             │              each admission
-//	                                                                         ▼
-//	                          Trace: what changed, what is wrong, and what makes no difference
+// The manager passes each ConfigMap change to [Settings.Take] or [Settings.Gone]. A reconcile or
+// admission request calls [Settings.Now] once and uses that immutable snapshot throughout.
 //
-// A key of a ConfigMap is a row of a table (Keys): its name, its type and default, and
-// when a change of it makes a difference. Nobody polls, and nobody is told: who acts
-// asks for the Values of the moment, once, and acts by those until it is done.
-//
-// # What it promises
-//
-//  1. Values are one moment of all ConfigMaps: they are made whole, and not changed
-//     any more. (TestValuesAreOneMoment)
-//  2. A key that is not there, or is empty, has Tekton's default, and so has every key
-//     of a ConfigMap that is gone. (TestWithoutConfigMapsThereAreTektonsDefaults,
-//     TestADeletedConfigMapIsDefaults)
-//  3. A value that is not valid leaves the last good one of its key in force, and
-//     changes nothing about other keys. (TestAWrongValueLeavesTheLastGoodOne)
-//  4. A key that has had no good value since the program began is waited for: Good is
-//     closed when every key has had one, and not before. (TestWhatWasNeverGoodIsWaitedFor)
-//     A value that Tekton starts with is never waited for. (TestValuesValidInTektonStart)
-//  5. What is wrong, or makes no difference, is told once, and once more if it comes
-//     again after it was put right; so is that it was. (TestEachComplaintIsToldOnce)
-//  6. Tekton's own ConfigMaps, which have every key with its default, are no reason for
-//     a complaint. (TestTektonsOwnConfigMapsAreNoReasonToComplain)
-//
-// # Goroutines
-//
-// The package starts none. Take and Gone are called by those that run the chains, one
-// for each ConfigMap, and by who starts; Now by everybody. A Trace is called by Take
-// and Gone, one call at a time.
+// A missing or empty key, or a deleted ConfigMap, gives Tekton's default. An invalid value keeps the
+// key's last valid value. If there is none, the controller waits for a correction, unless Tekton
+// would start with that value. Each problem is reported when it appears and when it is resolved.
 package settings
 
 import (
@@ -44,121 +17,116 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// Trace is told what happens; every func may be nil. They must not call Settings.
+// Trace holds optional hooks. They run under the Settings lock and must not call its methods.
 type Trace struct {
-	// Changed: another value is in force.
+	// Changed is called when a setting's effective value changes.
 	Changed func(Change)
-	// Complains: something is wrong with a key that was not before.
+	// Complains is called when a key becomes invalid, unsupported or unknown.
 	Complains func(Complaint)
-	// Righted: what was complained of is no more.
+	// Righted is called when a reported problem is resolved.
 	Righted func(Complaint)
 }
 
-// A Change is that of one key.
+// A Change records the old and new value of a setting.
 type Change struct {
 	Key      Key
 	From, To string
 }
 
-// Settings are those of the moment. The zero value is not ready to use: see New.
+// Settings holds the current values and is safe for concurrent use. Create it with New.
 type Settings struct {
-	trace Trace
-	now   atomic.Pointer[Values]
-	good  chan struct{}
+	trace    Trace
+	current  atomic.Pointer[Values]
+	allValid chan struct{}
 
-	mu sync.Mutex
-	// seen are the ConfigMaps, each from the first Take on.
-	seen map[string]configMap
-	// last have an entry for each key that has had a good value.
-	last last
-	// read is what they come to; its complaints were told, and are not righted.
-	read reading
+	mu         sync.Mutex
+	configMaps map[string]configMap
+	lastValid  lastValidValues
+	parsed     parseResult
 }
 
-// New returns settings that are the defaults, until Take says otherwise.
+// New returns Settings with the default values.
 func New(trace Trace) *Settings {
-	s := &Settings{trace: trace, good: make(chan struct{}), seen: map[string]configMap{}, last: initialValues()}
-	s.read = read(nil, last{})
-	s.now.Store(s.read.values)
+	s := &Settings{trace: trace, allValid: make(chan struct{}), configMaps: map[string]configMap{}, lastValid: initialValues()}
+	s.parsed = parseConfigMaps(nil, lastValidValues{})
+	s.current.Store(s.parsed.values)
 	return s
 }
 
-// Now are the settings of the moment. The caller must not change them.
-func (s *Settings) Now() *Values { return s.now.Load() }
+// Now returns a snapshot of the current values. The caller must not modify it.
+func (s *Settings) Now() *Values { return s.current.Load() }
 
-// Good is closed when each key has had a good value.
-func (s *Settings) Good() <-chan struct{} { return s.good }
+// Good returns a channel that is closed once every key has had a valid value.
+func (s *Settings) Good() <-chan struct{} { return s.allValid }
 
-// InForce are the values of the moment as text, in the order of Keys.
+// InForce returns the effective values as text, in the order of Keys.
 func (s *Settings) InForce() []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return slices.Clone(s.read.texts)
+	return slices.Clone(s.parsed.texts)
 }
 
-// Complaints are those of the moment.
+// Complaints returns the current problems.
 func (s *Settings) Complaints() []Complaint {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return slices.Clone(s.read.complaints)
+	return slices.Clone(s.parsed.complaints)
 }
 
-// Take takes in what a ConfigMap says. The first one of a name is what there was, and
-// no change.
+// Take applies a ConfigMap's data. The first call for a name does not call Trace.Changed.
 func (s *Settings) Take(name string, uid types.UID, data map[string]string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.takeLocked(name, configMap{uid, maps.Clone(data)})
+	s.applyLocked(name, configMap{uid, maps.Clone(data)})
 }
 
-// Gone takes in that the ConfigMap with that UID is no more; without a UID, that there
-// is none to begin with. If another has come in its place, nothing happens.
+// Gone applies a ConfigMap's deletion, or its initial absence if uid is empty. It does nothing if
+// the ConfigMap has been recreated with another UID.
 func (s *Settings) Gone(name string, uid types.UID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.seen[name].uid == uid {
-		s.takeLocked(name, configMap{})
+	if s.configMaps[name].uid == uid {
+		s.applyLocked(name, configMap{})
 	}
 }
 
-func (s *Settings) takeLocked(name string, now configMap) {
-	_, again := s.seen[name]
-	s.seen[name] = now
-	before := s.read
-	s.read = read(s.seen, s.last)
-	s.now.Store(s.read.values)
-	if again {
-		s.tellChanges(before)
+func (s *Settings) applyLocked(name string, cm configMap) {
+	_, wasLoaded := s.configMaps[name]
+	s.configMaps[name] = cm
+	before := s.parsed
+	s.parsed = parseConfigMaps(s.configMaps, s.lastValid)
+	s.current.Store(s.parsed.values)
+	if wasLoaded {
+		s.reportChanges(before)
 	}
-	tell(before.complaints, s.read.complaints, s.trace.Righted)
-	tell(s.read.complaints, before.complaints, s.trace.Complains)
-	s.openLocked()
+	reportDifference(before.complaints, s.parsed.complaints, s.trace.Righted)
+	reportDifference(s.parsed.complaints, before.complaints, s.trace.Complains)
+	s.signalAllValidLocked()
 }
 
-// openLocked opens the door once nothing is missing.
-func (s *Settings) openLocked() {
+func (s *Settings) signalAllValidLocked() {
 	select {
-	case <-s.good:
+	case <-s.allValid:
 	default:
-		if len(s.last) == len(Keys()) {
-			close(s.good)
+		if len(s.lastValid) == len(Keys()) {
+			close(s.allValid)
 		}
 	}
 }
 
-func (s *Settings) tellChanges(before reading) {
+func (s *Settings) reportChanges(before parseResult) {
 	for i, k := range Keys() {
-		if from, to := before.texts[i], s.read.texts[i]; from != to && s.trace.Changed != nil {
+		if from, to := before.texts[i], s.parsed.texts[i]; from != to && s.trace.Changed != nil {
 			s.trace.Changed(Change{k, from, to})
 		}
 	}
 }
 
-// tell tells of those that are not among others.
-func tell(those, others []Complaint, to func(Complaint)) {
-	for _, c := range those {
-		if to != nil && !slices.Contains(others, c) {
-			to(c)
+// reportDifference calls report for each complaint that is not in except.
+func reportDifference(complaints, except []Complaint, report func(Complaint)) {
+	for _, c := range complaints {
+		if report != nil && !slices.Contains(except, c) {
+			report(c)
 		}
 	}
 }

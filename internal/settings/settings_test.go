@@ -60,7 +60,7 @@ func of(flags, defaults map[string]string) (taskrun.Config, pipelinerun.Config, 
 	return runs, pipelines, s.Complaints()
 }
 
-func TestWithoutConfigMapsThereAreTektonsDefaults(t *testing.T) {
+func TestDefaultsMatchTekton(t *testing.T) {
 	c, p, complaints := of(nil, nil)
 	if c.DefaultTimeout != time.Hour || c.MaxResultSize != 4096 || c.ResultsFrom != taskrun.ResultsFromMessages || c.ManagedByLabel != "tekton-pipelines" ||
 		c.CompressMessages || c.KeepPodOnCancel || c.DisableCredentials || c.ParamEnum || c.CEL || c.Provenance == nil || c.PodTemplate != nil {
@@ -96,7 +96,7 @@ func TestSettingsAreRead(t *testing.T) {
 }
 
 // The larger settings are documents of their own, and strict ones.
-func TestDocumentsAreRead(t *testing.T) {
+func TestYAMLSettingsAreParsed(t *testing.T) {
 	c, _, complaints := of(nil, map[string]string{
 		"default-pod-template":                    "nodeSelector: {disk: ssd}\nhostNetwork: true\n",
 		"default-container-resource-requirements": "prepare: {requests: {cpu: 10m}}\ndefault: {limits: {memory: 1Gi}}\n",
@@ -125,7 +125,7 @@ func TestNoTimeoutByDefault(t *testing.T) {
 	}
 }
 
-func TestWrongValuesAreComplainedOf(t *testing.T) {
+func TestInvalidValuesAreReported(t *testing.T) {
 	for _, c := range []struct{ configMap, key, value, wants string }{
 		{settings.FeatureFlags, "results-from", "magic", "termination-message, sidecar-logs"},
 		{settings.FeatureFlags, "max-result-size", "0", "from 1 to 1572863"},
@@ -145,7 +145,7 @@ func TestWrongValuesAreComplainedOf(t *testing.T) {
 	}
 }
 
-func TestAWrongValueLeavesTheLastGoodOne(t *testing.T) {
+func TestInvalidValueKeepsLastValidValue(t *testing.T) {
 	var d diary
 	s := settings.New(d.trace())
 	s.Take(settings.FeatureFlags, "1", nil)
@@ -172,7 +172,7 @@ func TestAWrongValueLeavesTheLastGoodOne(t *testing.T) {
 	d.told(t, `default-timeout-minutes is now "7", and was "5"`, `config-defaults: default-timeout-minutes is right`)
 }
 
-func TestADeletedConfigMapIsDefaults(t *testing.T) {
+func TestDeletedConfigMapRestoresDefaults(t *testing.T) {
 	var d diary
 	s := settings.New(d.trace())
 	s.Take(settings.FeatureFlags, "1", map[string]string{"keep-pod-on-cancel": "true"})
@@ -185,7 +185,7 @@ func TestADeletedConfigMapIsDefaults(t *testing.T) {
 }
 
 // That a ConfigMap is gone may be told late, when there is another one of its name.
-func TestALateDeletionIsNotThatOfTheNextOne(t *testing.T) {
+func TestLateDeleteIgnoresRecreatedConfigMap(t *testing.T) {
 	s := settings.New(settings.Trace{})
 	s.Take(settings.ConfigDefaults, "1", map[string]string{"default-timeout-minutes": "5"})
 	s.Take(settings.ConfigDefaults, "2", map[string]string{"default-timeout-minutes": "7"})
@@ -197,7 +197,7 @@ func TestALateDeletionIsNotThatOfTheNextOne(t *testing.T) {
 
 // Who starts with a value that was never good has nothing to fall back on: it waits,
 // and says for what.
-func TestWhatWasNeverGoodIsWaitedFor(t *testing.T) {
+func TestNeverValidValueBlocksStartup(t *testing.T) {
 	var d diary
 	s := settings.New(d.trace())
 	s.Take(settings.FeatureFlags, "1", map[string]string{"disable-creds-init": "ture"})
@@ -225,7 +225,7 @@ func TestWhatWasNeverGoodIsWaitedFor(t *testing.T) {
 	}
 }
 
-func TestOneConfigMapIsNotAll(t *testing.T) {
+func TestStartupWaitsForAllConfigMaps(t *testing.T) {
 	s := settings.New(settings.Trace{})
 	if s.Take(settings.FeatureFlags, "1", nil); good(s) {
 		t.Error("nobody has said anything of config-defaults")
@@ -235,7 +235,7 @@ func TestOneConfigMapIsNotAll(t *testing.T) {
 	}
 }
 
-func TestEachComplaintIsToldOnce(t *testing.T) {
+func TestEachProblemIsReportedOnce(t *testing.T) {
 	var d diary
 	s := settings.New(d.trace())
 	wrong := map[string]string{"enable-concise-resolver-syntax": "true", "enable-magic": "true", "max-result-size": "many"}
@@ -251,7 +251,7 @@ func TestEachComplaintIsToldOnce(t *testing.T) {
 
 // A setting that makes no difference is complained of by its name. One whose value
 // asks for what is done anyway, as in Tekton's own ConfigMaps, is not.
-func TestSettingsThatMakeNoDifferenceAreNamed(t *testing.T) {
+func TestUnsupportedSettingsAreReported(t *testing.T) {
 	_, _, complaints := of(map[string]string{
 		"_example": "words", "keep-pod-on-cancel": "true", "coschedule": "workspaces", "enable-api-fields": "stable",
 		"enable-concise-resolver-syntax": "true", "disable-inline-spec": "", "enable-kubernetes-sidecar": "true", "enable-magic": "true",
@@ -266,7 +266,7 @@ func TestSettingsThatMakeNoDifferenceAreNamed(t *testing.T) {
 }
 
 // These are the keys of the ConfigMaps that Tekton 1.15 installs, with their values.
-func TestTektonsOwnConfigMapsAreNoReasonToComplain(t *testing.T) {
+func TestTektonDefaultConfigMapsCauseNoWarnings(t *testing.T) {
 	_, _, complaints := of(map[string]string{
 		"enable-api-fields": "beta", "coschedule": "workspaces", "results-from": "termination-message", "max-result-size": "4096", "keep-pod-on-cancel": "false",
 		"await-sidecar-readiness": "true", "running-in-environment-with-injected-sidecars": "true", "disable-creds-init": "false", "disable-inline-spec": "",
@@ -282,7 +282,7 @@ func TestTektonsOwnConfigMapsAreNoReasonToComplain(t *testing.T) {
 }
 
 // Who reads while others write sees one of the moments, and no mixture.
-func TestValuesAreOneMoment(t *testing.T) {
+func TestValuesAreConsistentSnapshots(t *testing.T) {
 	s := settings.New(settings.Trace{})
 	s.Take(settings.FeatureFlags, "1", map[string]string{"keep-pod-on-cancel": "false", "max-result-size": "1000"})
 	var writing sync.WaitGroup
@@ -308,7 +308,7 @@ func TestValuesAreOneMoment(t *testing.T) {
 }
 
 // Every key has what people read about it, and a default that it takes itself.
-func TestEveryKeySaysWhatItIs(t *testing.T) {
+func TestEveryKeyHasHelpAndValidDefault(t *testing.T) {
 	seen := map[string]bool{}
 	for _, k := range settings.Keys() {
 		if k.Effect == "" || k.Help == "" || k.Type() == "" || seen[k.Name] || !slices.Contains(settings.Names(), k.ConfigMap) {

@@ -14,10 +14,9 @@ import (
 	"millrace/transform"
 )
 
-// Values are all settings, parsed. They are made whole and not changed any more, so
-// that many may read them at once.
+// Values is an immutable snapshot of all parsed settings.
 type Values struct {
-	// Of feature-flags.
+	// Set by the feature-flags ConfigMap.
 	APIFields          APIFields
 	Coschedule         string
 	ResultsFrom        taskrun.ResultsFrom
@@ -40,8 +39,8 @@ type Values struct {
 	NoMatchPolicy      trust.NoMatchPolicy
 	CacheTransforms    bool
 
-	// Of config-defaults.
-	DefaultTimeout              time.Duration // negative: none
+	// Set by the config-defaults ConfigMap.
+	DefaultTimeout              time.Duration // negative disables the timeout
 	DefaultServiceAccount       string
 	ManagedByLabel              string
 	MaxMatrix                   int
@@ -59,7 +58,7 @@ type Values struct {
 	Events  Events
 }
 
-// APIFields are which fields of Tekton's API may be used.
+// APIFields is the stability level of the Tekton API fields that runs may use.
 type APIFields string
 
 // The values of enable-api-fields. Each allows the fields of the one before it.
@@ -69,7 +68,7 @@ const (
 	Alpha  APIFields = "alpha"
 )
 
-// TaskRuns fills in what the settings say about TaskRuns.
+// TaskRuns copies the settings into the TaskRun reconciler's configuration.
 func (v *Values) TaskRuns(c *taskrun.Config) {
 	c.ResolutionTimeout, c.DefaultResolver = v.ResolutionTimeout, v.DefaultResolver
 	c.ResultsFrom = v.ResultsFrom
@@ -102,7 +101,7 @@ func (v *Values) TaskRuns(c *taskrun.Config) {
 	c.SinglePVC = v.Coschedule == coschedule.Workspaces
 }
 
-// PipelineRuns fills in what they say about PipelineRuns.
+// PipelineRuns copies the settings into the PipelineRun reconciler's configuration.
 func (v *Values) PipelineRuns(c *pipelinerun.Config) {
 	c.ResolutionTimeout, c.DefaultResolver = v.ResolutionTimeout, v.DefaultResolver
 	c.Alpha = v.APIFields == Alpha
@@ -118,7 +117,7 @@ func (v *Values) PipelineRuns(c *pipelinerun.Config) {
 	c.ManagedByLabel = v.ManagedByLabel
 }
 
-// Transform is what is cut from objects before they are kept.
+// Transform returns the transform that strips fields from objects before they are cached.
 func (v *Values) Transform() transform.Func {
 	if v.CacheTransforms {
 		return transform.Default()
@@ -147,7 +146,7 @@ func (v *Values) provenance() *crds.Provenance {
 		"resultExtractionMethod":              string(v.ResultsFrom),
 		"runningInEnvWithInjectedSidecars":    v.InjectedSidecars,
 
-		"disableInlineSpec":                        commas(v.DisableInlineSpec),
+		"disableInlineSpec":                        formatList(v.DisableInlineSpec),
 		"enableArtifacts":                          v.Artifacts,
 		"enforceNonfalsifiability":                 v.Nonfalsifiability,
 		"requireGitSSHSecretKnownHosts":            v.RequireKnownHosts,
@@ -155,8 +154,6 @@ func (v *Values) provenance() *crds.Provenance {
 		"setSecurityContext":                       v.SetSecurityContext,
 		"setSecurityContextReadOnlyRootFilesystem": v.ReadOnlyRoot,
 		"verificationNoMatchPolicy":                string(v.NoMatchPolicy),
-
-		// Tekton's defaults for flags that cannot be changed here.
 	}
 	maps.DeleteFunc(flags, func(_ string, value any) bool {
 		on, isBool := value.(bool)

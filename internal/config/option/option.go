@@ -1,19 +1,5 @@
-// Package option is what a setting is as text, wherever it comes from: a flag, an
-// environment variable, a field of the config file or a key of a ConfigMap. Each of
-// them has a table of rows, and each row a Value:
-//
-//		"16" ──Set──▶ Value ──▶ a field of the program's configuration
-//		              │
-//		              ├─ String: what the field holds now, as Set would take it again
-//		              ├─ Type: what it takes, in a word, for people
-//		              └─ FromJSON: the text of a value that a file gives in a type of its own
-//
-//	 1. A Value that was made has put its default into the field.
-//	 2. Set of a text that is not wanted returns an error that says what is, and leaves
-//	    the field as it was.
-//	 3. Set takes what String returns, and the field is the same after it.
-//
-// A Value belongs to who made it: it is not for several goroutines.
+// Package option binds configuration fields to text from flags, variables, files and ConfigMaps.
+// Each constructor sets the field to its default. A Value is not safe for concurrent use.
 package option
 
 import (
@@ -26,105 +12,101 @@ import (
 	"time"
 )
 
-// A Value is a field of a configuration, as text. It is a value of flags, too, those
-// of the standard library and of pflag.
+// A Value is a configuration field that is set from text. It implements flag.Value and pflag.Value.
 type Value interface {
-	// Set parses the text into the field, or says what is wanted.
+	// Set parses text into the field. On error the field is unchanged.
 	Set(text string) error
-	// String is the field as text.
+	// String returns the field in a form that Set accepts.
 	String() string
-	// Shown is String, as people may see it: of a secret, only that there is one.
+	// Shown is like String, but redacts secrets.
 	Shown() string
-	// Type is what Set takes, in a word.
+	// Type names the value's type, for help text.
 	Type() string
-	// FromJSON is the text of what encoding/json decodes. The error says what it is, if
-	// that may be shown, and what is wanted.
+	// FromJSON converts a decoded JSON value to text for Set. It rejects the wrong JSON type.
 	FromJSON(value any) (string, error)
-	// JSON is the field as encoding/json is to encode it.
+	// JSON returns the field as a value for encoding/json.
 	JSON() any
-	// Words are all that Set takes, if they can be counted; nil if not.
+	// Words returns the allowed values, or nil if the type is not an enumeration.
 	Words() []string
 }
 
-// value is a Value of any type: a field, and functions.
-type value[T any] struct {
-	to       *T
+type boundValue[T any] struct {
+	field    *T
 	kind     string
 	parse    func(string) (T, error)
-	show     func(T) string
+	format   func(T) string
 	fromJSON func(any) (string, bool)
-	json     func(T) any
+	toJSON   func(T) any
 	words    []string
 }
 
-func (v value[T]) Set(text string) error {
+func (v boundValue[T]) Set(text string) error {
 	parsed, err := v.parse(text)
 	if err == nil {
-		*v.to = parsed
+		*v.field = parsed
 	}
 	return err
 }
 
-func (v value[T]) String() string { return v.show(*v.to) }
+func (v boundValue[T]) String() string { return v.format(*v.field) }
 
-func (v value[T]) Shown() string { return v.String() }
+func (v boundValue[T]) Shown() string { return v.String() }
 
-func (v value[T]) Type() string { return v.kind }
+func (v boundValue[T]) Type() string { return v.kind }
 
-func (v value[T]) JSON() any { return v.json(*v.to) }
+func (v boundValue[T]) JSON() any { return v.toJSON(*v.field) }
 
-func (v value[T]) Words() []string { return v.words }
+func (v boundValue[T]) Words() []string { return v.words }
 
-func (v value[T]) FromJSON(given any) (string, error) {
-	if text, ok := v.fromJSON(given); ok {
+func (v boundValue[T]) FromJSON(decoded any) (string, error) {
+	if text, ok := v.fromJSON(decoded); ok {
 		return text, nil
 	}
 	if v.kind == "duration" {
-		return "", fmt.Errorf("is %v: want a duration with a unit, such as 90s", given)
+		return "", fmt.Errorf("is %v: want a duration with a unit, such as 90s", decoded)
 	}
-	return "", fmt.Errorf("is %v: want %s%s", given, article(v.kind), v.quotingFix(given))
+	return "", fmt.Errorf("is %v: want %s%s", decoded, withArticle(v.kind), v.quotingFix(decoded))
 }
 
 // quotingFix returns the fix for a value that has the wrong type only because of quotes.
-func (v value[T]) quotingFix(given any) string {
-	switch given := given.(type) {
+func (v boundValue[T]) quotingFix(decoded any) string {
+	switch decoded := decoded.(type) {
 	case string:
-		if _, err := v.parse(given); err == nil && (v.kind == "integer" || v.kind == "boolean") {
+		if _, err := v.parse(decoded); err == nil && (v.kind == "integer" || v.kind == "boolean") {
 			return "; remove the quotes"
 		}
 	case bool, json.Number:
-		if _, ok := v.fromJSON(fmt.Sprint(given)); ok {
+		if _, ok := v.fromJSON(fmt.Sprint(decoded)); ok {
 			return "; put the value in quotes"
 		}
 	}
 	return ""
 }
 
-func article(kind string) string {
+func withArticle(kind string) string {
 	if strings.IndexByte("aeiou", kind[0]) >= 0 {
 		return "an " + kind
 	}
 	return "a " + kind
 }
 
-// ofText is a Value that is a string in JSON as well, one of words if there are some.
-func ofText[T any](to *T, kind string, parse func(string) (T, error), show func(T) string, words ...string) Value {
-	return value[T]{to, kind, parse, show,
-		func(given any) (text string, ok bool) { text, ok = given.(string); return text, ok },
-		func(t T) any { return show(t) },
+// newStringValue returns a Value that is encoded as a JSON string.
+func newStringValue[T any](field *T, kind string, parse func(string) (T, error), format func(T) string, words ...string) Value {
+	return boundValue[T]{field, kind, parse, format,
+		func(decoded any) (text string, ok bool) { text, ok = decoded.(string); return text, ok },
+		func(t T) any { return format(t) },
 		words,
 	}
 }
 
-func same(text string) string { return text }
+func identity(text string) string { return text }
 
-// Text takes any text.
-func Text(to *string, otherwise string) Value {
-	*to = otherwise
-	return ofText(to, "string", func(text string) (string, error) { return text, nil }, same)
+// Text binds a string.
+func Text(field *string, defaultValue string) Value {
+	*field = defaultValue
+	return newStringValue(field, "string", func(text string) (string, error) { return text, nil }, identity)
 }
 
-// secret is a Value that may be used, and not be seen.
 type secret struct{ Value }
 
 func (s secret) Shown() string {
@@ -136,24 +118,23 @@ func (s secret) Shown() string {
 
 func (s secret) JSON() any { return s.Shown() }
 
-// FromJSON keeps quiet about what was given in the wrong form, which is secret as well.
-func (s secret) FromJSON(given any) (string, error) {
-	text, err := s.Value.FromJSON(given)
+// FromJSON omits the rejected value from the error.
+func (s secret) FromJSON(decoded any) (string, error) {
+	text, err := s.Value.FromJSON(decoded)
 	if err != nil {
-		err = errors.New("is secret, and not shown: want " + article(s.Type()))
+		err = errors.New("is secret, and not shown: want " + withArticle(s.Type()))
 	}
 	return text, err
 }
 
-// Secret takes any text, and shows it to nobody: Shown and JSON tell whether there is one,
-// and no error has a part of it.
-func Secret(to *string) Value {
-	return secret{Text(to, "")}
+// Secret binds a string that is redacted in Shown, JSON and errors.
+func Secret(field *string) Value {
+	return secret{Text(field, "")}
 }
 
-// Duration takes what time.ParseDuration does.
-func Duration(to *time.Duration, otherwise time.Duration) Value {
-	*to = otherwise
+// Duration binds a duration in the format of time.ParseDuration.
+func Duration(field *time.Duration, defaultValue time.Duration) Value {
+	*field = defaultValue
 	parse := func(text string) (time.Duration, error) {
 		d, err := time.ParseDuration(text)
 		if err != nil {
@@ -161,19 +142,19 @@ func Duration(to *time.Duration, otherwise time.Duration) Value {
 		}
 		return d, nil
 	}
-	fromJSON := func(given any) (string, bool) {
-		if given == json.Number("0") {
+	fromJSON := func(decoded any) (string, bool) {
+		if decoded == json.Number("0") {
 			return "0", true // the only duration that needs no unit
 		}
-		text, ok := given.(string)
+		text, ok := decoded.(string)
 		return text, ok
 	}
-	return value[time.Duration]{to, "duration", parse, time.Duration.String, fromJSON, func(d time.Duration) any { return d.String() }, nil}
+	return boundValue[time.Duration]{field, "duration", parse, time.Duration.String, fromJSON, func(d time.Duration) any { return d.String() }, nil}
 }
 
-// Choice takes one of the words; the first is the default.
-func Choice[T ~string](to *T, words ...T) Value {
-	*to = words[0]
+// Choice binds one of the given words. The first is the default.
+func Choice[T ~string](field *T, words ...T) Value {
+	*field = words[0]
 	names := make([]string, len(words))
 	for i, word := range words {
 		names[i] = string(word)
@@ -184,36 +165,35 @@ func Choice[T ~string](to *T, words ...T) Value {
 		}
 		return T(text), nil
 	}
-	return ofText(to, "word", parse, func(t T) string { return string(t) }, names...)
+	return newStringValue(field, "word", parse, func(t T) string { return string(t) }, names...)
 }
 
-// Of takes what parse does, and prints a value of it as show does. In JSON it is a
-// string.
-func Of[T any](to *T, otherwise T, kind string, parse func(string) (T, error), show func(T) string) Value {
-	*to = otherwise
-	return ofText(to, kind, parse, show)
+// Of binds a value with custom parse and format functions. It is a string in JSON.
+func Of[T any](field *T, defaultValue T, kind string, parse func(string) (T, error), format func(T) string) Value {
+	*field = defaultValue
+	return newStringValue(field, kind, parse, format)
 }
 
-// Number takes an integer that is at least the least and at most the most.
-func Number(to *int, otherwise, least, most int) Value {
-	*to = otherwise
+// Number binds an integer between minimum and maximum, inclusive.
+func Number(field *int, defaultValue, minimum, maximum int) Value {
+	*field = defaultValue
 	parse := func(text string) (int, error) {
 		n, err := strconv.Atoi(text)
-		if err != nil || n < least || n > most {
-			return 0, fmt.Errorf("want an integer from %d to %d", least, most)
+		if err != nil || n < minimum || n > maximum {
+			return 0, fmt.Errorf("want an integer from %d to %d", minimum, maximum)
 		}
 		return n, nil
 	}
-	return value[int]{to, "integer", parse, strconv.Itoa,
-		func(given any) (string, bool) { n, ok := given.(json.Number); return n.String(), ok },
+	return boundValue[int]{field, "integer", parse, strconv.Itoa,
+		func(decoded any) (string, bool) { n, ok := decoded.(json.Number); return n.String(), ok },
 		func(n int) any { return n },
 		nil,
 	}
 }
 
-// Boolean takes true and false, and what else strconv.ParseBool does.
-func Boolean(to *bool, otherwise bool) Value {
-	*to = otherwise
+// Boolean binds a bool in the format of strconv.ParseBool.
+func Boolean(field *bool, defaultValue bool) Value {
+	*field = defaultValue
 	parse := func(text string) (bool, error) {
 		b, err := strconv.ParseBool(text)
 		if err != nil {
@@ -221,17 +201,16 @@ func Boolean(to *bool, otherwise bool) Value {
 		}
 		return b, nil
 	}
-	return value[bool]{to, "boolean", parse, strconv.FormatBool,
-		func(given any) (string, bool) { b, ok := given.(bool); return strconv.FormatBool(b), ok },
+	return boundValue[bool]{field, "boolean", parse, strconv.FormatBool,
+		func(decoded any) (string, bool) { b, ok := decoded.(bool); return strconv.FormatBool(b), ok },
 		func(b bool) any { return b },
 		[]string{"true", "false"},
 	}
 }
 
-// List takes words that are separated by commas; of those that are empty there are
-// none.
-func List(to *[]string, otherwise ...string) Value {
-	*to = otherwise
+// List binds a comma-separated list, and drops empty elements.
+func List(field *[]string, defaultValue ...string) Value {
+	*field = defaultValue
 	parse := func(text string) (words []string, _ error) {
 		for word := range strings.SplitSeq(text, ",") {
 			if word = strings.TrimSpace(word); word != "" {
@@ -240,18 +219,18 @@ func List(to *[]string, otherwise ...string) Value {
 		}
 		return words, nil
 	}
-	return value[[]string]{to, "list of strings", parse, func(words []string) string { return strings.Join(words, ",") },
-		joined, func(words []string) any { return append([]string{}, words...) },
+	return boundValue[[]string]{field, "list of strings", parse, func(words []string) string { return strings.Join(words, ",") },
+		joinJSONList, func(words []string) any { return append([]string{}, words...) },
 		nil,
 	}
 }
 
-func joined(given any) (string, bool) {
-	all, ok := given.([]any)
-	words := make([]string, len(all))
-	for i, each := range all {
-		word, is := each.(string)
-		if !is || strings.Contains(word, ",") {
+func joinJSONList(decoded any) (string, bool) {
+	items, ok := decoded.([]any)
+	words := make([]string, len(items))
+	for i, item := range items {
+		word, isString := item.(string)
+		if !isString || strings.Contains(word, ",") {
 			return "", false
 		}
 		words[i] = word

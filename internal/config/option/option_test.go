@@ -30,7 +30,7 @@ func (a *all) values() map[string]option.Value {
 	}
 }
 
-func TestAValueHasPutItsDefault(t *testing.T) {
+func TestConstructorsSetDefaults(t *testing.T) {
 	var a all
 	a.values()
 	if want := (all{"x", time.Minute, "one", 3, true, []string{"a", "b"}}); !reflect.DeepEqual(a, want) {
@@ -38,7 +38,7 @@ func TestAValueHasPutItsDefault(t *testing.T) {
 	}
 }
 
-func TestWhatIsNotWantedChangesNothingAndIsTold(t *testing.T) {
+func TestInvalidTextLeavesFieldUnchanged(t *testing.T) {
 	for kind, c := range map[string]struct{ text, wants string }{
 		"duration": {"5", "duration"}, "choice": {"neither", "one, other"}, "number": {"10", "from 1 to 9"}, "boolean": {"maybe", "true or false"},
 	} {
@@ -54,7 +54,7 @@ func TestWhatIsNotWantedChangesNothingAndIsTold(t *testing.T) {
 	}
 }
 
-func TestStringIsWhatSetTakes(t *testing.T) {
+func TestStringRoundTripsThroughSet(t *testing.T) {
 	for kind, text := range map[string]string{"text": "y z", "duration": "1h30m0s", "choice": "other", "number": "9", "boolean": "false", "list": "c,d e"} {
 		var a all
 		v := a.values()[kind]
@@ -65,7 +65,7 @@ func TestStringIsWhatSetTakes(t *testing.T) {
 }
 
 // A file gives a value in its own type, and in no other.
-func TestAFileGivesAValueInItsType(t *testing.T) {
+func TestFromJSONRequiresMatchingType(t *testing.T) {
 	const file = `{"text": "y", "duration": "2m", "choice": "other", "number": 7, "boolean": false, "list": ["c", "d"]}`
 	var given map[string]any
 	decoder := json.NewDecoder(strings.NewReader(file))
@@ -105,7 +105,7 @@ func TestAFileGivesAValueInItsType(t *testing.T) {
 }
 
 // What may be shown of a secret is whether there is one; it can be used all the same.
-func TestASecretIsNotShown(t *testing.T) {
+func TestSecretIsRedacted(t *testing.T) {
 	to := "x"
 	v := option.Secret(&to)
 	if to != "" || v.Shown() != "" || v.JSON() != "" {
@@ -128,7 +128,7 @@ func TestASecretIsNotShown(t *testing.T) {
 	}
 }
 
-func TestAListInAFileHasWordsWithoutCommas(t *testing.T) {
+func TestJSONListRejectsCommas(t *testing.T) {
 	var a all
 	for _, wrong := range []any{[]any{"a,b"}, []any{1}, "a"} {
 		if text, err := a.values()["list"].FromJSON(wrong); err == nil {
@@ -137,7 +137,7 @@ func TestAListInAFileHasWordsWithoutCommas(t *testing.T) {
 	}
 }
 
-func TestAShellIsToldTheWords(t *testing.T) {
+func TestWordsListsAllowedValues(t *testing.T) {
 	var a all
 	for name, v := range a.values() {
 		want := map[string]string{"choice": "one other", "boolean": "true false"}[name]

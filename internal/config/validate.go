@@ -16,10 +16,9 @@ import (
 	"millrace/reconcile/taskrun"
 )
 
-// check refuses what would fail later, or do nothing in silence: by the name of the flag,
-// and with what to do.
-func (c *Config) check() error {
-	for _, check := range []func() error{c.checkNames, c.checkAddresses, c.checkImages, c.checkWork, c.checkLease, c.checkTracing} {
+// validate rejects settings that would fail later or silently do nothing. Errors name the flag.
+func (c *Config) validate() error {
+	for _, check := range []func() error{c.validateNames, c.validateAddresses, c.validateImages, c.validateWorkers, c.validateLease, c.validateTracing} {
 		if err := check(); err != nil {
 			return err
 		}
@@ -27,26 +26,26 @@ func (c *Config) check() error {
 	return nil
 }
 
-// checkNames refuses names that nobody can have: a watch of such a namespace is silent for
-// ever.
-func (c *Config) checkNames() error {
+// validateNames rejects invalid object names. A watch on an invalid namespace never reports an
+// error.
+func (c *Config) validateNames() error {
 	if strings.Contains(c.WatchNamespace, ",") {
 		return fmt.Errorf("--watch-namespace=%q: must be one namespace; install once for each of several", c.WatchNamespace)
 	}
 	if c.Namespace == "" {
 		return errors.New("--namespace must not be empty: it is where the Lease and the ConfigMaps are")
 	}
-	for _, each := range []struct {
-		flag, name, what string
-		wrong            func(string) []string
+	for _, field := range []struct {
+		flag, name, kind string
+		validate         func(string) []string
 	}{
 		{"namespace", c.Namespace, "a namespace", validation.IsDNS1123Label},
 		{"watch-namespace", c.WatchNamespace, "a namespace", validation.IsDNS1123Label},
 		{"webhook-service", c.WebhookService, "a Service", validation.IsDNS1123Label},
 		{"pod-name", c.PodName, "a pod", validation.IsDNS1123Subdomain},
 	} {
-		if wrong := each.wrong(each.name); each.name != "" && len(wrong) > 0 {
-			return fmt.Errorf("--%s=%q is not a valid name for %s: %s", each.flag, each.name, each.what, wrong[0])
+		if problems := field.validate(field.name); field.name != "" && len(problems) > 0 {
+			return fmt.Errorf("--%s=%q is not a valid name for %s: %s", field.flag, field.name, field.kind, problems[0])
 		}
 	}
 	if c.WebhookBind != "" && c.WebhookService == "" {
@@ -55,48 +54,46 @@ func (c *Config) checkNames() error {
 	return nil
 }
 
-// An address is what a flag has a port opened at.
-type address struct{ flag, text, host, port string }
+type listenAddress struct{ flag, text, host, port string }
 
-// checkAddresses refuses what no port can be opened at, and what is opened twice. Of /debug
-// that would be a line in the log, and no more.
-func (c *Config) checkAddresses() error {
+// validateAddresses rejects malformed and conflicting listen addresses.
+func (c *Config) validateAddresses() error {
 	if c.Bind == "" {
 		return errors.New("--bind-address must not be empty: kubelet's probes go there")
 	}
-	var taken []address
-	for _, each := range []address{{flag: "bind-address", text: c.Bind}, {flag: "debug-bind-address", text: c.DebugBind}, {flag: "webhook-bind-address", text: c.WebhookBind}} {
-		if each.text == "" {
+	var taken []listenAddress
+	for _, addr := range []listenAddress{{flag: "bind-address", text: c.Bind}, {flag: "debug-bind-address", text: c.DebugBind}, {flag: "webhook-bind-address", text: c.WebhookBind}} {
+		if addr.text == "" {
 			continue
 		}
 		var err error
-		if each.host, each.port, err = net.SplitHostPort(each.text); err == nil {
-			_, err = strconv.ParseUint(each.port, 10, 16)
+		if addr.host, addr.port, err = net.SplitHostPort(addr.text); err == nil {
+			_, err = strconv.ParseUint(addr.port, 10, 16)
 		}
 		if err != nil {
-			return fmt.Errorf("--%s=%q: want host:port, or :port for all addresses of the machine", each.flag, each.text)
+			return fmt.Errorf("--%s=%q: want host:port, or :port for all addresses of the machine", addr.flag, addr.text)
 		}
 		for _, other := range taken {
-			if each.collides(other) {
-				return fmt.Errorf("--%s=%s conflicts with --%s=%s; use a different port", each.flag, each.text, other.flag, other.text)
+			if addr.collides(other) {
+				return fmt.Errorf("--%s=%s conflicts with --%s=%s; use a different port", addr.flag, addr.text, other.flag, other.text)
 			}
 		}
-		taken = append(taken, each)
+		taken = append(taken, addr)
 	}
 	return nil
 }
 
-// collides tells whether both cannot be opened. Port 0 is any that is free.
-func (a address) collides(b address) bool {
-	return a.port == b.port && a.port != "0" && (a.host == b.host || a.everywhere() || b.everywhere())
+// collides reports whether a and b need the same port. Port 0 selects any free port.
+func (a listenAddress) collides(b listenAddress) bool {
+	return a.port == b.port && a.port != "0" && (a.host == b.host || a.isWildcard() || b.isWildcard())
 }
 
-func (a address) everywhere() bool {
+func (a listenAddress) isWildcard() bool {
 	ip := net.ParseIP(a.host)
 	return a.host == "" || ip != nil && ip.IsUnspecified()
 }
 
-func (c *Config) checkImages() error {
+func (c *Config) validateImages() error {
 	if c.EntrypointImage != "" {
 		if _, err := name.ParseReference(c.EntrypointImage); err != nil {
 			return fmt.Errorf("--entrypoint-image=%q is not a valid name for an image: %w", c.EntrypointImage, err)
@@ -111,7 +108,7 @@ func (c *Config) checkImages() error {
 	return nil
 }
 
-func (c *Config) checkWork() error {
+func (c *Config) validateWorkers() error {
 	switch {
 	case c.Resync < 0:
 		return fmt.Errorf("--resync-period=%s: must not be negative; 0 for never", c.Resync)
@@ -131,7 +128,7 @@ func (c *Config) checkWork() error {
 	return nil
 }
 
-func (c *Config) checkLease() error {
+func (c *Config) validateLease() error {
 	switch {
 	case !c.LeaderElect:
 		return nil
@@ -147,30 +144,29 @@ func (c *Config) checkLease() error {
 	return nil
 }
 
-// checkTracing looks at one flag after the other, so that the error can name it. Where
-// nothing is traced, variables that are there for all programs of a cluster do no harm.
-func (c *Config) checkTracing() error {
+// validateTracing checks each flag separately, so that the error can name it. It ignores
+// cluster-wide OpenTelemetry variables while tracing is off.
+func (c *Config) validateTracing() error {
 	if c.Tracing.Off() {
 		return nil
 	}
-	for _, each := range []struct {
-		flag string
-		part tracing.Config
+	for _, field := range []struct {
+		flag   string
+		config tracing.Config
 	}{
 		{"tracing-endpoint", tracing.Config{Endpoint: c.Tracing.Endpoint}},
 		{"tracing-traces-endpoint", tracing.Config{TracesEndpoint: c.Tracing.TracesEndpoint}},
 		{"tracing-headers", tracing.Config{Headers: c.Tracing.Headers}},
 		{"tracing-resource-attributes", tracing.Config{ResourceAttributes: c.Tracing.ResourceAttributes}},
 	} {
-		if err := each.part.Check(); err != nil {
-			return fmt.Errorf("--%s: %w", each.flag, err)
+		if err := field.config.Check(); err != nil {
+			return fmt.Errorf("--%s: %w", field.flag, err)
 		}
 	}
 	return nil
 }
 
-// CheckStart refuses what a controller cannot begin with, and whoever only asks for its
-// settings can do without.
+// CheckStart validates the settings that only a running controller needs.
 func (c *Config) CheckStart() error {
 	if c.EntrypointImage == "" && c.PodName == "" {
 		return errors.New("--entrypoint-image is needed outside a pod: set it to a Millrace image that the nodes can pull")
