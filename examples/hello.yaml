@@ -1,4 +1,4 @@
-# A Task with a parameter, two steps and a result, and one run of it.
+# A Task with a parameter, two steps and a result, and a TaskRun that runs it.
 #   kubectl create -f examples/hello.yaml
 apiVersion: tekton.dev/v1
 kind: Task

@@ -1,5 +1,5 @@
-# A Pipeline and a run of it: two tasks side by side, a third that needs what they
-# leave, one that runs only for releases, and one that runs however it ends.
+# A Pipeline and a PipelineRun: two parallel TaskRuns, a task that uses their output,
+# a task that runs only for releases, and a finally task.
 #   kubectl create -f examples/pipeline.yaml
 #   kubectl get pipelineruns,taskruns
 apiVersion: tekton.dev/v1
@@ -21,7 +21,7 @@ spec:
     value: $(tasks.count.results.letters)
   tasks:
   - name: greet
-    matrix: # one run for each of them, at once
+    matrix: # one TaskRun per value, in parallel
       params:
       - name: greeting
         value: [hello, ahoy]
@@ -41,7 +41,7 @@ spec:
         - {name: GREETING, value: $(params.greeting)}
         script: |
           printf '%s' "$GREETING" | tee "$(workspaces.shared.path)/$GREETING" > $(results.said.path)
-  - name: count # after greet, since it refers to its results
+  - name: count # runs after greet, because it uses greet's results
     params:
     - name: greetings
       value: ["$(tasks.greet.results.said[*])"]

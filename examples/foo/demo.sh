@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# make demo-foo: the Foo controller beside a cluster of its own, a Foo, and what
-# becomes of it. KEEP=1 leaves the cluster running.
+# make demo-foo starts a local cluster and the Foo controller, then creates, disturbs
+# and deletes a Foo. KEEP=1 leaves the cluster running.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . test/e2e/lib.sh
-unset KUBECONFIG # never somebody's own cluster
+unset KUBECONFIG # never touch the user's cluster
 export NAME=${NAME:-foo} PORT=${PORT:-26443}
 
 controller=

@@ -127,7 +127,7 @@ func hello() *Foo {
 	}
 }
 
-func TestAFooIsMadeAndSaysHowItIs(t *testing.T) {
+func TestFooCreatesChildrenAndReportsStatus(t *testing.T) {
 	inCluster(t, func(c *cluster) {
 		c.create("foos", hello())
 		c.expect("writes", c.wrote(), "patch foos, create deployments, create services, patch foos/status")
@@ -158,7 +158,7 @@ func TestAFooIsMadeAndSaysHowItIs(t *testing.T) {
 
 // What the spec says no longer is gone from the Deployment, too: a comparison of what it
 // says would not show that.
-func TestWhatIsNoLongerSaidIsTakenBack(t *testing.T) {
+func TestRemovedSpecFieldIsRemovedFromDeployment(t *testing.T) {
 	inCluster(t, func(c *cluster) {
 		foo := hello()
 		foo.Spec.Command = []string{"sleep", "1h"}
@@ -176,11 +176,11 @@ func TestWhatIsNoLongerSaidIsTakenBack(t *testing.T) {
 }
 
 // Somebody who follows the Deployment without controlling it loses nothing.
-func TestWhatIsOnlyFollowedIsNotDeleted(t *testing.T) {
+func TestNonControllerOwnerDoesNotDeleteChild(t *testing.T) {
 	inCluster(t, func(c *cluster) {
 		c.create("foos", hello())
 		o, _ := c.server.Object("foos", key)
-		theirs := serviceOf(hello())
+		theirs := desiredService(hello())
 		theirs.Name = "theirs"
 		theirs.OwnerReferences = []metav1.OwnerReference{{APIVersion: fooVersion().String(), Kind: "Foo", Name: key.Name, UID: o.GetUID()}}
 		c.create("services", theirs)
@@ -194,7 +194,7 @@ func TestWhatIsOnlyFollowedIsNotDeleted(t *testing.T) {
 }
 
 // An example that is longer would not be read.
-func TestItIsShort(t *testing.T) {
+func TestExampleIsUnder250Lines(t *testing.T) {
 	lines := 0
 	for _, name := range []string{"main.go", "foo.go"} {
 		text, err := os.ReadFile(name)
@@ -212,7 +212,7 @@ func TestItIsShort(t *testing.T) {
 	}
 }
 
-func TestAnotherSpecIsAnotherDeployment(t *testing.T) {
+func TestDeploymentFollowsSpec(t *testing.T) {
 	inCluster(t, func(c *cluster) {
 		c.create("foos", hello())
 		c.patch("deployments", "status", `{"status": {"observedGeneration": 1, "availableReplicas": 2}}`)
@@ -234,7 +234,7 @@ func TestAnotherSpecIsAnotherDeployment(t *testing.T) {
 	})
 }
 
-func TestAFooIsCleanedUpAfter(t *testing.T) {
+func TestDeletedFooCleansUpChildren(t *testing.T) {
 	inCluster(t, func(c *cluster) {
 		c.create("foos", hello())
 		c.wrote()
@@ -251,9 +251,9 @@ func TestAFooIsCleanedUpAfter(t *testing.T) {
 	})
 }
 
-func TestWhatBelongsToSomebodyElseIsLeftAlone(t *testing.T) {
+func TestUnownedObjectIsNotModified(t *testing.T) {
 	inCluster(t, func(c *cluster) {
-		theirs := serviceOf(hello())
+		theirs := desiredService(hello())
 		c.create("services", theirs)
 		c.create("foos", hello())
 		is := c.ready()

@@ -18,7 +18,7 @@ import (
 )
 
 // A pod is made, runs, and goes; each stage says so.
-func TestThePodsAreToldOf(t *testing.T) {
+func TestEveryStagePrintsPodLifecycle(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		server := apiserver.New(apiserver.Config{})
 		ctx, stop := context.WithCancel(t.Context())

@@ -1,15 +1,10 @@
-// Tour shows one object's life as it goes through every stage of the chain: no cluster
-// is needed, only a model of an API server in this process.
+// Tour follows one object through the informer pipeline, using an in-process fake API server.
 //
-//	make tour          the whole of it
-//	make tour STEP=1   waits for Enter after each step, but not while the server is away:
-//	                   there the reflector goes by the clock
-//	make tour WEB=1    as a page, beside the live page of the chain
+//	make tour           plays the whole tour
+//	make tour STEP=1    waits for Enter after each step, except during the server outage
+//	make tour WEB=1     serves the tour in a browser, next to the live debug page
 //
-// What is printed is what the stages say while they do it: the story in life.txt has
-// the sentences and the commands, and what came of them when it was written down is
-// not read here. A test plays it, and what the stages say has to come out as it is written:
-// in a bubble of synctest, and in real time until the server is away.
+// life.txt supplies the narration and commands. Its recorded output is used only by the tests.
 package main
 
 import (
@@ -32,19 +27,19 @@ import (
 )
 
 //go:embed life.txt
-var life string
+var tourScript string
 
 func main() {
-	flags := flag.NewFlagSet("tour", flag.ExitOnError) // of its own: datadriven has some, too
+	flags := flag.NewFlagSet("tour", flag.ExitOnError) // datadriven adds flags to the global set
 	step := flags.Bool("step", false, "wait for Enter after each step, except during the server outage")
 	address := flags.String("web", "", "host:port to serve the tour on, as a page")
-	_ = flags.Parse(os.Args[1:]) // ExitOnError
+	_ = flags.Parse(os.Args[1:]) // exits on error
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	s := stage{out: os.Stdout, style: styleOf(os.Stdout)}
+	p := player{out: os.Stdout, style: styleFor(os.Stdout)}
 	if *step {
-		s.enter = bufio.NewReader(os.Stdin)
+		p.stdin = bufio.NewReader(os.Stdin)
 	}
-	err := s.tour(ctx, *address)
+	err := p.run(ctx, *address)
 	stop()
 	if err != nil && !errors.Is(err, context.Canceled) {
 		fmt.Fprintln(os.Stderr, "tour:", err)
@@ -52,57 +47,56 @@ func main() {
 	}
 }
 
-// A stage is where a story is played.
-type stage struct {
+// A player plays the tour in a terminal.
+type player struct {
 	out   io.Writer
 	style style
-	enter *bufio.Reader // nil: without a pause
+	stdin *bufio.Reader // nil disables pauses
 }
 
-// tour is the whole of it, here or as a page.
-func (s stage) tour(ctx context.Context, address string) error {
+// run plays the tour in the terminal, or serves it on address if that is set.
+func (p player) run(ctx context.Context, address string) error {
 	if address == "" {
-		return s.play(ctx, life)
+		return p.play(ctx, tourScript)
 	}
 	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", address)
 	if err != nil {
 		return fmt.Errorf("-web %s: %w", address, err)
 	}
-	if _, err := fmt.Fprintf(s.out, "the tour is at http://%s/ until Ctrl-C\n", listener.Addr()); err != nil {
+	if _, err := fmt.Fprintf(p.out, "the tour is at http://%s/ until Ctrl-C\n", listener.Addr()); err != nil {
 		return err
 	}
-	return web(ctx, listener, life)
+	return serveWeb(ctx, listener, tourScript)
 }
 
-// play plays a story in real time.
-func (s stage) play(ctx context.Context, story string) error {
-	scenes, err := read(story)
+// play runs a script in real time.
+func (p player) play(ctx context.Context, script string) error {
+	scenes, err := parseScript(script)
 	if err != nil {
 		return err
 	}
-	ctx, stop := context.WithCancel(klog.NewContext(ctx, klog.Logger{})) // what would be logged, the story tells
+	ctx, stop := context.WithCancel(klog.NewContext(ctx, klog.Logger{})) // discards logs, which would duplicate the output
 	var w *chaintest.World
-	w = chaintest.New(func() { wait(ctx, w.CaughtUp) })
-	over := make(chan error, 1)
-	go func() { over <- w.Run(ctx) }()
+	w = chaintest.New(func() { pollUntil(ctx, w.CaughtUp) })
+	done := make(chan error, 1)
+	go func() { done <- w.Run(ctx) }()
 	for i, scene := range scenes {
 		if i > 0 && !w.Away() {
-			err = s.pause()
+			err = p.pause()
 		}
 		if err == nil {
-			err = s.show(ctx, w, scene)
+			err = p.playScene(ctx, w, scene)
 		}
 		if err != nil {
 			break
 		}
 	}
 	stop()
-	return errors.Join(err, <-over)
+	return errors.Join(err, <-done)
 }
 
-// wait waits until something is so, or ctx has ended.
-func wait(ctx context.Context, isSo func() bool) {
-	for tick := time.NewTicker(time.Millisecond); !isSo(); {
+func pollUntil(ctx context.Context, condition func() bool) {
+	for tick := time.NewTicker(time.Millisecond); !condition(); {
 		select {
 		case <-tick.C:
 		case <-ctx.Done():
@@ -111,20 +105,20 @@ func wait(ctx context.Context, isSo func() bool) {
 	}
 }
 
-func (s stage) show(ctx context.Context, w *chaintest.World, scene scene) error {
-	said, err := w.Do(ctx, scene.command)
+func (p player) playScene(ctx context.Context, w *chaintest.World, scene scene) error {
+	output, err := w.Do(ctx, scene.command)
 	if err != nil {
 		return err
 	}
-	_, err = io.WriteString(s.out, s.style.scene(scene, said))
+	_, err = io.WriteString(p.out, p.style.formatScene(scene, output))
 	return err
 }
 
-func (s stage) pause() error {
-	if s.enter == nil {
+func (p player) pause() error {
+	if p.stdin == nil {
 		return nil
 	}
-	_, err := io.WriteString(s.out, s.style.in("sentence", "Enter ↵ "))
-	_, _ = s.enter.ReadString('\n') // without one, it goes on by itself
+	_, err := io.WriteString(p.out, p.style.colourize("sentence", "Enter ↵ "))
+	_, _ = p.stdin.ReadString('\n') // continues without pausing at EOF
 	return err
 }

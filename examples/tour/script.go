@@ -10,18 +10,18 @@ import (
 	"millrace/internal/testing/chaintest"
 )
 
-// A scene is some sentences, and what is done then.
+// A scene is one step of the tour: narration and a command.
 type scene struct {
 	sentences []string
-	line      string // the command, as it is written
+	line      string // the command's source text
 	command   chaintest.Command
 }
 
-// read reads a story, without what came of it when it was written down.
-func read(story string) ([]scene, error) {
+// parseScript parses the scenes of a script and ignores its recorded output.
+func parseScript(script string) ([]scene, error) {
 	var scenes []scene
-	for block := range strings.SplitSeq(story, "\n\n") {
-		s, err := readBlock(strings.TrimSpace(block))
+	for block := range strings.SplitSeq(script, "\n\n") {
+		s, err := parseScene(strings.TrimSpace(block))
 		if err != nil {
 			return nil, err
 		}
@@ -35,7 +35,7 @@ func read(story string) ([]scene, error) {
 	return scenes, nil
 }
 
-func readBlock(block string) (s scene, err error) {
+func parseScene(block string) (s scene, err error) {
 	for line := range strings.Lines(block) {
 		line = strings.TrimSpace(line)
 		switch {

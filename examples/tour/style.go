@@ -7,13 +7,13 @@ import (
 	"golang.org/x/term"
 )
 
-// A style is how a terminal shows who says what; empty for what is none.
+// A style maps each stage to a terminal colour. The zero value prints plain text.
 type style struct{ colour map[string]string }
 
-const plain = "\x1b[0m"
+const resetColour = "\x1b[0m"
 
-// styleOf has colours for a terminal, unless somebody wants none (no-color.org).
-func styleOf(f *os.File) style {
+// styleFor uses colours if f is a terminal and NO_COLOR is not set.
+func styleFor(f *os.File) style {
 	if !term.IsTerminal(int(f.Fd())) || os.Getenv("NO_COLOR") != "" {
 		return style{}
 	}
@@ -24,24 +24,22 @@ func styleOf(f *os.File) style {
 	}}
 }
 
-func (s style) in(colour, text string) string {
+func (s style) colourize(colour, text string) string {
 	if s.colour[colour] == "" {
 		return text
 	}
-	return s.colour[colour] + text + plain
+	return s.colour[colour] + text + resetColour
 }
 
-// scene is what is shown of one: the sentences, the command, and what the stages said,
-// each in its colour.
-func (s style) scene(of scene, said string) string {
+func (s style) formatScene(sc scene, output string) string {
 	var text strings.Builder
-	for _, sentence := range of.sentences {
-		text.WriteString(s.in("sentence", sentence) + "\n")
+	for _, sentence := range sc.sentences {
+		text.WriteString(s.colourize("sentence", sentence) + "\n")
 	}
-	text.WriteString("    " + s.in("command", "› "+of.line) + "\n")
-	for line := range strings.Lines(said) {
-		who, _, _ := strings.Cut(line, " ")
-		text.WriteString("    " + s.in(who, strings.TrimSuffix(line, "\n")) + "\n")
+	text.WriteString("    " + s.colourize("command", "› "+sc.line) + "\n")
+	for line := range strings.Lines(output) {
+		stageName, _, _ := strings.Cut(line, " ")
+		text.WriteString("    " + s.colourize(stageName, strings.TrimSuffix(line, "\n")) + "\n")
 	}
 	text.WriteString("\n")
 	return text.String()

@@ -14,11 +14,11 @@ import (
 )
 
 // What is written down is what the stages say (-rewrite writes it anew).
-func TestTheStoryIsTrue(t *testing.T) {
+func TestScriptMatchesGoldenOutput(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, stop := context.WithCancel(t.Context())
 		var w *chaintest.World
-		w = chaintest.New(func() { wait(ctx, w.CaughtUp); synctest.Wait() })
+		w = chaintest.New(func() { pollUntil(ctx, w.CaughtUp); synctest.Wait() })
 		over := make(chan error)
 		go func() { over <- w.Run(ctx) }()
 		datadriven.RunTestAny(t, "life.txt", func(tb testing.TB, d *datadriven.TestData) string {
@@ -38,9 +38,9 @@ func TestTheStoryIsTrue(t *testing.T) {
 
 // And they say the same where nobody but the clock waits for the stages: wait asks whether
 // they have caught up.
-func TestTheTourSaysWhatIsWrittenDown(t *testing.T) {
+func TestTourPrintsGoldenOutput(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		said, written := played(t, life), textOf(t)
+		said, written := played(t, tourScript), textOf(t)
 		if said != written {
 			t.Errorf("the tour:\n%s\nwritten down:\n%s", said, written)
 		}
@@ -49,8 +49,8 @@ func TestTheTourSaysWhatIsWrittenDown(t *testing.T) {
 
 // In real time, over the same pipes, wait has to be as patient as synctest is. From where the
 // server is away the reflector goes by the clock, and so would the test.
-func TestInRealTimeItSaysTheSameWhileTheServerIsThere(t *testing.T) {
-	begins, _, away := strings.Cut(life, "server down\n----\n")
+func TestRealTimeOutputMatchesUntilOutage(t *testing.T) {
+	begins, _, away := strings.Cut(tourScript, "server down\n----\n")
 	begins = begins[:strings.LastIndex(begins, "\n\n")]
 	if said := played(t, begins); !away || !strings.HasPrefix(textOf(t), said) {
 		t.Errorf("the tour:\n%s\nwritten down:\n%s", said, textOf(t))
@@ -61,7 +61,7 @@ func TestInRealTimeItSaysTheSameWhileTheServerIsThere(t *testing.T) {
 func played(t *testing.T, story string) string {
 	t.Helper()
 	var out strings.Builder
-	if err := (stage{out: &out}).play(t.Context(), story); err != nil {
+	if err := (player{out: &out}).play(t.Context(), story); err != nil {
 		t.Fatal(err)
 	}
 	return words(out.String())
@@ -79,10 +79,10 @@ func textOf(t *testing.T) string {
 
 // Who steps through it may think as long as he likes: there is no stop where the clock
 // would go on with the story.
-func TestWhoeverStepsHearsTheSame(t *testing.T) {
+func TestStepModePrintsSameOutput(t *testing.T) {
 	var out strings.Builder
 	thinking := &thoughtful{out: &out}
-	if err := (stage{out: &out, enter: bufio.NewReaderSize(thinking, 16)}).play(t.Context(), life); err != nil {
+	if err := (player{out: &out, stdin: bufio.NewReaderSize(thinking, 16)}).play(t.Context(), tourScript); err != nil {
 		t.Fatal(err)
 	}
 	for _, seen := range thinking.seen {
@@ -90,7 +90,7 @@ func TestWhoeverStepsHearsTheSame(t *testing.T) {
 			t.Error("it stops while the server is away")
 		}
 	}
-	scenes, err := read(life)
+	scenes, err := parseScript(tourScript)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -117,13 +117,13 @@ func words(story string) string {
 	return strings.Join(strings.Fields(story), " ")
 }
 
-func TestAStoryThatCannotBeReadIsAnError(t *testing.T) {
+func TestInvalidScriptIsRejected(t *testing.T) {
 	for _, story := range []string{"", "# only words\n", "show queue=(a\n----\n"} {
-		if _, err := read(story); err == nil {
+		if _, err := parseScript(story); err == nil {
 			t.Errorf("%q was read", story)
 		}
 	}
-	if err := (stage{out: new(strings.Builder)}).play(t.Context(), "dance taskrun/a\n----\n"); err == nil || !strings.Contains(err.Error(), `no command "dance"`) {
+	if err := (player{out: new(strings.Builder)}).play(t.Context(), "dance taskrun/a\n----\n"); err == nil || !strings.Contains(err.Error(), `no command "dance"`) {
 		t.Errorf("%v", err)
 	}
 }

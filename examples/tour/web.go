@@ -28,58 +28,54 @@ var pageCSS []byte
 //go:embed page/tour.js
 var pageJS []byte
 
-// A show is the tour as a page: the story on one side, scene by scene, and beside it
-// the live page of the chain that the story goes through. There is one story, and
-// whoever looks at it sees the same of it.
-type show struct {
-	world  *chaintest.World
-	scenes []scene
-	live   http.Handler
+// A webTour shows the tour next to the pipeline's live debug page. All browsers share its progress.
+type webTour struct {
+	world     *chaintest.World
+	scenes    []scene
+	debugPage http.Handler
 
 	mu     sync.Mutex
-	played []shownScene
+	played []sceneJSON
 }
 
-// shownScene is one that was played, for the page.
-type shownScene struct {
+type sceneJSON struct {
 	Sentences []string `json:"sentences"`
 	Command   string   `json:"command"`
-	Said      []string `json:"said"`
+	Output    []string `json:"said"`
 }
 
-// shownStory is what was played, of how many scenes.
-type shownStory struct {
-	Of     int          `json:"of"`
-	Played []shownScene `json:"played"`
+type progressJSON struct {
+	Total  int         `json:"of"`
+	Played []sceneJSON `json:"played"`
 }
 
-// web serves the tour on loopback until ctx ends, and says where.
-func web(ctx context.Context, listener net.Listener, story string) error {
-	scenes, err := read(story)
+// serveWeb serves the tour on listener until ctx is cancelled.
+func serveWeb(ctx context.Context, listener net.Listener, script string) error {
+	scenes, err := parseScript(script)
 	if err != nil {
 		return err
 	}
 	ctx = klog.NewContext(ctx, klog.Logger{})
 	inspector := inspect.New("tour", func() bool { return true })
-	s := &show{scenes: scenes, live: inspector.Handler()}
-	s.world = chaintest.NewShown(func() { wait(ctx, s.world.CaughtUp) }, inspector)
+	s := &webTour{scenes: scenes, debugPage: inspector.Handler()}
+	s.world = chaintest.NewShown(func() { pollUntil(ctx, s.world.CaughtUp) }, inspector)
 	server := &http.Server{Handler: s.handler(ctx), ReadHeaderTimeout: 10 * time.Second}
-	parts, ctx := errgroup.WithContext(ctx)
-	parts.Go(func() error { return s.world.Run(ctx) })
-	parts.Go(func() error {
+	group, ctx := errgroup.WithContext(ctx)
+	group.Go(func() error { return s.world.Run(ctx) })
+	group.Go(func() error {
 		if err := server.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
 			return fmt.Errorf("serve the tour: %w", err)
 		}
 		return nil
 	})
-	parts.Go(func() error {
+	group.Go(func() error {
 		<-ctx.Done()
-		return server.Close() // whoever looks at the live page would never go
+		return server.Close() // Shutdown would wait forever for the live page's stream
 	})
-	return parts.Wait()
+	return group.Wait()
 }
 
-func (s *show) handler(story context.Context) http.Handler {
+func (s *webTour) handler(ctx context.Context) http.Handler {
 	mux := http.NewServeMux()
 	for path, file := range map[string]struct {
 		kind    string
@@ -94,29 +90,29 @@ func (s *show) handler(story context.Context) http.Handler {
 			_, _ = w.Write(file.content)
 		})
 	}
-	mux.HandleFunc("GET /scenes", func(w http.ResponseWriter, _ *http.Request) { s.tell(w) })
+	mux.HandleFunc("GET /scenes", func(w http.ResponseWriter, _ *http.Request) { s.writeProgress(w) })
 	mux.HandleFunc("POST /next", func(w http.ResponseWriter, _ *http.Request) {
-		if err := s.next(story); err != nil {
+		if err := s.playNext(ctx); err != nil {
 			http.Error(w, err.Error(), http.StatusInternalServerError)
 			return
 		}
-		s.tell(w)
+		s.writeProgress(w)
 	})
-	mux.Handle("GET /debug/", framed(s.live))
+	mux.Handle("GET /debug/", allowFraming(s.debugPage))
 	return mux
 }
 
-// next plays a scene, if there is one left, and goes on while the server is away.
-func (s *show) next(ctx context.Context) error {
+// playNext plays one scene. It does not pause during the outage, where backoff timers keep running.
+func (s *webTour) playNext(ctx context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for len(s.played) < len(s.scenes) {
 		scene := s.scenes[len(s.played)]
-		said, err := s.world.Do(ctx, scene.command)
+		output, err := s.world.Do(ctx, scene.command)
 		if err != nil {
 			return err
 		}
-		s.played = append(s.played, shownScene{scene.sentences, scene.line, strings.FieldsFunc(said, func(r rune) bool { return r == '\n' })})
+		s.played = append(s.played, sceneJSON{scene.sentences, scene.line, strings.FieldsFunc(output, func(r rune) bool { return r == '\n' })})
 		if !s.world.Away() {
 			break
 		}
@@ -124,30 +120,29 @@ func (s *show) next(ctx context.Context) error {
 	return nil
 }
 
-// tell is what was played, and how much there is.
-func (s *show) tell(w http.ResponseWriter) {
+func (s *webTour) writeProgress(w http.ResponseWriter) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	w.Header().Set("Content-Type", "application/json")
-	if err := json.NewEncoder(w).Encode(shownStory{len(s.scenes), s.played}); err != nil {
-		panic(http.ErrAbortHandler) // whoever asked has gone
+	if err := json.NewEncoder(w).Encode(progressJSON{len(s.scenes), s.played}); err != nil {
+		panic(http.ErrAbortHandler) // the client has disconnected
 	}
 }
 
-// framed lets the tour's own page show the live page in itself.
-func framed(h http.Handler) http.Handler {
+// allowFraming lets the tour's page embed the debug page in an iframe.
+func allowFraming(h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		h.ServeHTTP(&framing{ResponseWriter: w}, r)
+		h.ServeHTTP(&framingWriter{ResponseWriter: w}, r)
 	})
 }
 
-type framing struct{ http.ResponseWriter }
+type framingWriter struct{ http.ResponseWriter }
 
-func (f *framing) WriteHeader(code int) {
+func (f *framingWriter) WriteHeader(code int) {
 	const policy = "Content-Security-Policy"
 	f.Header().Set(policy, strings.Replace(f.Header().Get(policy), "frame-ancestors 'none'", "frame-ancestors 'self'", 1))
 	f.ResponseWriter.WriteHeader(code)
 }
 
-// Unwrap is for http.ResponseController, which the live page's stream needs.
-func (f *framing) Unwrap() http.ResponseWriter { return f.ResponseWriter }
+// Unwrap supports http.ResponseController, which the live page's stream needs.
+func (f *framingWriter) Unwrap() http.ResponseWriter { return f.ResponseWriter }

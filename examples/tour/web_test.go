@@ -12,7 +12,7 @@ import (
 )
 
 // The page plays the same story, a scene at a time, and shows the chain beside it.
-func TestThePagePlaysTheStory(t *testing.T) {
+func TestWebPagePlaysScript(t *testing.T) {
 	listener, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "localhost:0")
 	if err != nil {
 		t.Fatal(err)
@@ -20,7 +20,7 @@ func TestThePagePlaysTheStory(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	over := make(chan error, 1)
 	go func() {
-		over <- web(ctx, listener, "# A beginning.\nserver set taskrun/a\n----\n\nstart taskruns\n----\n\nstep taskruns all\n----\n\nserver down\n----\n\nserver up\n----\n\nshow queue\n----\n")
+		over <- serveWeb(ctx, listener, "# A beginning.\nserver set taskrun/a\n----\n\nstart taskruns\n----\n\nstep taskruns all\n----\n\nserver down\n----\n\nserver up\n----\n\nshow queue\n----\n")
 	}()
 	base := "http://" + listener.Addr().String()
 	client := &http.Client{Timeout: time.Minute}
@@ -56,7 +56,7 @@ func TestThePagePlaysTheStory(t *testing.T) {
 		t.Errorf("the live page may not be shown in ours: %s", header)
 	}
 
-	var story shownStory
+	var story progressJSON
 	for i, want := range []int{1, 2, 3, 5, 6, 6} { // without a stop while the server is away, nor behind the end
 		told, _ := ask("POST", "/next")
 		if err := json.Unmarshal([]byte(told), &story); err != nil {
@@ -66,7 +66,7 @@ func TestThePagePlaysTheStory(t *testing.T) {
 			t.Errorf("%d scenes were played after %d times, want %d", len(story.Played), i+1, want)
 		}
 	}
-	if story.Of != 6 || story.Played[0].Sentences[0] != "A beginning." || !strings.Contains(story.Played[2].Said[0], "create n/a u1") {
+	if story.Total != 6 || story.Played[0].Sentences[0] != "A beginning." || !strings.Contains(story.Played[2].Output[0], "create n/a u1") {
 		t.Errorf("%+v", story)
 	}
 	stop()

@@ -1,12 +1,7 @@
-// Wait is a controller of custom tasks, on the stages of Millrace: a task of a
-// pipeline that waits for some time, and needs no pod for that.
+// Wait is a custom task controller that pauses a pipeline without a pod. README.md has an example.
 //
-//	PipelineRun ──creates──▶ CustomRun ──reflector─fifo─indexer─handler─queue─pool──▶ next ──status──▶ PipelineRun goes on
-//
-// Which of them are its own it tells by customRef. What it promises to whoever made
-// the run: a condition Succeeded that ends True or False, a start and an end, and that
-// it stops when spec.status says RunCancelled. A pipeline to try it with is in
-// README.md.
+// It reconciles the CustomRuns whose customRef names the kind Wait. Like every custom task, it must
+// set the start time, the completion time and the Succeeded condition, and honour RunCancelled.
 package main
 
 import (
@@ -47,30 +42,29 @@ func main() {
 	}
 }
 
-// run is the whole program: one chain, one pool.
 func run(ctx context.Context, config *rest.Config) error {
-	client, err := clientOf(config)
+	client, err := newClient(config)
 	if err != nil {
 		return err
 	}
 	runs := indexer.New(crds.ResourceCustomRuns)
-	waiting := fifo.New(runs, fifo.Config{})
-	source := reflector.New(client, crds.ResourceCustomRuns, waiting, reflector.Config{Kind: crds.KindCustomRun})
+	deltas := fifo.New(runs, fifo.Config{})
+	source := reflector.New(client, crds.ResourceCustomRuns, deltas, reflector.Config{Kind: crds.KindCustomRun})
 	queue := workqueue.New(workqueue.Config[types.NamespacedName]{Name: crds.ResourceCustomRuns})
 	w := &waiter{runs: runs, gate: reconcile.NewGate(), client: client}
 	pool := reconcile.NewPool("wait", queue, w.reconcile, reconcile.PoolConfig{
 		Gate:    w.gate,
 		Sources: []reconcile.Source{{Name: crds.ResourceCustomRuns, Synced: runs.Synced(), LastError: source.LastError}},
 	})
-	parts, ctx := errgroup.WithContext(ctx)
-	parts.Go(func() error { return source.Run(ctx) })
-	parts.Go(func() error { return runs.Run(ctx, waiting, handler.Enqueue(crds.ResourceCustomRuns, queue)) })
-	parts.Go(func() error { return pool.Run(ctx) })
-	return parts.Wait()
+	group, ctx := errgroup.WithContext(ctx)
+	group.Go(func() error { return source.Run(ctx) })
+	group.Go(func() error { return runs.Run(ctx, deltas, handler.Enqueue(crds.ResourceCustomRuns, queue)) })
+	group.Go(func() error { return pool.Run(ctx) })
+	return group.Wait()
 }
 
-// clientOf speaks tekton.dev/v1beta1. The reflector decides itself when to try again.
-func clientOf(config *rest.Config) (rest.Interface, error) {
+// newClient returns a tekton.dev/v1beta1 client. It has no rate limit, because the stages back off.
+func newClient(config *rest.Config) (rest.Interface, error) {
 	c := rest.CopyConfig(config)
 	c.GroupVersion = &schema.GroupVersion{Group: crds.Group, Version: crds.VersionCustomRuns}
 	c.APIPath, c.QPS = "/apis", -1

@@ -17,39 +17,38 @@ import (
 	"millrace/reconcile"
 )
 
-// The kind of custom task that this controller knows. Others are others' to run.
+// The controller ignores CustomRuns that refer to any other kind.
 const (
 	apiVersion = "example.dev/v1"
 	kind       = "Wait"
 )
 
-// waiter reconciles CustomRuns: it reads the cache and writes to the server.
+// waiter reconciles CustomRuns. It reads from the cache and writes to the API server.
 type waiter struct {
 	runs   *indexer.Indexer
 	gate   *reconcile.Gate
 	client rest.Interface
 }
 
-// reconcile brings one run forward by as much as can be done now.
 func (w *waiter) reconcile(ctx context.Context, key types.NamespacedName) (reconcile.Result, error) {
 	run, ok, err := indexer.Read[crds.CustomRun](w.runs).Get(key)
 	if !ok || err != nil {
 		return reconcile.Result{}, err
 	}
-	status, after := next(&run, time.Now())
+	status, requeueAfter := planStatus(&run, time.Now())
 	if status == nil {
-		return reconcile.Result{RequeueAfter: after}, nil
+		return reconcile.Result{RequeueAfter: requeueAfter}, nil
 	}
-	err = w.write(ctx, key, run.ResourceVersion, status)
+	err = w.patchStatus(ctx, key, run.ResourceVersion, status)
 	if apierrors.IsConflict(err) || apierrors.IsNotFound(err) {
-		return reconcile.Result{Requeue: apierrors.IsConflict(err)}, nil // the news of it is on its way
+		return reconcile.Result{Requeue: apierrors.IsConflict(err)}, nil // the cache is stale, and a watch event will follow
 	}
-	return reconcile.Result{RequeueAfter: after}, err
+	return reconcile.Result{RequeueAfter: requeueAfter}, err
 }
 
-// write stores the status, if the run is still what was read. The next reconcile of
-// the key begins when the cache has seen it.
-func (w *waiter) write(ctx context.Context, key types.NamespacedName, resourceVersion string, status *crds.CustomRunStatus) error {
+// patchStatus uses resourceVersion as a precondition. The gate then delays the key's next reconcile
+// until the cache shows the write.
+func (w *waiter) patchStatus(ctx context.Context, key types.NamespacedName, resourceVersion string, status *crds.CustomRunStatus) error {
 	patch, err := json.Marshal(map[string]any{"metadata": map[string]string{"resourceVersion": resourceVersion}, "status": status})
 	if err != nil {
 		return fmt.Errorf("encode the status: %w", err)
@@ -67,37 +66,37 @@ func (w *waiter) write(ctx context.Context, key types.NamespacedName, resourceVe
 	return nil
 }
 
-// next decides: which status the run should have, nil for the one that it has, and
-// when to look again. It is a function of its arguments.
-func next(run *crds.CustomRun, now time.Time) (status *crds.CustomRunStatus, after time.Duration) {
+// planStatus is a pure function. It returns the new status, or nil for no change, and a requeue
+// delay.
+func planStatus(run *crds.CustomRun, now time.Time) (status *crds.CustomRunStatus, requeueAfter time.Duration) {
 	ref := run.Spec.CustomRef
 	if ref == nil || ref.APIVersion != apiVersion || ref.Kind != kind || run.IsDone() || run.DeletionTimestamp != nil {
 		return nil, 0
 	}
-	began := run.Status.StartTime
-	if began == nil {
-		at := metav1.NewTime(now.Truncate(time.Second))
-		began = &at
+	startTime := run.Status.StartTime
+	if startTime == nil {
+		timestamp := metav1.NewTime(now.Truncate(time.Second))
+		startTime = &timestamp
 	}
-	duration, err := durationOf(run.Spec.Params)
-	over := began.Add(duration)
+	duration, err := durationParam(run.Spec.Params)
+	deadline := startTime.Add(duration)
 	switch {
 	case run.IsCancelled():
-		return told(run, began, corev1.ConditionFalse, "CustomRunCancelled", string(run.Spec.StatusMessage), now), 0
+		return statusWithCondition(run, startTime, corev1.ConditionFalse, "CustomRunCancelled", string(run.Spec.StatusMessage), now), 0
 	case err != nil:
-		return told(run, began, corev1.ConditionFalse, "BadDuration", err.Error(), now), 0
-	case !now.Before(over):
-		status = told(run, began, corev1.ConditionTrue, "Waited", "waited for "+duration.String(), now)
-		status.Results = []crds.CustomRunResult{{Name: "until", Value: over.UTC().Format(time.RFC3339)}}
+		return statusWithCondition(run, startTime, corev1.ConditionFalse, "BadDuration", err.Error(), now), 0
+	case !now.Before(deadline):
+		status = statusWithCondition(run, startTime, corev1.ConditionTrue, "Waited", "waited for "+duration.String(), now)
+		status.Results = []crds.CustomRunResult{{Name: "until", Value: deadline.UTC().Format(time.RFC3339)}}
 		return status, 0
 	case run.Status.StartTime == nil:
-		return told(run, began, corev1.ConditionUnknown, "Waiting", "waits for "+duration.String(), now), over.Sub(now)
+		return statusWithCondition(run, startTime, corev1.ConditionUnknown, "Waiting", "waits for "+duration.String(), now), deadline.Sub(now)
 	default:
-		return nil, over.Sub(now)
+		return nil, deadline.Sub(now)
 	}
 }
 
-func durationOf(params crds.Params) (time.Duration, error) {
+func durationParam(params crds.Params) (time.Duration, error) {
 	for _, param := range params {
 		if param.Name == "duration" {
 			return time.ParseDuration(param.Value.StringVal)
@@ -106,14 +105,14 @@ func durationOf(params crds.Params) (time.Duration, error) {
 	return 0, fmt.Errorf("the parameter %q is missing: how long to wait, such as 90s", "duration")
 }
 
-func told(run *crds.CustomRun, began *metav1.Time, state corev1.ConditionStatus, reason, message string, now time.Time) *crds.CustomRunStatus {
+func statusWithCondition(run *crds.CustomRun, startTime *metav1.Time, state corev1.ConditionStatus, reason, message string, now time.Time) *crds.CustomRunStatus {
 	status := run.Status
-	status.StartTime = began
+	status.StartTime = startTime
 	status.ObservedGeneration = run.Generation
 	status.Conditions.Set(crds.Condition{Type: crds.ConditionSucceeded, Status: state, Reason: reason, Message: message}, now)
 	if state != corev1.ConditionUnknown {
-		at := metav1.NewTime(now.Truncate(time.Second))
-		status.CompletionTime = &at
+		timestamp := metav1.NewTime(now.Truncate(time.Second))
+		status.CompletionTime = &timestamp
 	}
 	return &status
 }

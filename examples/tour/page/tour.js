@@ -4,7 +4,7 @@ const scenes = document.getElementById("scenes");
 const next = document.getElementById("next");
 const progress = document.getElementById("progress");
 
-// element is one with text in it: what stages say is text, and never markup.
+// element uses textContent, so that stage output is never parsed as HTML.
 function element(name, text, className) {
   const e = document.createElement(name);
   e.textContent = text;
@@ -12,50 +12,50 @@ function element(name, text, className) {
   return e;
 }
 
-function scene(of) {
+function renderScene(scene) {
   const li = document.createElement("li");
-  if (of.sentences) li.append(element("p", of.sentences.join(" ")));
-  li.append(element("pre", "› " + of.command, "command"));
-  for (const line of of.said || []) li.append(element("pre", line, line.split(" ")[0]));
+  if (scene.sentences) li.append(element("p", scene.sentences.join(" ")));
+  li.append(element("pre", "› " + scene.command, "command"));
+  for (const line of scene.said || []) li.append(element("pre", line, line.split(" ")[0]));
   return li;
 }
 
-function show(story) {
-  const played = story.played || [];
-  for (const each of played.slice(scenes.children.length)) scenes.append(scene(each));
-  progress.textContent = `scene ${played.length} of ${story.of}`;
-  next.disabled = played.length === story.of;
+function render(state) {
+  const played = state.played || [];
+  for (const scene of played.slice(scenes.children.length)) scenes.append(renderScene(scene));
+  progress.textContent = `scene ${played.length} of ${state.of}`;
+  next.disabled = played.length === state.of;
   if (next.disabled) next.textContent = "The end";
-  // Not the button: it is sticky, and so in view wherever the story is.
+  // Scroll to the last scene. The button is sticky, so it is always visible.
   if (played.length > 0) scenes.lastElementChild.scrollIntoView({ block: "end" });
 }
 
-// ask shows what the story has come to; a server that has gone is said to have.
-async function ask(path, how) {
+// request fetches and renders the played scenes, or shows the error.
+async function request(path, options) {
   try {
-    const answer = await fetch(path, how);
-    if (!answer.ok) throw new Error(await answer.text());
-    show(await answer.json());
+    const response = await fetch(path, options);
+    if (!response.ok) throw new Error(await response.text());
+    render(await response.json());
   } catch (error) {
     progress.textContent = `Request failed: ${error.message}`;
   }
 }
 
 let busy = false;
-async function go() {
+async function playNext() {
   if (busy || next.disabled) return;
   busy = true;
   progress.textContent = "running…";
-  await ask("next", { method: "POST" });
+  await request("next", { method: "POST" });
   busy = false;
 }
 
-next.addEventListener("click", go);
+next.addEventListener("click", playNext);
 document.addEventListener("keydown", (event) => {
-  if (event.target === next || event.repeat) return; // the button has keys of its own
+  if (event.target === next || event.repeat) return; // the button handles its own keys
   if (event.key === "Enter" || event.key === "ArrowRight") {
     event.preventDefault();
-    go();
+    playNext();
   }
 });
-ask("scenes");
+request("scenes");
