@@ -1,0 +1,107 @@
+// Package pure holds the helpers for names, times and messages that the planners of both
+// reconcilers use. It must not depend on a client, cache or queue.
+package pure
+
+import (
+	"bytes"
+	"crypto/md5" //nolint:gosec // a checksum in names
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/crds"
+)
+
+// MaxName is the length limit of a label value, and so of a name that is used as one.
+const MaxName = 63
+
+// MaxSkew is how far the API server's clock may be ahead before StartTime ignores it.
+const MaxSkew = time.Minute
+
+// ChildName returns parent+suffix, shortened with a checksum if it exceeds MaxName. It follows
+// Tekton's rule exactly, so children keep their names when a cluster changes controllers.
+func ChildName(parent, suffix string) string {
+	const room = MaxName - 2*md5.Size
+	switch {
+	case len(parent)+len(suffix) <= MaxName:
+		return parent + suffix
+	case len(suffix) < room:
+		return parent[:room-len(suffix)] + checksum(parent) + suffix
+	}
+	name := parent[:min(len(parent), room)] + checksum(parent+suffix)
+	if left := MaxName - len(name); left > 0 {
+		name += suffix[:left]
+	}
+	return strings.TrimRight(name, "-._")
+}
+
+func checksum(text string) string {
+	digest := md5.Sum([]byte(text)) //nolint:gosec // a checksum, not a security measure
+	return hex.EncodeToString(digest[:])
+}
+
+// StartTime returns now in whole seconds, or created if that is later by at most MaxSkew.
+func StartTime(now time.Time, created metav1.Time) *metav1.Time {
+	start := metav1.NewTime(now.Truncate(time.Second))
+	if start.Time.Before(created.Time) && created.Sub(start.Time) <= MaxSkew {
+		start = created
+	}
+	return &start
+}
+
+// CompletionTime returns now in whole seconds, but never a time before started.
+func CompletionTime(now time.Time, started metav1.Time) *metav1.Time {
+	end := metav1.NewTime(now.Truncate(time.Second))
+	if end.Time.Before(started.Time) {
+		end = started
+	}
+	return &end
+}
+
+// Pause returns the delay before a retry: the time already waited, between 1 and 30 seconds.
+func Pause(waited time.Duration) time.Duration {
+	return min(max(waited.Round(time.Second), time.Second), 30*time.Second)
+}
+
+// Soonest returns the shorter of two delays, where zero means never.
+func Soonest(a, b time.Duration) time.Duration {
+	if a == 0 || (b > 0 && b < a) {
+		return b
+	}
+	return a
+}
+
+// UserError adds Tekton's prefix, which tools use to tell a mistake in a run from a platform fault.
+func UserError(message string) string { return "[User error] " + message }
+
+// DescribeMetadata describes a metadata patch in a plan.
+func DescribeMetadata(labels, annotations map[string]string) string {
+	return fmt.Sprintf("patch metadata: labels %v, annotations %v", slices.Sorted(maps.Keys(labels)), slices.Sorted(maps.Keys(annotations)))
+}
+
+// DescribeStatus describes a status patch in a plan.
+func DescribeStatus(conditions crds.Conditions) string {
+	c, _ := conditions.Get(crds.ConditionSucceeded)
+	return strings.TrimSpace(fmt.Sprintf("patch status: Succeeded %s %s: %s", c.Status, c.Reason, c.Message))
+}
+
+// Merged returns a new map with the entries of base, overridden by those of overrides.
+func Merged(base, overrides map[string]string) map[string]string {
+	out := make(map[string]string, len(base)+len(overrides))
+	maps.Copy(out, base)
+	maps.Copy(out, overrides)
+	return out
+}
+
+// Same reports whether a and b have the same JSON encoding.
+func Same[T any](a, b T) bool {
+	rawA, errA := json.Marshal(a)
+	rawB, errB := json.Marshal(b)
+	return errA == nil && errB == nil && bytes.Equal(rawA, rawB)
+}
