@@ -57,8 +57,8 @@ func (a *app) recordDeletedPod(c indexer.Change) {
 	}
 }
 
-// recordChild tells the PipelineRun reconciler that a child existed, even if it is deleted
-// before the next reconcile.
+// recordChild notifies the PipelineRun reconciler that a child existed, even if the child is
+// deleted before the next reconcile.
 func (a *app) recordChild(kind string) func(indexer.Change) {
 	return func(c indexer.Change) { a.pipelineRunReconciler.ChildSeen(kind, cmp.Or(c.New, c.Old)) }
 }

@@ -82,7 +82,7 @@ func newApp(scope *manager.Scope) *app {
 	a.taskRunController = a.newController("taskrun", crds.ResourceTaskRuns)
 	a.pipelineRunController = a.newController("pipelinerun", crds.ResourcePipelineRuns)
 
-	// Owners come before the objects they own.
+	// Register owners before the objects that they own.
 	succeeded := wire.NewFacet("status.conditions[type=Succeeded].status")
 	a.watchPipelineRuns(succeeded)
 	a.watchTaskRuns(succeeded)

@@ -18,10 +18,10 @@ import (
 	"millrace/workqueue"
 )
 
-// A controller is the work queue of one kind of run, and what its workers share.
+// A controller holds the work queue of one kind of run, and the state that its workers share.
 type controller struct {
 	queue *manager.Queue
-	gate  *reconcile.Gate // holds a key back until the caches show its own writes
+	gate  *reconcile.Gate // delays a key until the caches show its last reconcile's writes
 	hooks *manager.ControllerHooks
 }
 

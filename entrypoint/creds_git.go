@@ -99,7 +99,7 @@ func (c credentials) addSSHFiles(files credentialFiles) {
 
 func keyFile(secret string) string { return ".ssh/id_" + secret }
 
-// sshTargets adds the private keys to files and returns what they are for, hosts first.
+// sshTargets adds the private keys to files, and returns their hosts and then their repositories.
 func (c credentials) sshTargets(files credentialFiles) []*sshTarget {
 	var hosts, repositories []*sshTarget
 	byURL := map[string]*sshTarget{}

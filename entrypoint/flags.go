@@ -25,8 +25,8 @@ type step struct {
 	results         []string          // names of files in resultsDir
 	stepResults     []string          // names of files in metadataDir/results
 	workspaces      []string          // directories that a result may link into
-	inheritedValues map[string]string // see inheritedResults
-	linkedValues    map[string]string // see linkedResults
+	inheritedValues map[string]string // task results that earlier steps reported
+	linkedValues    map[string]string // symlinked task results, as read before the command
 
 	continueOnError  bool
 	timeout          time.Duration // 0 disables the timeout
@@ -35,7 +35,7 @@ type step struct {
 	maxMessage       int           // termination message limit, in bytes
 	stdoutPath       string        // receives a copy of stdout
 	stderrPath       string
-	outputGrace      time.Duration // see awaitClosed
+	outputGrace      time.Duration // how long to wait for output from background processes
 
 	arguments   map[int]template // overrides elements of command, by index
 	environment []envVar
@@ -52,7 +52,7 @@ type step struct {
 
 	script     template // written to scriptFile just before it runs
 	scriptFile string
-	command    []string // never empty
+	command    []string // the executable and its arguments; never empty
 }
 
 // parseStep parses the flags. On error it also returns the fields parsed so far.

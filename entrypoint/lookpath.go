@@ -51,7 +51,7 @@ func checkExecutable(file string) error {
 	case info.IsDir():
 		return fmt.Errorf("command %q is a directory", file)
 	}
-	const executeOK = 1 // X_OK
+	const executeOK = 1 // X_OK in access(2)
 	if syscall.Access(file, executeOK) != nil {
 		return fmt.Errorf("command %q is not executable for user %d: its mode is %v", file, os.Getuid(), info.Mode())
 	}

@@ -32,7 +32,7 @@ const (
 	taskArtifacts entryType = 6
 )
 
-// isTaskLevel reports whether all steps can write the entry's file.
+// isTaskLevel reports whether the entry belongs to the task, so that any step can write its file.
 func (t entryType) isTaskLevel() bool { return t == taskResult || t == taskArtifacts }
 
 // An entry is one element of the termination message, which is a JSON array.

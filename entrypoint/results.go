@@ -66,8 +66,8 @@ func (s step) inheritedResults() map[string]string {
 	return reported
 }
 
-// linkedResults returns what task results link to before the command runs. An
-// existing link must not make this step publish a file that only it mounts.
+// linkedResults reads the symlinked task results before the command runs. Another step's symlink
+// must not make this step publish a file that only this step mounts.
 func (s step) linkedResults() map[string]string {
 	values := map[string]string{}
 	for _, file := range s.resultFiles() {
@@ -101,7 +101,7 @@ func (s step) saveReported(entries []entry) error {
 type resultFile struct {
 	name           string
 	path           string
-	untrustedDepth int // see openDir
+	untrustedDepth int // how many parent directories to check for symlinks
 	kind           entryType
 }
 

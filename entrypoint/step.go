@@ -27,7 +27,7 @@ type outcome struct {
 	signalled bool // the container received a signal while the command ran
 }
 
-// commandExited reports whether code came from the command, which onError: continue requires.
+// commandExited reports whether the exit code is the command's. Only then can onError apply.
 func (exit outcome) commandExited() bool { return exit.ran && exit.reason == "" }
 
 func outcomeWithoutCommand(code int, reason string) outcome {

@@ -38,7 +38,7 @@ func (s outputStreams) awaitClosed(grace time.Duration, signals <-chan os.Signal
 		}
 		select {
 		case err := <-t.copied:
-			t.copied <- err // put it back for finish
+			t.copied <- err // finish receives the error again
 		case <-signals:
 			return true
 		case <-deadline:

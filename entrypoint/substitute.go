@@ -23,7 +23,7 @@ func (s *step) substituteResults() (shouldRun bool, err error) {
 			err = os.Setenv(v.name, value)
 		}
 		if err != nil {
-			// A when expression may guard against exactly this value.
+			// Ignore the error if a when expression skips the step anyway.
 			if shouldRun, whenErr := sub.evaluateAllWhen(); whenErr == nil && !shouldRun {
 				return false, nil
 			}
@@ -113,7 +113,7 @@ func (sub *substitution) list(field []template) ([]string, error) {
 			return nil, err
 		}
 		if len(elements) == 0 {
-			elements = []string{""} // as in Tekton
+			elements = []string{""} // Tekton turns an empty array into one empty string
 		}
 		out = append(out, elements...)
 	}

@@ -17,7 +17,7 @@ type segment struct {
 	Text string `json:"text,omitempty"`
 	Ref  string `json:"ref,omitempty"` // step-NAME/RESULT, optionally followed by [*], [INDEX] or [KEY]
 
-	Artifact string `json:"-"` // see artifactText
+	Artifact string `json:"-"` // steps.STEP.outputs.NAME or steps.STEP.inputs.NAME
 }
 
 type envVar struct {

@@ -77,7 +77,7 @@ type process struct {
 	leader *shard.Leader         // nil if sharding is on
 
 	electionStart     atomic.Pointer[time.Time] // when this replica began competing for a shard Lease
-	wasReadyWithRange atomic.Bool               // see ready
+	wasReadyWithRange atomic.Bool               // stays true once set, so that a rebalance keeps the replica ready
 
 	neededConversion sync.Map // informer names; see withoutAwaitingConversion
 }
