@@ -42,7 +42,7 @@ test: ## required before a change: lint, unit tests and end-to-end tests on a lo
 .PHONY: verify
 verify: ## make test plus the slow suites: simulations, fuzzing, fault injection and the devcluster's self-test
 	FULL=1 $(MAKE) test
-	CGO_ENABLED=1 $(GO) test -race -timeout 1h -skip EachPlanted ./...
+	CGO_ENABLED=1 $(GO) test -race -timeout 1h -skip EachMutation ./...
 	$(MAKE) parity-packaged
 	$(MAKE) sim-few
 	$(MAKE) sim-replay
@@ -66,7 +66,7 @@ build: ## build the controller and the entrypoint for this machine, into .build/
 # make unit runs these packages under the race detector; make verify runs all of them so.
 CONCURRENT := ^millrace/(reflector|fifo|indexer|handler|workqueue|reconcile|shard|examples/foo|internal/(leader|manager|runs|inspect|resolver|settings|testing/chaintest))$$
 # These tests are too slow for make unit. .ci/run runs the last three, and make verify all of them.
-SLOW := EachPlanted|BeforeItExpires|RecordedTraffic|ShippedRights|WhoHasTheNamespace|ShardedStormReplays
+SLOW := EachMutation|BeforeItExpires|RecordedTraffic|OnlyUsedPermissions|ShardsWriteOnly|ShardedSimulationIs
 
 .PHONY: unit
 unit: ## unit tests and a few simulations, with the race detector on the concurrent packages; no cluster needed
@@ -162,37 +162,37 @@ SIMULATION = $(GO) test -count=1 -timeout 0 -v -run '$(1)' . | grep --line-buffe
 
 .PHONY: sim
 sim: ## simulate SEEDS (100) runs with random faults, starting at seed FROM (random); SEED=7 or PLAN='…' repeats one
-	@$(if $(PLAN)$(SEED),SEED=$(SEED) $(call SIMULATION,^TestOnePlan$$),echo FROM=$(FROM); SEEDS=$(SEEDS) FROM=$(FROM) $(call SIMULATION,InAStorm))
+	@$(if $(PLAN)$(SEED),SEED=$(SEED) $(call SIMULATION,^TestOnePlan$$),echo FROM=$(FROM); SEEDS=$(SEEDS) FROM=$(FROM) $(call SIMULATION,RandomFaults))
 
 .PHONY: sim-features
 sim-features: ## make sim for concurrency groups, reruns and cleanup: with a leader, then with four shards
 	@WORKLOAD=features $(MAKE) sim FROM=$(FROM)
-	@WORKLOAD=features SEEDS= SHARED=$(SEEDS) FROM=$(FROM) $(call SIMULATION,WhoHasTheNamespace)
+	@WORKLOAD=features SEEDS= SHARED=$(SEEDS) FROM=$(FROM) $(call SIMULATION,ShardsWriteOnly)
 
 .PHONY: sim-plans
 sim-plans: ## a crash at every write, and a sample (by FROM) of stale caches and missed events (PLANS=every: all; ONLY=pipeline)
-	@echo FROM=$(FROM); FROM=$(FROM) PLANS=$(or $(PLANS),all) ONLY='$(ONLY)' $(call SIMULATION,AFaultAtAny)
+	@echo FROM=$(FROM); FROM=$(FROM) PLANS=$(or $(PLANS),all) ONLY='$(ONLY)' $(call SIMULATION,SystematicFaults)
 
 .PHONY: sim-few
 sim-few: ## a few simulations of each kind with fixed seeds, and the check for unused RBAC permissions
-	@$(call SIMULATION,InAStorm|TheSameEachTime|AFaultAtAny|Scenarios|ShippedRights|StaysFixed|BeforeItExpires)
+	@$(call SIMULATION,RandomFaults|ShardsWriteOnly|TestSimulationIsDeterministic|SystematicFaults|Scenarios|OnlyUsedPermissions|RegressionPlans|BeforeItExpires)
 	$(GO) test -run EverInside ./internal/leader
 
 .PHONY: sim-shards
 sim-shards: ## simulate four shards with fixed seeds, and check that a run replays identically (SHARED=seeds, REPLAYS)
-	$(GO) test -count=1 -timeout 0 -run 'WhoHasTheNamespace|ShardedStormReplays' .
+	$(GO) test -count=1 -timeout 0 -run 'ShardsWriteOnly|ShardedSimulationIs' .
 
 .PHONY: rbac
 rbac: ## check that the controller uses every RBAC permission that the manifests grant
-	$(GO) test -count=1 -timeout 1h -run ShippedRights .
+	$(GO) test -count=1 -timeout 1h -run OnlyUsedPermissions .
 
 .PHONY: sim-replay
 sim-replay: ## check that ten seeds (SEEDS, FROM) replay identically REPLAYS (20) times
-	@echo FROM=$(FROM); REPLAYS=$(REPLAYS) SEEDS=$(if $(filter file,$(origin SEEDS)),10,$(SEEDS)) FROM=$(FROM) $(call SIMULATION,TheSameEachTime)
+	@echo FROM=$(FROM); REPLAYS=$(REPLAYS) SEEDS=$(if $(filter file,$(origin SEEDS)),10,$(SEEDS)) FROM=$(FROM) $(call SIMULATION,TestSimulationIsDeterministic)
 
 .PHONY: sim-planted
 sim-planted: ## check that the simulation detects each mutation of the controller
-	PLANTED=all $(GO) test -count=1 -timeout 0 -v -run EachPlanted ./internal/testing/simulation/planted
+	PLANTED=all $(GO) test -count=1 -timeout 0 -v -run EachMutation ./internal/testing/simulation/mutation
 
 .PHONY: e2e-faults
 e2e-faults: ## inject faults between a real controller and a real cluster (SCENARIO=name, PLAN=plan, LIST=1)
@@ -230,7 +230,7 @@ parity-packaged: ## make parity on a temporary Kubernetes 1.34 cluster (needs mi
 
 .PHONY: dialogue
 dialogue: ## check that the model API server and a real one answer alike (UPDATE=1: record the answers again)
-	@internal/testing/simulation/dialogue/play.sh $(if $(UPDATE),-update)
+	@internal/testing/simulation/conformance/play.sh $(if $(UPDATE),-update)
 
 ##@ On a cluster (KUBECONFIG)
 

@@ -99,7 +99,7 @@ func installAmid(t *testing.T, cfg apiserver.Config, trouble, story func(*instal
 	hush(t)
 	synctest.Test(t, func(t *testing.T) {
 		i := &installed{t: t, ops: newPipes(), hooks: newPipes()}
-		cfg.Seen = func(e apiserver.Exchange) { i.seen = append(i.seen, e) }
+		cfg.OnExchange = func(e apiserver.Exchange) { i.seen = append(i.seen, e) }
 		i.server = apiserver.New(cfg)
 		i.actor = i.server.Actor("admin")
 		i.apply("manifests/base/namespace.yaml", "manifests/base/info.yaml", "manifests/base/webhook.yaml",
@@ -117,7 +117,7 @@ func installAmid(t *testing.T, cfg apiserver.Config, trouble, story func(*instal
 			if err := <-ended; err != nil {
 				t.Errorf("the program ended: %v", err)
 			}
-			i.link.Cut()
+			i.link.Disconnect()
 			transport.CloseIdleConnections()
 			stopServer()
 			if err := <-ended; err != nil {
@@ -261,7 +261,7 @@ func (i *installed) validate(bundle []byte, object string) (*admissionv1.Admissi
 	return review.Response, nil
 }
 
-func TestTheWebhookIsTrustedByTheTimeThatTheProgramIsReady(t *testing.T) {
+func TestWebhookIsTrustedBeforeReady(t *testing.T) {
 	install(t, apiserver.Config{}, func(i *installed) {
 		time.Sleep(5 * time.Second)
 		if got := i.ready(); got != "200 OK ok" {
@@ -280,7 +280,7 @@ func TestTheWebhookIsTrustedByTheTimeThatTheProgramIsReady(t *testing.T) {
 }
 
 // The news come through the program's own chains: nobody polls for a minute.
-func TestWhatSomebodyOverwroteIsRepairedAtOnce(t *testing.T) {
+func TestOverwrittenWebhookConfigIsRepaired(t *testing.T) {
 	install(t, apiserver.Config{}, func(i *installed) {
 		time.Sleep(5 * time.Second)
 		want := i.bundles()
@@ -303,7 +303,7 @@ func TestWhatSomebodyOverwroteIsRepairedAtOnce(t *testing.T) {
 
 // Requests are answered for some seconds after the program was told to stop: its
 // address is still known.
-func TestAStoppingWebhookServesThoseWhoHaveNotHeardOfIt(t *testing.T) {
+func TestWebhookKeepsServingDuringShutdown(t *testing.T) {
 	install(t, apiserver.Config{}, func(i *installed) {
 		time.Sleep(5 * time.Second)
 		bundle := i.bundles()["tasks.tekton.dev"]
@@ -317,7 +317,7 @@ func TestAStoppingWebhookServesThoseWhoHaveNotHeardOfIt(t *testing.T) {
 	})
 }
 
-func TestTheCertificateIsReplacedBeforeItExpires(t *testing.T) {
+func TestCertificateIsReplacedBeforeItExpires(t *testing.T) {
 	if race.Enabled {
 		t.Skip("too slow under the race detector; make sim-few runs it")
 	}
@@ -352,7 +352,7 @@ func (i *installed) wants(path, begin string, words ...string) {
 
 // A kubelet that got no answer, or a bad one, would begin anew, and later each time: up to
 // five minutes after the server is back.
-func TestAServerThatIsAwayAtTheStartIsWaitedFor(t *testing.T) {
+func TestStartupWaitsForUnavailableAPIServer(t *testing.T) {
 	for name, c := range map[string]struct {
 		away, back func(*installed)
 		says       string // by the first failure
@@ -380,7 +380,7 @@ func TestAServerThatIsAwayAtTheStartIsWaitedFor(t *testing.T) {
 
 // Between the last answer and the swap of the probes all the chains and the webhook are
 // wired, one after the other: a kubelet that asks just then would send the webhook requests.
-func TestWhoIsBeingWiredIsNotReady(t *testing.T) {
+func TestReplicaIsNotReadyDuringSetup(t *testing.T) {
 	asked, wired := "", ""
 	trouble := func(i *installed) {
 		i.random = func(resource string) rand.Source {
@@ -400,7 +400,7 @@ func TestWhoIsBeingWiredIsNotReady(t *testing.T) {
 }
 
 // Nobody leads who waits, and an alert goes by that.
-func TestWhoWaitsForTheServerAtTheStartIsCountedAsNoLeader(t *testing.T) {
+func TestReplicaWaitingAtStartupReportsNotLeading(t *testing.T) {
 	trouble := func(i *installed) {
 		i.flags = []string{"--leader-elect=true"}
 		i.server.Down()
@@ -418,7 +418,7 @@ func TestWhoWaitsForTheServerAtTheStartIsCountedAsNoLeader(t *testing.T) {
 // unlisted is a server that lets nobody list Leases, as one with the Role of an older
 // Millrace does.
 type unlisted struct {
-	apiserver.Calm
+	apiserver.NoFaults
 
 	over *atomic.Bool
 }
@@ -427,11 +427,11 @@ func (u unlisted) Request(r apiserver.Request) apiserver.Verdict {
 	if r.Verb != "list" || r.Resource != "leases" || u.over.Load() {
 		return apiserver.Verdict{}
 	}
-	return apiserver.Verdict{Refuse: apierrors.NewForbidden(schema.GroupResource{Group: "coordination.k8s.io", Resource: "leases"}, "", errors.New("no right"))}
+	return apiserver.Verdict{Reject: apierrors.NewForbidden(schema.GroupResource{Group: "coordination.k8s.io", Resource: "leases"}, "", errors.New("no right"))}
 }
 
 // It leads and never works; the alert goes by the metric, and whoever looks asks /readyz.
-func TestALeaderThatMayNotSeeTheLeasesIsNoneAndNotReady(t *testing.T) {
+func TestLeaderWithoutLeaseAccessIsNotReady(t *testing.T) {
 	var over atomic.Bool
 	trouble := func(i *installed) { i.flags = []string{"--leader-elect=true"} }
 	installAmid(t, apiserver.Config{Interference: unlisted{over: &over}}, trouble, func(i *installed) {
@@ -448,7 +448,7 @@ func TestALeaderThatMayNotSeeTheLeasesIsNoneAndNotReady(t *testing.T) {
 }
 
 // Those who share end when they are told to, and not before the new one is ready.
-func TestALeaderThatWaitsForAClaimIsReadyAndDoesNotLeadYet(t *testing.T) {
+func TestLeaderWaitingForShardsIsReady(t *testing.T) {
 	trouble := func(i *installed) {
 		i.flags = []string{"--leader-elect=true"}
 		holder, lasts, now := "b", int32(3600), metav1.NowMicro()
@@ -472,25 +472,25 @@ func TestALeaderThatWaitsForAClaimIsReadyAndDoesNotLeadYet(t *testing.T) {
 }
 
 // The end of each story is a SIGTERM: the program has to return, and without an error.
-func TestToBeToldToStopWhileTheServerIsAwayIsNoFailure(t *testing.T) {
+func TestShutdownDuringAPIOutageSucceeds(t *testing.T) {
 	installAmid(t, apiserver.Config{}, func(i *installed) { i.server.Down() }, func(*installed) { time.Sleep(time.Minute) })
 	installAmid(t, apiserver.Config{}, func(i *installed) { i.link.Partition() }, func(*installed) { time.Sleep(time.Minute) })
 }
 
 // failingTasks rejects every request for Tasks.
 type failingTasks struct {
-	apiserver.Calm
+	apiserver.NoFaults
 	err atomic.Pointer[apierrors.StatusError]
 }
 
 func (f *failingTasks) Request(r apiserver.Request) (v apiserver.Verdict) {
 	if r.Resource == crds.ResourceTasks {
-		v.Refuse = f.err.Load()
+		v.Reject = f.err.Load()
 	}
 	return v
 }
 
-func TestAListThatNeedsConversionDoesNotBlockReadiness(t *testing.T) {
+func TestConversionDoesNotBlockReadiness(t *testing.T) {
 	other := apierrors.NewInternalError(errors.New("etcd is unavailable"))
 	conversion := apierrors.NewTooManyRequests("storage is (re)initializing: conversion webhook for tekton.dev/v1beta1, Kind=Task failed", 1)
 	var tasks failingTasks

@@ -54,7 +54,7 @@ func unused() map[string]string {
 
 // That nothing is used that is not granted is an invariant of every plan (I13). That
 // nothing is granted that is not used is a matter of many.
-func TestTheShippedRightsAreThoseThatAreUsed(t *testing.T) {
+func TestRBACGrantsOnlyUsedPermissions(t *testing.T) {
 	onlyIf(t)
 	used := map[simulation.Grant]int{}
 	count := func(p simulation.Plan) {
@@ -63,7 +63,7 @@ func TestTheShippedRightsAreThoseThatAreUsed(t *testing.T) {
 		}
 	}
 	for _, w := range append(simulation.Workloads(), simulation.Scenarios()...) {
-		if w.Name != simulation.TheFlood { // which is large, and says no more
+		if w.Name != simulation.FloodScenario { // which is large, and says no more
 			count(simulation.Plan{Seed: 1, Workload: w.Name})
 		}
 	}
@@ -150,7 +150,7 @@ func grantedThere(t *testing.T) []simulation.Grant {
 
 // Where one namespace is served its runs come to their end, others are left as they were
 // created, and the rights that the overlay grants there are those that are used.
-func TestTheShippedRightsInOneNamespaceAreThoseThatAreUsed(t *testing.T) {
+func TestRBACForOneNamespaceGrantsOnlyUsedPermissions(t *testing.T) {
 	onlyIf(t)
 	grants, used := grantedThere(t), map[simulation.Grant]int{}
 	program := func(ctx context.Context, on simulation.Machine) error {
@@ -161,7 +161,7 @@ func TestTheShippedRightsInOneNamespaceAreThoseThatAreUsed(t *testing.T) {
 		plans = append(plans, stormOf(seed+1))
 	}
 	for _, w := range append(simulation.Workloads(), simulation.Scenarios()...) {
-		if w.Name != simulation.TheFlood {
+		if w.Name != simulation.FloodScenario {
 			plans = append(plans, simulation.Plan{Seed: 1, Workload: w.Name})
 		}
 	}
@@ -173,16 +173,16 @@ func TestTheShippedRightsInOneNamespaceAreThoseThatAreUsed(t *testing.T) {
 		}
 		for _, v := range r.Violations {
 			if v.Invariant == "I13" {
-				t.Errorf("%s: %s", p, v.What)
+				t.Errorf("%s: %s", p, v.Message)
 			}
 		}
 		for uid, run := range r.Facts.Runs {
-			switch done := !run.Ended.IsZero(); {
-			case run.Key.Namespace != served && (done || r.Facts.PodsMade[uid] > 0):
+			switch done := !run.Completed.IsZero(); {
+			case run.Key.Namespace != served && (done || r.Facts.PodsCreated[uid] > 0):
 				t.Errorf("%s: %s is of another namespace, and was worked on", p, run.Key)
 			case run.Key.Namespace != served:
 				left++
-			case !done && !run.Gone:
+			case !done && !run.Deleted:
 				t.Errorf("%s: %s has not come to its end", p, run.Key)
 			default:
 				ended++

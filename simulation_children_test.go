@@ -40,13 +40,13 @@ type summary struct {
 
 func played(r *simulation.Result) summary {
 	s := summary{
-		Plans: 1, Plan: r.Plan.String(), Kind: "unobserved", Hash: r.Hash, Lasted: r.Lasted, Requests: r.Requests,
+		Plans: 1, Plan: r.Plan.String(), Kind: "unobserved", Hash: r.Hash, Lasted: r.Duration, Requests: r.Requests,
 		Faults: r.Faults, Fired: r.Fired, Violations: r.Violations,
 	}
 	switch {
 	case r.Plan.Crash != nil:
 		s.Kind = "crash"
-	case r.Plan.Stale != nil:
+	case r.Plan.StaleRestart != nil:
 		s.Kind = "stale"
 	}
 	return s
@@ -64,14 +64,14 @@ func (s *summary) add(o summary) {
 }
 
 func (s *summary) all() (n int) {
-	for _, kind := range simulation.Kinds() {
+	for _, kind := range simulation.FaultKinds() {
 		n += s.Faults[kind]
 	}
 	return n
 }
 
 func (s *summary) least() string {
-	kinds := simulation.Kinds()
+	kinds := simulation.FaultKinds()
 	least := slices.MinFunc(kinds, func(a, b string) int { return s.Faults[a] - s.Faults[b] })
 	return fmt.Sprintf("%s:%d", least, s.Faults[least])
 }
@@ -80,8 +80,8 @@ func (s *summary) breaks(invariant string) bool {
 	return slices.ContainsFunc(s.Violations, func(v simulation.Violation) bool { return v.Invariant == invariant })
 }
 
-// TestAChildPlaysItsPlans is what children do.
-func TestAChildPlaysItsPlans(t *testing.T) {
+// TestSimulationWorkerProcess is what children do.
+func TestSimulationWorkerProcess(t *testing.T) {
 	file := os.Getenv(childEnv)
 	if file == "" {
 		t.Skip("a part of the other simulations")
@@ -115,7 +115,7 @@ func child(ctx context.Context, file string, plans []simulation.Plan) ([]summary
 	if err := os.WriteFile(file, []byte(strings.Join(texts, "")), 0o600); err != nil {
 		return nil, err
 	}
-	cmd := exec.CommandContext(ctx, os.Args[0], "-test.run=^TestAChildPlaysItsPlans$", "-test.timeout=0")
+	cmd := exec.CommandContext(ctx, os.Args[0], "-test.run=^TestSimulationWorkerProcess$", "-test.timeout=0")
 	cmd.Env = append(os.Environ(), "GOMAXPROCS=1", "GOGC=400", childEnv+"="+file)
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return nil, fmt.Errorf("a child: %w\n%.20000s", err, out)
@@ -204,7 +204,7 @@ func report(t *testing.T, told []summary) {
 		}
 		t.Errorf("SEED=%d COMMIT=%s\n  %s", p.Seed, revision(), p.Command())
 		for _, v := range s.Violations {
-			t.Logf("  %s after %s: %.2000s", v.Invariant, v.At, v.What)
+			t.Logf("  %s after %s: %.2000s", v.Invariant, v.At, v.Message)
 		}
 		if full++; full <= 3 {
 			if r := judged(t, p, map[string]*simulation.Result{}); len(r.Violations) > 0 {
@@ -215,7 +215,7 @@ func report(t *testing.T, told []summary) {
 }
 
 // inChildren plays plans at once, as many as there are processors.
-func inChildren(ctx context.Context, t *testing.T, invariant string) simulation.Breaks {
+func inChildren(ctx context.Context, t *testing.T, invariant string) simulation.Reproducer {
 	t.Helper()
 	dir := t.TempDir()
 	return func(plans []simulation.Plan) (first int, fired []string) {
@@ -242,12 +242,12 @@ func inChildren(ctx context.Context, t *testing.T, invariant string) simulation.
 	}
 }
 
-// The test of package planted builds this program with faults in it, and has it
+// The test of package mutation builds this program with faults in it, and has it
 // play plans: from the file that PLANTED_TASK names, until one breaks an invariant.
-func TestPlansAreToldToWhoPlantsFaults(t *testing.T) {
+func TestMutationWorkerProcess(t *testing.T) {
 	file := os.Getenv("PLANTED_TASK")
 	if file == "" {
-		t.Skip("a part of internal/testing/simulation/planted")
+		t.Skip("a part of internal/testing/simulation/mutation")
 	}
 	var task struct {
 		Plans []simulation.Plan

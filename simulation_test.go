@@ -30,7 +30,7 @@ import (
 	"millrace/internal/manager"
 	"millrace/internal/testing/race"
 	"millrace/internal/testing/simulation"
-	"millrace/internal/testing/simulation/turnstile"
+	"millrace/internal/testing/simulation/schedule"
 )
 
 // Which simulations are played is for the environment to say:
@@ -114,7 +114,7 @@ func playWith(t *testing.T, p simulation.Plan, program simulation.Program, grant
 	hush(t)
 	rand.Seed(int64(p.Seed)) //nolint:staticcheck // client-go draws its jitter there
 	synctest.Test(t, func(*testing.T) {
-		r = simulation.Play(p, simulation.Setting{Program: program, Grants: grants, RenewDeadline: 30 * time.Second, RetryPeriod: 7 * time.Second})
+		r = simulation.Simulate(p, simulation.Config{Program: program, Grants: grants, RenewDeadline: 30 * time.Second, RetryPeriod: 7 * time.Second})
 	})
 	return r
 }
@@ -155,7 +155,7 @@ func judged(t *testing.T, p simulation.Plan, clean map[string]*simulation.Result
 	if p.Chaos > 0 {
 		return r
 	}
-	p.Crash, p.Stale, p.Unseen = nil, nil, nil
+	p.Crash, p.StaleRestart, p.MissedEvent = nil, nil, nil
 	without := clean[p.String()]
 	if without == nil {
 		without = play(t, p)
@@ -166,7 +166,7 @@ func judged(t *testing.T, p simulation.Plan, clean map[string]*simulation.Result
 }
 
 func stormOf(seed int) simulation.Plan {
-	return simulation.Plan{Seed: turnstile.Seed(seed), Workload: cmp.Or(os.Getenv("WORKLOAD"), simulation.Storm), Chaos: 1}
+	return simulation.Plan{Seed: schedule.Seed(seed), Workload: cmp.Or(os.Getenv("WORKLOAD"), simulation.Random), Chaos: 1}
 }
 
 func fromEnvironment(name string, otherwise int) int {
@@ -199,7 +199,7 @@ func seeds(few int) (plans []simulation.Plan) {
 	return plans
 }
 
-func TestInAStormNothingIsLostAndNothingIsDoneTwice(t *testing.T) {
+func TestRandomFaultsBreakNoInvariant(t *testing.T) {
 	onlyIf(t, seedsEnv)
 	var s summary
 	for _, one := range playAll(t, seeds(fewStorms)) {
@@ -226,13 +226,13 @@ func TestOnePlan(t *testing.T) {
 	if len(r.Violations) > 0 {
 		t.Error(explained(t, r))
 	}
-	text, html := r.Tell(revision())
+	text, html := r.Report(revision())
 	fmt.Println(wrote(t, "seed-"+fmt.Sprint(p.Seed), text, html))
 	fmt.Printf("plan=%q violations=%d\n", p, len(r.Violations))
 }
 
 // Plans that once broke something, and must not again.
-func TestWhatWasFoundStaysFixed(t *testing.T) {
+func TestRegressionPlans(t *testing.T) {
 	onlyIf(t)
 	for _, text := range []string{
 		// A pod was deleted on the word of a run from before it had waited for quota.
@@ -277,7 +277,7 @@ func TestWhatWasFoundStaysFixed(t *testing.T) {
 	}
 }
 
-func TestAStormIsTheSameEachTime(t *testing.T) {
+func TestSimulationIsDeterministic(t *testing.T) {
 	onlyIf(t, replaysEnv, seedsEnv)
 	replays, some := fromEnvironment(replaysEnv, fewReplays), seeds(fewReplayed)
 	if os.Getenv(replaysEnv) == "" && os.Getenv(seedsEnv) != "" {
@@ -340,26 +340,26 @@ func plans(t *testing.T) (all []simulation.Plan) {
 		if !strings.Contains(w.Name, os.Getenv(onlyEnv)) {
 			continue
 		}
-		r := play(t, simulation.Plan{Seed: turnstile.Seed(firstSeed()), Workload: w.Name})
+		r := play(t, simulation.Plan{Seed: schedule.Seed(firstSeed()), Workload: w.Name})
 		if len(r.Violations) > 0 {
 			t.Error(explained(t, r))
 		}
 		most := fromEnvironment(plansEnv, fewPlans)
-		limits := simulation.Limits{Crash: most, Stale: most, Unseen: most}
+		limits := simulation.Limits{Crash: most, StaleRestart: most, MissedEvent: most}
 		switch {
 		case os.Getenv(plansEnv) == "all":
-			limits = simulation.Limits{Crash: math.MaxInt, Stale: 50, Unseen: 80}
+			limits = simulation.Limits{Crash: math.MaxInt, StaleRestart: 50, MissedEvent: 80}
 		case os.Getenv(plansEnv) == "every":
-			limits = simulation.Limits{Crash: math.MaxInt, Stale: math.MaxInt, Unseen: math.MaxInt}
+			limits = simulation.Limits{Crash: math.MaxInt, StaleRestart: math.MaxInt, MissedEvent: math.MaxInt}
 		case most == 0:
-			*[]*int{&limits.Crash, &limits.Stale, &limits.Unseen}[(i+firstSeed())%3] = 1
+			*[]*int{&limits.Crash, &limits.StaleRestart, &limits.MissedEvent}[(i+firstSeed())%3] = 1
 		}
 		all = slices.Concat(all, simulation.Systematic(r, limits))
 	}
 	return all
 }
 
-func TestAFaultAtAnyPointChangesNothingInTheEnd(t *testing.T) {
+func TestSystematicFaultsKeepOutcomes(t *testing.T) {
 	onlyIf(t, plansEnv)
 	var s summary
 	kinds := map[string]int{}
@@ -395,7 +395,7 @@ func explained(t *testing.T, r *simulation.Result) string {
 			r = s
 		}
 	}
-	text, html := r.Tell(revision())
+	text, html := r.Report(revision())
 	return text + wrote(t, fmt.Sprintf("seed-%d-%s", r.Plan.Seed, breach.Invariant), text, html)
 }
 
@@ -434,7 +434,7 @@ func revision() string {
 func TestScenarios(t *testing.T) {
 	onlyIf(t)
 	for _, w := range simulation.Scenarios() {
-		if w.Name == simulation.TheFlood && race.Enabled {
+		if w.Name == simulation.FloodScenario && race.Enabled {
 			continue
 		}
 		t.Run(w.Name, func(t *testing.T) {
@@ -459,7 +459,7 @@ func playShared(t *testing.T, p simulation.Plan) (r *simulation.Result) {
 	rand.Seed(int64(p.Seed)) //nolint:staticcheck // client-go draws its jitter there
 	program, grants := installedFor(t, p, "--shards=4")
 	synctest.Test(t, func(*testing.T) {
-		r = simulation.Play(p, simulation.Setting{
+		r = simulation.Simulate(p, simulation.Config{
 			Program:  program,
 			Grants:   append(grants, grantedToShards(t)...),
 			Replicas: 4, Invariants: simulation.ShardedInvariants(), Stagger: true,
@@ -502,13 +502,13 @@ func sharedStorms() (plans []simulation.Plan) {
 // A storm goes over replicas that share the work: they crash, are stopped and cut off,
 // and every write is made by who claims its namespace then. Of the rights that the
 // overlay adds, none is without use.
-func TestInAStormEveryWriteIsMadeByWhoHasTheNamespace(t *testing.T) {
+func TestShardsWriteOnlyTheirNamespaces(t *testing.T) {
 	onlyIf(t)
 	used := map[simulation.Grant]int{}
 	for _, p := range sharedStorms() {
 		r := playShared(t, p)
 		if len(r.Violations) > 0 {
-			text, html := r.Tell(revision())
+			text, html := r.Report(revision())
 			t.Errorf("%v: %v\n  again: WORKLOAD=%s SHARED=1 FROM=%d go test -run %s .\n%s",
 				p, r.Violations, p.Workload, p.Seed, t.Name(), wrote(t, fmt.Sprint("sharded-", p.Seed), text, html))
 		}
@@ -523,7 +523,7 @@ func TestInAStormEveryWriteIsMadeByWhoHasTheNamespace(t *testing.T) {
 	}
 }
 
-func TestShardedStormReplaysExactly(t *testing.T) {
+func TestShardedSimulationIsDeterministic(t *testing.T) {
 	onlyIf(t, replaysEnv)
 	for _, p := range sharedStorms() {
 		first := playShared(t, p)

@@ -44,7 +44,7 @@ func traced(t *testing.T, workload string, more ...string) (*tracetest.Collector
 	hush(t)
 	var r *simulation.Result
 	synctest.Test(t, func(*testing.T) {
-		r = simulation.Play(simulation.Plan{Seed: 1, Workload: workload}, simulation.Setting{
+		r = simulation.Simulate(simulation.Plan{Seed: 1, Workload: workload}, simulation.Config{
 			Program: program, Grants: granted(t), RenewDeadline: 30 * time.Second, RetryPeriod: 7 * time.Second,
 		})
 	})
@@ -92,7 +92,7 @@ func stage(s *tracepb.Span) string {
 }
 
 // From the event to the write: one TaskRun, as the collector has it.
-func TestATaskRunIsATrace(t *testing.T) {
+func TestTaskRunTrace(t *testing.T) {
 	onlyIf(t)
 	collector, _ := traced(t, "one step")
 	all := spansOf(collector)
@@ -121,7 +121,7 @@ func TestATaskRunIsATrace(t *testing.T) {
 
 // Pipelines, and a pipeline within one: all that was made for a run is in its trace, and
 // below the run that made it.
-func TestAPipelineRunAndAllThatItMakesIsATrace(t *testing.T) {
+func TestPipelineRunTraceIncludesChildren(t *testing.T) {
 	onlyIf(t)
 	collector, r := traced(t, "pipeline: a pipeline within")
 	all := spansOf(collector)
@@ -234,7 +234,7 @@ func number(t *testing.T, text string) int {
 }
 
 // With a rate of zero, nothing but what somebody has asked for.
-func TestNothingIsTracedThatNobodyHasAskedFor(t *testing.T) {
+func TestZeroSampleRateTracesOnlyRequestedRuns(t *testing.T) {
 	onlyIf(t)
 	collector, _ := traced(t, "one step", "--tracing-sampling-rate-per-million=0")
 	if tree := collector.Tree(); tree != "" {
@@ -244,7 +244,7 @@ func TestNothingIsTracedThatNobodyHasAskedFor(t *testing.T) {
 
 // The stages choose some label values, such as the source of an event, so this checks the
 // whole program. A pod's name and a child's name start with the name of their run.
-func TestNoMetricLabelHasARunsName(t *testing.T) {
+func TestMetricLabelsContainNoRunName(t *testing.T) {
 	onlyIf(t)
 	for _, workload := range []string{"retries", "pipeline: retries", "quota refuses at first"} {
 		r := play(t, simulation.Plan{Seed: 1, Workload: workload})

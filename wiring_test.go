@@ -44,7 +44,7 @@ func wired(t *testing.T, server http.RoundTripper) *app {
 
 // Each chain takes its first list in as it has room for it: what the network brings faster
 // would all be in memory, plain. One is wired by hand, and once was without.
-func TestEveryFirstListWaitsForRoom(t *testing.T) {
+func TestInitialListsWaitForFIFOCapacity(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := wired(t, plenty(2000))
 		ctx, stop := context.WithCancel(t.Context())
@@ -136,7 +136,7 @@ func next(t *testing.T, q *manager.Queue) string {
 }
 
 // TestRunsThatHaveNotEndedGoBeforeTheRest has it of a handler; this has it of each chain.
-func TestOfBothKindsRunsThatHaveNotEndedGoFirst(t *testing.T) {
+func TestUnfinishedRunsOfBothKindsGoFirst(t *testing.T) {
 	s := wired(t, nil)
 	s.TakeOver()
 	for _, kind := range []struct {
@@ -168,7 +168,7 @@ func podOf(t *testing.T, run, phase string) *wire.Object {
 // In a flood a run whose pod has ended is not to wait for all others to begin. What else
 // its pod tells can wait, so that it is one reconcile; and so can what is told again of a
 // pod that has ended.
-func TestARunWhosePodHasEndedGoesBeforeThoseThatHaveNotBegun(t *testing.T) {
+func TestRunWithFinishedPodGoesBeforeNewRuns(t *testing.T) {
 	s := wired(t, nil)
 	s.TakeOver()
 	tell(s.taskRuns, created(runOf(t, s.taskRunFacets, "waits", "Unknown", ""), false))
@@ -190,7 +190,7 @@ func TestARunWhosePodHasEndedGoesBeforeThoseThatHaveNotBegun(t *testing.T) {
 
 // Of whatever kind a child is, and whichever of the two caches is behind: a PipelineRun
 // that has ended is looked at again when both its end and its child are there.
-func TestWhoComesAfterTheEndWakesItsPipelineRun(t *testing.T) {
+func TestLateChildEnqueuesCompletedPipelineRun(t *testing.T) {
 	for _, kind := range []struct {
 		name   string
 		chain  func(*app) *manager.Informer
@@ -352,7 +352,7 @@ func (w *wheel) pipelineRun(i int) *wire.Object {
 // The first look at a run that has ended decodes it, once; after that a resync of
 // ten thousand of them wakes each, and neither decodes one nor asks the server
 // for anything. Only the one that was changed is looked at again.
-func TestAResyncOfTenThousandCompletedRunsWritesNothingAndDecodesNothing(t *testing.T) {
+func TestResyncOfCompletedTaskRunsDoesNoWork(t *testing.T) {
 	const runs = 10_000
 	turn(t, func(w *wheel) {
 		for i := range runs {
@@ -376,7 +376,7 @@ func TestAResyncOfTenThousandCompletedRunsWritesNothingAndDecodesNothing(t *test
 // A resync of ten thousand PipelineRuns that have ended, each with a TaskRun, wakes
 // each of them, and decodes none and asks the server for nothing, as that of TaskRuns;
 // nor do the TaskRuns, which are told of too, wake a PipelineRun.
-func TestAResyncOfTenThousandCompletedPipelineRunsWritesNothingAndDecodesNothing(t *testing.T) {
+func TestResyncOfCompletedPipelineRunsDoesNoWork(t *testing.T) {
 	const runs = 10_000
 	turn(t, func(w *wheel) {
 		for i := range runs {
@@ -401,7 +401,7 @@ func TestAResyncOfTenThousandCompletedPipelineRunsWritesNothingAndDecodesNothing
 
 // A PipelineRun that has ended is woken by a run that was made for it and comes only now,
 // and by its own end, if one has come that this did not see; by nothing else that is new.
-func TestWhoComesAfterTheEndIsNews(t *testing.T) {
+func TestLateChildPredicates(t *testing.T) {
 	facets := pipelinerun.TaskRunFacets()
 	scan := func(name, madeBy, succeeded string) *wire.Object { return runOf(t, facets, name, succeeded, madeBy) }
 	pipelineRuns, taskRuns := indexer.New(crds.ResourcePipelineRuns), indexer.New(crds.ResourceTaskRuns)
@@ -448,7 +448,7 @@ func TestWhoComesAfterTheEndIsNews(t *testing.T) {
 }
 
 // Nothing drains the queue here, so an event that is queued often enough shows as dropped.
-func TestAStandbyQueuesNoCloudEvents(t *testing.T) {
+func TestStandbyQueuesNoCloudEvents(t *testing.T) {
 	s := wired(t, nil)
 	s.API.Settings.Take("config-events", "1", map[string]string{"sink": "http://sink.example"})
 	dropped := func(want string) {

@@ -1,23 +1,15 @@
-// Bench measures Millrace's chain beside client-go's, in one process, on the same
-// bytes, and prints one table.
+// Bench compares Millrace's informer pipeline with client-go's. Both run in this process and read
+// the same bytes from a child process.
 //
-//	           ┌─ this process ──────────────────────────┐
-//	child      │  ours: reflector fifo indexer … queue   │ ──┐
-//	server ───▶│  and, in turn with it,                  │   ├─▶ table, results.json, docs/performance.md
-//	(objects)  │  peer: client-go's informer and queue   │ ──┘
-//	           └─────────────────────────────────────────┘
-//
-//	go run -C bench .                       everything, some minutes
-//	go run -C bench . -only 'event|queue'   what the pattern names
+//	go run -C bench .                       all rows, in several minutes
+//	go run -C bench . -only 'event|queue'   the matching rows
 //	go test -C bench -bench . -count 5      the same as Go benchmarks, for benchstat
 //
-// An experiment prepares what both sides need, and then measures them in turn,
-// some rounds each. Every round begins with an empty heap. Of times the least
-// is taken, since whatever else the machine does can only add to them; of the
-// rest the median.
+// An experiment alternates the two sides for several rounds, each from an empty heap. It reports
+// the minimum of times, because other load only adds to them, and the median of other values.
+// The table also goes to results.json and docs/performance.md.
 //
-// It is a module of its own, so that client-go's caches and controller-runtime
-// stay out of the product's.
+// Bench is a separate module, so that the product does not depend on controller-runtime.
 package main
 
 import (

@@ -1,19 +1,15 @@
-// Record keeps what an API server says of TaskRuns and of their pods while a
-// command makes some, or of PipelineRuns while a model cluster runs them: the bytes of
-// its watch streams, as they come.
+// Record saves the raw watch streams of TaskRuns and their pods while a command creates them, or
+// of PipelineRuns while a model cluster runs them.
 //
 //	record -out DIR COMMAND [ARG...]
 //	record -out DIR -model MILLRACE FILE...
 //
-// It writes one stream a resource and format, compressed with zstd, and the
-// first page of a list of each beside it, for its shape. The frames of one
-// object stand together, in the order in which they came; nothing else about
-// them is changed. KUBECONFIG names the cluster.
+// It writes one zstd-compressed stream per resource and format, and the first page of a list.
+// Frames are grouped by object and otherwise unchanged. KUBECONFIG selects the cluster.
 //
-// With -model there is none: the program that is named serves the files in a model
-// cluster, where a step needs no image, and its results stand in its script. What such a
-// server says of a PipelineRun is what a real one does but for managedFields, which
-// neither side of the benchmarks keeps.
+// With -model, the given controller runs the files in a model cluster, where a step needs no image
+// and its script lists its results. PipelineRuns there lack only managedFields, which both sides of
+// the benchmarks strip.
 package main
 
 import (

@@ -1,22 +1,12 @@
-// Package server is an API server of one resource that costs next to nothing: all
-// that it says is encoded before it is asked, and it runs in a process of its
-// own, so that the CPU time of this process is the client's alone.
+// Package server is an API server for one resource. It encodes all responses in advance and runs in
+// a child process, so the benchmark's CPU time belongs to the client alone.
 //
-//	this process                          its child
-//	a chain of ours, or client-go's ──HTTP/2, TLS──▶ LIST, watch-list, WATCH: bytes that are there already
-//	Server.Begin, Expire, Count ─────POST──────▶ now the events; now forget all watches
+// Both sides receive the same uncompressed bytes over loopback, with HTTP/2 and TLS or with plain
+// HTTP/1.1. The child is the same program, so a program that uses this package calls [Main] first.
 //
-// The same bytes go to both sides, over loopback, as a cluster has it: HTTP/2 and
-// TLS; without compression. Or over HTTP/1.1, without TLS.
+// # Guarantees
 //
-// What it promises:
-//
-//  1. A watch-list, a list in pages, and a list in one answer show the same
-//     objects, in both formats. (TestAllWaysToListShowTheSame)
-//  2. The events come after Begin, to every watch that is open then, and end
-//     with the resourceVersion that Last tells. (TestEventsComeWhenTheyAreAskedFor)
-//  3. After Expire every watch has ended with a 410, and the next list shows the
-//     same objects at the same resourceVersions. (TestExpireEndsAWatchAndChangesNothing)
-//
-// A program that uses it calls Main first: the child is the same program.
+//  1. Streaming, paged and single-response lists return the same objects, in both formats.
+//  2. [Server.Begin] sends the events to every open watch. The last has the version [Spec.Last].
+//  3. [Server.Expire] ends every watch with 410 and changes no object.
 package server

@@ -42,7 +42,7 @@ func inCluster(t *testing.T, story func(*cluster)) {
 				apiserver.Custom(appsv1.SchemeGroupVersion.WithResource("deployments"), "Deployment", func() any { return new(appsv1.Deployment) }),
 				apiserver.Custom(corev1.SchemeGroupVersion.WithResource("services"), "Service", func() any { return new(corev1.Service) }),
 			},
-			Seen: func(e apiserver.Exchange) {
+			OnExchange: func(e apiserver.Exchange) {
 				if e.Actor == "foo" && e.Committed() {
 					c.writes = append(c.writes, strings.TrimSuffix(fmt.Sprintf("%s %s/%s", e.Verb, e.Resource, e.Subresource), "/"))
 				}

@@ -81,7 +81,7 @@ func (p player) play(ctx context.Context, script string) error {
 	done := make(chan error, 1)
 	go func() { done <- w.Run(ctx) }()
 	for i, scene := range scenes {
-		if i > 0 && !w.Away() {
+		if i > 0 && !w.Unavailable() {
 			err = p.pause()
 		}
 		if err == nil {

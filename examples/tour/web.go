@@ -58,7 +58,7 @@ func serveWeb(ctx context.Context, listener net.Listener, script string) error {
 	ctx = klog.NewContext(ctx, klog.Logger{})
 	inspector := inspect.New("tour", func() bool { return true })
 	s := &webTour{scenes: scenes, debugPage: inspector.Handler()}
-	s.world = chaintest.NewShown(func() { pollUntil(ctx, s.world.CaughtUp) }, inspector)
+	s.world = chaintest.NewInspected(func() { pollUntil(ctx, s.world.CaughtUp) }, inspector)
 	server := &http.Server{Handler: s.handler(ctx), ReadHeaderTimeout: 10 * time.Second}
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return s.world.Run(ctx) })
@@ -113,7 +113,7 @@ func (s *webTour) playNext(ctx context.Context) error {
 			return err
 		}
 		s.played = append(s.played, sceneJSON{scene.sentences, scene.line, strings.FieldsFunc(output, func(r rune) bool { return r == '\n' })})
-		if !s.world.Away() {
+		if !s.world.Unavailable() {
 			break
 		}
 	}

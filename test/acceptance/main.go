@@ -1,33 +1,29 @@
-// Acceptance applies files of YAML to a cluster, each in a namespace of its
-// own, and tells which of their runs ended as the file asks.
+// Acceptance applies YAML files to a cluster, each in its own namespace, and reports whether their
+// runs end as expected.
 //
 //	acceptance -dir DIR [-list FILE] [-parallel 4] [-timeout 2m] [-kubectl kubectl]
 //	acceptance -cases FILE
 //
-// A file passes when every TaskRun, PipelineRun and CustomRun that it creates
-// reaches Succeeded=True. A file may ask for something else in a comment:
+// A file passes when every TaskRun, PipelineRun and CustomRun that it creates reaches
+// Succeeded=True. A comment in the file can expect another outcome:
 //
 //	# expect: Succeeded=False reason=TaskRunTimeout
 //	# expect: Succeeded=Unknown reason=Pending message="cannot be pulled"
 //	# expect: refused message="spec.steps"
 //
-// A reason or message that the comment does not name may be anything; a
-// message is a part of the real one. `namespace: default` in a file stands for
-// the namespace that the file gets. Without -list all files below DIR are tried, but for
-// those of folders that hold Go source: a program's YAML is its own.
+// An omitted reason or message matches anything, and a message matches as a substring.
+// `namespace: default` is replaced by the file's namespace. Without -list, all files below DIR are
+// applied, except in folders that contain Go source.
 //
-// With -cases nothing is run. FILE is a JSON list of objects, each with the verdict that
-// it should get, and the fields that a refusal may be about:
+// With -cases, FILE is a JSON list of objects that are created as a dry run:
 //
 //	[{"name": "no steps", "verdict": "refuse", "paths": ["spec.steps"], "object": {…}}]
 //
-// Each is created as a dry run. It passes when the cluster's verdict is that one (of
-// schema, rules and admission together) and, where paths are named, one error at least
-// is at one of them, above it or below it.
+// A case passes if the cluster gives that verdict and, if paths are listed, reports an error at,
+// above or below one of them.
 //
-// One line a file or object on standard output (pass or fail, and why), then
-// "N passed, M failed". Exit status 0 when all passed, 1 when one did not, 2
-// when nothing could be tried.
+// The output has one line per file or case, then "N passed, M failed". The exit status is 0 if all
+// passed, 1 if any failed, and 2 if none could be tried.
 package main
 
 import (

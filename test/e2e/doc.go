@@ -1,10 +1,7 @@
-// Package e2e tries the installed program on a real cluster: what only a real
-// API server, kubelet and process can show. gate.sh brings the cluster up, so
-// that `make test` is all that one has to know; with a cluster that has
-// Millrace already,
+// Package e2e tests the installed controller against a real API server and kubelet. make test
+// starts a cluster for it through gate.sh. On a cluster that already runs Millrace, use:
 //
 //	KUBECONFIG=… AUDIT_LOG=… go test -tags e2e ./test/e2e
 //
-// runs the tests alone. What a YAML file can say stands in testdata, tried by
-// test/acceptance.
+// Cases that need only a YAML file are in testdata, and test/acceptance runs them.
 package e2e

@@ -91,7 +91,7 @@ step "unit tests" make unit
 step "live page in Chromium" go test -count=1 -tags e2e ./hack/pictures
 step "cluster (built once)" cluster
 # Before Millrace is there: its admission would have a say in the answers.
-[ -z "${FULL:-}" ] || step "the server beside its model" go test -count=1 -timeout 1h -tags e2e -run '^TestTheServerAnswersAsRecorded$' -v ./internal/testing/simulation/dialogue
+[ -z "${FULL:-}" ] || step "the server beside its model" go test -count=1 -timeout 1h -tags e2e -run '^TestTheServerAnswersAsRecorded$' -v ./internal/testing/simulation/conformance
 step "image and install" install
 step "examples and bad input" examples
 [ -z "${PARITY_DIR:-}" ] || step "Tekton's examples, by value" make parity PARITY_DIR="$PARITY_DIR"

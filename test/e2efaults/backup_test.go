@@ -34,10 +34,10 @@ func restored(s *stage) {
 	s.create("lost", slow(600))
 	s.steps("lost")
 	s.deleteRun("done")
-	s.must(s.proxy.Shut())
+	s.must(s.proxy.RefuseConnections())
 	s.must(s.cluster.restore(s.ctx))
 	s.rewound = time.Now()
-	s.must(s.proxy.Open())
+	s.must(s.proxy.AcceptConnections())
 	s.succeeds("goes-on")
 	if _, err := s.get("lost"); err == nil {
 		s.fatalf("run lost was made after the backup, and is there after it was restored")

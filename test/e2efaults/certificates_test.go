@@ -28,14 +28,14 @@ func serverExpired(s *stage) {
 	s.start()
 	s.create("a", midway)
 	s.steps("a")
-	s.must(s.proxy.Present(s.proxy.Authority(), time.Now().Add(-time.Minute)))
+	s.must(s.proxy.Present(s.proxy.CA(), time.Now().Add(-time.Minute)))
 	s.proxy.Reset()
 	s.create("b", quick)
 	s.pass(20 * time.Second)
 	if run := s.mustGet("b"); len(run.Status.Conditions) > 0 {
 		s.fatalf("the server's certificate has expired, and it was written to: %+v", run.Status.Conditions)
 	}
-	s.must(s.proxy.Present(s.proxy.Authority(), time.Now().Add(time.Hour)))
+	s.must(s.proxy.Present(s.proxy.CA(), time.Now().Add(time.Hour)))
 	s.succeeds("a")
 	s.succeeds("b")
 	s.recovered()
@@ -49,9 +49,9 @@ func authorityRotated(s *stage) {
 	s.start()
 	s.create("a", slow(400))
 	s.steps("a")
-	next, err := faultproxy.NewAuthority()
+	next, err := faultproxy.NewCA()
 	s.must(err)
-	both := bytes.Join([][]byte{s.proxy.CA(), next.PEM()}, nil)
+	both := bytes.Join([][]byte{s.proxy.CABundle(), next.PEM()}, nil)
 	s.must(os.WriteFile(bundle, both, 0o600))
 	s.pass(5*time.Minute + 10*time.Second) // client-go looks at the file every five minutes
 	s.must(s.proxy.Present(next, time.Now().Add(time.Hour)))
@@ -60,7 +60,7 @@ func authorityRotated(s *stage) {
 	s.create("b", quick)
 	s.succeeds("a")
 	s.succeeds("b")
-	s.again(from, patience, faultproxy.On{Verb: "watch", Resource: "taskruns"})
+	s.again(from, patience, faultproxy.Selector{Verb: "watch", Resource: "taskruns"})
 	s.recovered()
 }
 
@@ -68,7 +68,7 @@ func authorityRotated(s *stage) {
 func (s *stage) bundled() (file string) {
 	s.t.Helper()
 	file = filepath.Join(s.dir, "ca.crt")
-	s.must(os.WriteFile(file, s.proxy.CA(), 0o600))
+	s.must(os.WriteFile(file, s.proxy.CABundle(), 0o600))
 	raw, err := os.ReadFile(s.kubecfg)
 	s.must(err)
 	var config struct {

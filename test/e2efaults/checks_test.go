@@ -77,8 +77,8 @@ func runOf(pod string) string {
 func (s *stage) nothingAfterTheEnd() error {
 	for _, r := range s.replicas {
 		ended := map[types.NamespacedName]faultproxy.Exchange{}
-		for _, x := range r.proxy.Matching(faultproxy.On{Verb: "patch"}) {
-			if x.Resource != crds.ResourceTaskRuns || !x.Done() {
+		for _, x := range r.proxy.Matching(faultproxy.Selector{Verb: "patch"}) {
+			if x.Resource != crds.ResourceTaskRuns || !x.Committed() {
 				continue
 			}
 			if x.Sent.Before(s.rewound) {
@@ -114,7 +114,7 @@ func (s *stage) writesInsist() error {
 	for _, r := range s.replicas {
 		for _, x := range r.proxy.Exchanges() {
 			switch {
-			case !faultproxy.Work(x.Request):
+			case !faultproxy.IsWorkloadWrite(x.Request):
 			case x.Verb == "patch" && x.Resource == crds.ResourceTaskRuns && x.ResourceVersion == "":
 				return fmt.Errorf("without a version (I8): %s", x)
 			case x.Verb == "delete" && x.UID == "":
@@ -141,10 +141,10 @@ func (s *stage) writesUnderALease() error {
 	for _, r := range s.replicas {
 		var renewed time.Time
 		for _, x := range r.proxy.Exchanges() {
-			if x.Resource == "leases" && x.Done() {
+			if x.Resource == "leases" && x.Committed() {
 				renewed = x.Sent
 			}
-			if faultproxy.Work(x.Request) && x.Sent.Sub(renewed) > renewDeadline+busy {
+			if faultproxy.IsWorkloadWrite(x.Request) && x.Sent.Sub(renewed) > renewDeadline+busy {
 				return fmt.Errorf("written %v after the last renewal (I8): %s", x.Sent.Sub(renewed).Round(time.Millisecond), x)
 			}
 		}

@@ -82,7 +82,7 @@ func compacted(s *stage) {
 	s.create("gone", slow(600))
 	s.steps("a")
 	s.steps("gone")
-	s.must(s.proxy.Shut())
+	s.must(s.proxy.RefuseConnections())
 	cut := time.Now()
 	s.deleteRun("gone")
 	s.gone("gone-pod")
@@ -94,11 +94,11 @@ func compacted(s *stage) {
 	s.must(s.cluster.compact(s.ctx))
 	s.must(s.cluster.kill("kube-apiserver", syscall.SIGKILL))
 	s.must(s.cluster.mend(s.ctx))
-	s.must(s.proxy.Open())
+	s.must(s.proxy.AcceptConnections())
 	s.succeeds("a")
 	s.succeeds("b")
 	expired := map[string]bool{}
-	for _, x := range s.proxy.Matching(faultproxy.On{Verb: "watch"}) {
+	for _, x := range s.proxy.Matching(faultproxy.Selector{Verb: "watch"}) {
 		if x.Sent.After(cut) && (x.Error || x.Code == 410) {
 			expired[x.Resource] = true
 		}

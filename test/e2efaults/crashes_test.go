@@ -20,8 +20,8 @@ const writesOfARun = 6
 // moments are those at which a process dies at a write.
 var moments = []struct {
 	word string
-	at   apiserver.Moment
-}{{"before", apiserver.BeforeActing}, {"answer-lost", apiserver.BeforeAnswering}, {"after", apiserver.AfterAnswering}}
+	at   apiserver.Phase
+}{{"before", apiserver.BeforeActing}, {"answer-lost", apiserver.BeforeResponse}, {"after", apiserver.AfterResponse}}
 
 // crashes: kill -9 at every write of a run, in three variants each, and others.
 func crashes() []scenario {
@@ -63,7 +63,7 @@ func toldToStop(write int) func(*stage) {
 		s.start()
 		s.makeTask()
 		over := s.plan(faultproxy.Fault{
-			On:      faultproxy.On{Of: faultproxy.Work}.Nth(write),
+			On:      faultproxy.Selector{Filter: faultproxy.IsWorkloadWrite}.Nth(write),
 			Verdict: apiserver.Verdict{Fault: "told to stop at a write", Kill: apiserver.BeforeActing}, Signal: syscall.SIGTERM,
 		})
 		first := s.now()
@@ -72,8 +72,8 @@ func toldToStop(write int) func(*stage) {
 			s.fatalf("told to stop, it ended with %s", first.reason)
 		}
 		releases := 0
-		for _, x := range s.proxy.Matching(faultproxy.On{Verb: "update", Resource: "leases"}) {
-			if x.Done() && x.Sent.Before(first.ended) {
+		for _, x := range s.proxy.Matching(faultproxy.Selector{Verb: "update", Resource: "leases"}) {
+			if x.Committed() && x.Sent.Before(first.ended) {
 				releases++
 			}
 		}
@@ -90,8 +90,8 @@ func killedWithinTheFirstList(s *stage) {
 	for _, name := range []string{"a", "b", "c"} {
 		s.create(name, quick)
 	}
-	initial := faultproxy.On{Verb: "watch", Resource: crds.ResourceTaskRuns, Event: "ADDED"}
-	over := s.plan(faultproxy.Fault{On: initial.Nth(2), Verdict: apiserver.Verdict{Fault: "killed within the first list", Kill: apiserver.AfterAnswering}, Event: apiserver.EventVerdict{Fault: "killed within the first list"}})
+	initial := faultproxy.Selector{Verb: "watch", Resource: crds.ResourceTaskRuns, Event: "ADDED"}
+	over := s.plan(faultproxy.Fault{On: initial.Nth(2), Verdict: apiserver.Verdict{Fault: "killed within the first list", Kill: apiserver.AfterResponse}, Event: apiserver.EventVerdict{Fault: "killed within the first list"}})
 	s.start()
 	for _, name := range []string{"a", "b", "c"} {
 		s.succeeds(name)

@@ -1,38 +1,30 @@
-// Package e2efaults has things go wrong between the real program and a real
-// cluster, and asks each time whether all came right again.
+// Package e2efaults injects faults between the real controller and a real cluster, and checks that
+// the controller recovers.
 //
 //	devcluster ◀──TLS── faultproxy ◀──TLS, HTTP/2── .build/bin/millrace
-//	     ▲                  ▲  plan, exchanges          ▲ kill, stop, start again
-//	     └──users, breakage─┴──────── scenario ─────────┘
+//	     ▲                  ▲  plan, exchanges          ▲ kill, stop, restart
+//	     └──────────────────┴──────── scenario ─────────┘
 //
-// A scenario is a stage, a fault and a question. The stage has a namespace, rights
-// (those that are shipped, under names of its own), a proxy and a process of the
-// program, which takes the runs of this stage alone (spec.managedBy). So scenarios
-// are tried side by side, but for those that break the cluster itself.
+// Each scenario has its own namespace, copy of the shipped RBAC rules, proxy and controller, which
+// selects its runs by spec.managedBy. Scenarios run in parallel unless they break the cluster itself.
 //
-//	make e2e-faults                        all of them, in a cluster of their own
-//	make e2e-faults SCENARIO=node-lost     one, or a pattern of their names
-//	make e2e-faults LIST=1                 their names, and the numbers of their faults
+//	make e2e-faults                        all scenarios, in a temporary cluster
+//	make e2e-faults SCENARIO=node-lost     the scenarios that match a pattern
+//	make e2e-faults LIST=1                 their names and fault numbers
 //	make e2e-faults PLAN='seed=1 workload="one step" crash=3:unanswered'
 //
-// The last is a plan of the simulation: see [millrace/internal/testing/simulation.ParsePlan].
-// What the users of its workload do is done here, at the same times, and has to come
-// to the same; what a step does is read by a shell (testdata/words.sh). Workloads of
-// several namespaces or replicas, and those with mishaps of pods, are left to the
-// simulation.
+// PLAN takes a simulation plan (see [millrace/internal/testing/simulation.ParsePlan]) and expects
+// the same outcome; testdata/words.sh interprets its steps. Workloads with several namespaces,
+// several replicas or pod faults run only in the simulation.
 //
-// A process is one of the machine, not of a pod, so that it can be killed and
-// stopped; its keeper starts it again as a kubelet would. What all scenarios ask
-// in the end is in checks_test.go: a new run is done, all runs have ended as they
-// should, the pods that were made are those that were to be made (I1, I2, I3),
-// nothing was written after a run's end (I5), nor without a version or a UID, nor
-// without a Lease (I8), and no process has ended that nobody had ended. What was
-// asked for, and when, is in timeline.txt beside the process's log.
+// The controller is a local process, so a test can signal it, and it is restarted as a kubelet
+// would. checks_test.go ends every scenario with these checks: a new run succeeds; all runs have
+// their expected outcomes and pods (I1, I2, I3); no write follows a run's completion (I5) or lacks
+// a precondition or a Lease (I8); and no process exited by itself. timeline.txt, beside the
+// controller's log, lists the requests.
 //
-// # What cannot be tried here
+// # Limits
 //
-// A full disk: the program writes to none. The clock on the wall is not the
-// machine's, which is everybody's: the program is built a second time with one of its
-// own, that jumps (testdata/clock). The clocks of nodes and of the API server are
-// left to the simulation.
+// There is no full-disk test, because the controller writes no files. Clock jumps use a second
+// build with a fake clock (testdata/clock). Only the simulation skews node and API server clocks.
 package e2efaults

@@ -78,7 +78,7 @@ func leaderStopped(s *stage) {
 func (s *stage) noWorkSince(from, to time.Time) {
 	s.t.Helper()
 	for _, x := range s.proxy.Exchanges() {
-		if faultproxy.Work(x.Request) && x.Done() && x.Sent.After(from) && x.Sent.Before(to) {
+		if faultproxy.IsWorkloadWrite(x.Request) && x.Committed() && x.Sent.After(from) && x.Sent.Before(to) {
 			s.fatalf("written without a Lease (I8): %s", x)
 		}
 	}
@@ -113,7 +113,7 @@ func leaderCutOff(s *stage) {
 	s.dies(s.replica, first)
 	s.succeeds("a")
 	s.succeeds("b")
-	s.must(s.proxy.Open())
+	s.must(s.proxy.AcceptConnections())
 	s.proxy.Reset()
 	s.recovered()
 }
@@ -148,8 +148,8 @@ func notRenewed(s *stage) {
 	first := s.now()
 	s.exits = 4
 	over := s.plan(faultproxy.Fault{
-		On:      faultproxy.On{Verb: "update", Resource: "leases"},
-		Verdict: apiserver.Verdict{Fault: "Lease cannot be renewed", Refuse: faultproxy.Answer(503, "", "etcdserver: request timed out")},
+		On:      faultproxy.Selector{Verb: "update", Resource: "leases"},
+		Verdict: apiserver.Verdict{Fault: "Lease cannot be renewed", Reject: faultproxy.StatusError(503, "", "etcdserver: request timed out")},
 	})
 	from := time.Now()
 	s.dies(s.replica, first)

@@ -28,8 +28,8 @@ func lists() []scenario {
 
 func refusesStreamedLists(resource string) faultproxy.Fault {
 	return faultproxy.Fault{
-		On:      faultproxy.On{Verb: "watch", Resource: resource, Of: func(r apiserver.Request) bool { return r.Initial }},
-		Verdict: apiserver.Verdict{Fault: "no streamed list", Refuse: faultproxy.Invalid("sendInitialEvents: Forbidden: sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled")},
+		On:      faultproxy.Selector{Verb: "watch", Resource: resource, Filter: func(r apiserver.Request) bool { return r.Initial }},
+		Verdict: apiserver.Verdict{Fault: "no streamed list", Reject: faultproxy.Invalid("sendInitialEvents: Forbidden: sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled")},
 	}
 }
 
@@ -51,11 +51,11 @@ func expiredContinuation(s *stage) {
 	over := s.plan(
 		refusesStreamedLists(crds.ResourceTaskRuns),
 		faultproxy.Fault{
-			On:      faultproxy.On{Verb: "list", Resource: crds.ResourceTaskRuns, Of: func(r apiserver.Request) bool { return r.Continues }}.Nth(1),
-			Verdict: apiserver.Verdict{Fault: "410 on a continuation", Refuse: faultproxy.Answer(410, "Expired", "The provided continue parameter is too old to display a consistent list result.")},
+			On:      faultproxy.Selector{Verb: "list", Resource: crds.ResourceTaskRuns, Filter: func(r apiserver.Request) bool { return r.Continues }}.Nth(1),
+			Verdict: apiserver.Verdict{Fault: "410 on a continuation", Reject: faultproxy.StatusError(410, "Expired", "The provided continue parameter is too old to display a consistent list result.")},
 		},
 		faultproxy.Fault{
-			On:      faultproxy.On{Verb: "list", Resource: crds.ResourceTaskRuns, Of: func(r apiserver.Request) bool { return !r.Continues }}.Nth(1),
+			On:      faultproxy.Selector{Verb: "list", Resource: crds.ResourceTaskRuns, Filter: func(r apiserver.Request) bool { return !r.Continues }}.Nth(1),
 			Verdict: apiserver.Verdict{Fault: "pages of one"}, Query: faultproxy.InPages(1),
 		},
 	)
@@ -72,7 +72,7 @@ func initialEventsCut(s *stage) {
 	var faults []faultproxy.Fault
 	for _, resource := range watched {
 		faults = append(faults, faultproxy.Fault{
-			On:      faultproxy.On{Verb: "watch", Resource: resource, Of: func(r apiserver.Request) bool { return r.Initial }}.Nth(1),
+			On:      faultproxy.Selector{Verb: "watch", Resource: resource, Filter: func(r apiserver.Request) bool { return r.Initial }}.Nth(1),
 			Verdict: apiserver.Verdict{Fault: "watch ends before its initial events do", End: apiserver.Close},
 		})
 	}
@@ -89,7 +89,7 @@ func truncatedList(s *stage) {
 	over := s.plan(
 		refusesStreamedLists(crds.ResourceTaskRuns),
 		faultproxy.Fault{
-			On:      faultproxy.On{Verb: "list", Resource: crds.ResourceTaskRuns, To: 2},
+			On:      faultproxy.Selector{Verb: "list", Resource: crds.ResourceTaskRuns, To: 2},
 			Verdict: apiserver.Verdict{Fault: "truncated list"}, Garble: faultproxy.Truncated,
 		},
 	)
@@ -109,7 +109,7 @@ func malformedItem(s *stage) {
 	spoil := func(b []byte) []byte { return spoilItem(b, name) }
 	end := s.proxy.Plan(
 		refusesStreamedLists(crds.ResourceTaskRuns),
-		faultproxy.Fault{On: faultproxy.On{Verb: "list", Resource: crds.ResourceTaskRuns}, Verdict: apiserver.Verdict{Fault: "malformed item"}, Garble: spoil},
+		faultproxy.Fault{On: faultproxy.Selector{Verb: "list", Resource: crds.ResourceTaskRuns}, Verdict: apiserver.Verdict{Fault: "malformed item"}, Garble: spoil},
 	)
 	s.start()
 	s.succeeds("good")
@@ -141,7 +141,7 @@ func spoilItem(b []byte, text string) []byte {
 func malformedEvent(s *stage) {
 	s.start()
 	over := s.plan(faultproxy.Fault{
-		On:     faultproxy.On{Verb: "watch", Resource: crds.ResourceTaskRuns, Namespace: s.ns, Name: "bad", Event: "ADDED"}.Nth(1),
+		On:     faultproxy.Selector{Verb: "watch", Resource: crds.ResourceTaskRuns, Namespace: s.ns, Name: "bad", Event: "ADDED"}.Nth(1),
 		Event:  apiserver.EventVerdict{Fault: "malformed event"},
 		Garble: func(b []byte) []byte { return spoilItem(b, `"name":"bad"`) },
 	})
@@ -157,10 +157,10 @@ func malformedEvent(s *stage) {
 func oddEvent(s *stage) {
 	s.start()
 	over := s.plan(faultproxy.Fault{
-		On:    faultproxy.On{Verb: "watch", Resource: crds.ResourceTaskRuns, Namespace: s.ns, Name: "a", Event: faultproxy.Any},
+		On:    faultproxy.Selector{Verb: "watch", Resource: crds.ResourceTaskRuns, Namespace: s.ns, Name: "a", Event: faultproxy.Any},
 		Event: apiserver.EventVerdict{Fault: "null maps and unknown fields"},
 		Garble: func(b []byte) []byte {
-			return faultproxy.Instead(`"metadata":{`, `"fromTheFuture":{"a":[1,{"b":null}]},"metadata":{"labels":null,"annotations":null,"finalizers":null,`)(b)
+			return faultproxy.Replace(`"metadata":{`, `"fromTheFuture":{"a":[1,{"b":null}]},"metadata":{"labels":null,"annotations":null,"finalizers":null,`)(b)
 		},
 	})
 	s.create("a", slow(2))

@@ -35,7 +35,7 @@ func runDeleted(s *stage) {
 	from := time.Now()
 	s.pass(5 * time.Second)
 	for _, x := range s.proxy.Exchanges() {
-		if faultproxy.Work(x.Request) && strings.HasPrefix(x.Key.Name, "a") && x.Sent.After(from) {
+		if faultproxy.IsWorkloadWrite(x.Request) && strings.HasPrefix(x.Key.Name, "a") && x.Sent.After(from) {
 			s.fatalf("written for a run that is gone: %s", x)
 		}
 	}

@@ -20,18 +20,18 @@ func pipelines() []scenario {
 	var all []scenario
 	for _, of := range []struct {
 		name string
-		on   faultproxy.On
+		on   faultproxy.Selector
 	}{
-		{"first-status", faultproxy.On{Verb: "patch", Resource: "pipelineruns/status"}.Nth(1)},
-		{"first-child", faultproxy.On{Verb: "create", Resource: crds.ResourceTaskRuns}.Nth(1)},
-		{"second-child", faultproxy.On{Verb: "create", Resource: crds.ResourceTaskRuns}.Nth(2)},
-		{"third-status", faultproxy.On{Verb: "patch", Resource: "pipelineruns/status"}.Nth(3)},
+		{"first-status", faultproxy.Selector{Verb: "patch", Resource: "pipelineruns/status"}.Nth(1)},
+		{"first-child", faultproxy.Selector{Verb: "create", Resource: crds.ResourceTaskRuns}.Nth(1)},
+		{"second-child", faultproxy.Selector{Verb: "create", Resource: crds.ResourceTaskRuns}.Nth(2)},
+		{"third-status", faultproxy.Selector{Verb: "patch", Resource: "pipelineruns/status"}.Nth(3)},
 	} {
 		for _, when := range moments {
 			fault := faultproxy.Fault{On: of.on, Verdict: apiserver.Verdict{Fault: "killed at a write", Kill: when.at}}
 			all = append(all, scenario{name: "pipeline-kill-9-at-" + of.name + "-" + when.word, numbers: []int{13}, try: pipelineKilled(fault)})
 		}
-		lost := faultproxy.Fault{On: of.on, Verdict: apiserver.Verdict{Fault: "connection breaks after the server acted", Lose: apiserver.BeforeAnswering}}
+		lost := faultproxy.Fault{On: of.on, Verdict: apiserver.Verdict{Fault: "connection breaks after the server acted", Lose: apiserver.BeforeResponse}}
 		all = append(all, scenario{name: "pipeline-answer-lost-" + of.name, numbers: []int{7}, try: pipelineDone(lost)})
 	}
 	return all
@@ -92,8 +92,8 @@ func (s *stage) pipelineSucceeds() {
 		s.fatalf("PipelineRun p: %s", text)
 	}
 	children := map[string]int{}
-	for _, x := range s.proxy.Matching(faultproxy.On{Verb: "create", Resource: crds.ResourceTaskRuns}) {
-		if x.Done() {
+	for _, x := range s.proxy.Matching(faultproxy.Selector{Verb: "create", Resource: crds.ResourceTaskRuns}) {
+		if x.Committed() {
 			children[x.Key.Name]++
 		}
 	}

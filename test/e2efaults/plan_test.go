@@ -51,7 +51,7 @@ func TestAPlan(t *testing.T) {
 func usersOf(t *testing.T, plan simulation.Plan) (of story, err error) {
 	t.Helper()
 	synctest.Test(t, func(*testing.T) {
-		all, failure := simulation.Deeds(plan)
+		all, failure := simulation.UserActions(plan)
 		of, err = deeds(all), failure
 	})
 	return of, err
@@ -60,10 +60,10 @@ func usersOf(t *testing.T, plan simulation.Plan) (of story, err error) {
 // played does what a plan says.
 func played(plan simulation.Plan, of story) func(*stage) {
 	switch {
-	case plan.Stale != nil:
-		return stale(*plan.Stale, of)
-	case plan.Unseen != nil:
-		return unseen(*plan.Unseen, of)
+	case plan.StaleRestart != nil:
+		return stale(*plan.StaleRestart, of)
+	case plan.MissedEvent != nil:
+		return unseen(*plan.MissedEvent, of)
 	case plan.Crash != nil:
 		return crash(plan, of)
 	default:

@@ -219,7 +219,7 @@ func namespaceTerminating(s *stage) {
 	s.create("elsewhere", quick)
 	s.succeeds("elsewhere")
 	s.pass(10 * time.Second)
-	if n := len(s.proxy.Matching(faultproxy.On{Verb: "create", Resource: "pods", Namespace: going})); n > 8 {
+	if n := len(s.proxy.Matching(faultproxy.Selector{Verb: "create", Resource: "pods", Namespace: going})); n > 8 {
 		s.fatalf("%d tries to make a pod in a namespace that is going", n)
 	}
 	if what, rate := s.rate(from, time.Now()); rate > 4 {

@@ -62,7 +62,7 @@ func stderrClosed(s *stage) {
 func oneHangs(s *stage) {
 	s.start()
 	over := s.plan(faultproxy.Fault{
-		On:      faultproxy.On{Namespace: s.ns, Name: "stuck*", Of: func(r apiserver.Request) bool { return r.Verb != "list" && r.Verb != "watch" }},
+		On:      faultproxy.Selector{Namespace: s.ns, Name: "stuck*", Filter: func(r apiserver.Request) bool { return r.Verb != "list" && r.Verb != "watch" }},
 		Verdict: apiserver.Verdict{Fault: "calls for one run hang", Lose: apiserver.BeforeActing, Hang: true},
 	})
 	from := time.Now()

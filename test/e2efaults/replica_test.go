@@ -205,7 +205,7 @@ clusters: [{name: c, cluster: {server: %q, certificate-authority-data: %s}}]
 users: [{name: u, user: {tokenFile: %q}}]
 contexts: [{name: c, context: {cluster: c, user: u}}]
 current-context: c
-`, r.proxy.URL(), base64.StdEncoding.EncodeToString(r.proxy.CA()), r.token)
+`, r.proxy.URL(), base64.StdEncoding.EncodeToString(r.proxy.CABundle()), r.token)
 	if err := os.WriteFile(r.kubecfg, []byte(kubeconfig), 0o600); err != nil {
 		return nil, err
 	}

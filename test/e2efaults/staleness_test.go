@@ -19,7 +19,7 @@ import (
 func staleness() []scenario {
 	var all []scenario
 	for _, resource := range watched {
-		for _, p := range []simulation.Stale{{Seen: 1, Lost: 3}, {Seen: 2, Lost: 5}, {Seen: 3, Lost: writesOfARun}} {
+		for _, p := range []simulation.StaleRestart{{Seen: 1, Lost: 3}, {Seen: 2, Lost: 5}, {Seen: 3, Lost: writesOfARun}} {
 			p.Resource = resource
 			all = append(all, scenario{
 				name: fmt.Sprintf("stale-%s-of-write-%d-after-write-%d", resource, p.Seen, p.Lost), numbers: []int{9, 13}, try: stale(p, oneOfATask()), long: true,
@@ -29,7 +29,7 @@ func staleness() []scenario {
 	return append(all, scenario{name: "deleted-and-made-again-under-its-name-unseen", numbers: []int{3, 18}, try: madeAgain})
 }
 
-func stale(p simulation.Stale, of story) func(*stage) {
+func stale(p simulation.StaleRestart, of story) func(*stage) {
 	return func(s *stage) {
 		s.start()
 		var seen string // the version of the resource when that write had been done
@@ -41,7 +41,7 @@ func stale(p simulation.Stale, of story) func(*stage) {
 			}
 		}()
 		s.hold() // the next process, until the view is frozen
-		over := s.plan(faultproxy.Crash(simulation.Crash{Write: p.Lost, When: apiserver.AfterAnswering}))
+		over := s.plan(faultproxy.Crash(simulation.Crash{Write: p.Lost, When: apiserver.AfterResponse}))
 		first := s.now()
 		of.begin(s)
 		<-watching
@@ -59,7 +59,7 @@ func stale(p simulation.Stale, of story) func(*stage) {
 
 func written(all []faultproxy.Exchange) (n int) {
 	for _, x := range all {
-		if faultproxy.Work(x.Request) && x.Done() && !x.Ended.IsZero() {
+		if faultproxy.IsWorkloadWrite(x.Request) && x.Committed() && !x.Ended.IsZero() {
 			n++
 		}
 	}
@@ -83,7 +83,7 @@ func madeAgain(s *stage) {
 	s.create("a", quick)
 	s.succeeds("a")
 	old := s.mustGet("a").UID
-	over := s.plan(faultproxy.Fault{On: faultproxy.On{Verb: "watch", Of: butLeases}, Verdict: apiserver.Verdict{Fault: "no watch", Refuse: faultproxy.Answer(503, metav1.StatusReasonServiceUnavailable, "not now")}})
+	over := s.plan(faultproxy.Fault{On: faultproxy.Selector{Verb: "watch", Filter: butLeases}, Verdict: apiserver.Verdict{Fault: "no watch", Reject: faultproxy.StatusError(503, metav1.StatusReasonServiceUnavailable, "not now")}})
 	s.proxy.Reset()
 	s.deleteRun("a")
 	s.gone("a-pod")

@@ -24,13 +24,13 @@ func watches() []scenario {
 			all = append(all, scenario{name: name + "-" + resource, numbers: numbers, try: inMidRun(resource, v)})
 		}
 		befalls("watch-closed", []int{2}, apiserver.EventVerdict{Fault: "watch closed", End: apiserver.Close})
-		befalls("watch-torn-within-an-event", []int{2}, apiserver.EventVerdict{Fault: "watch torn within an event", End: apiserver.Tear})
+		befalls("watch-torn-within-an-event", []int{2}, apiserver.EventVerdict{Fault: "watch torn within an event", End: apiserver.CloseMidEvent})
 		befalls("watch-reset", []int{2}, apiserver.EventVerdict{Fault: "watch reset", End: apiserver.Reset})
 		befalls("410-within-a-watch", []int{1}, apiserver.EventVerdict{Fault: "410 within a watch", End: apiserver.Expire})
 		befalls("event-twice", []int{3}, apiserver.EventVerdict{Fault: "event twice", Twice: true})
 		befalls("older-event-after-a-newer-one", []int{3}, apiserver.EventVerdict{Fault: "older version after a newer one", Older: true})
 		all = append(all,
-			scenario{name: "event-unseen-" + resource, numbers: []int{3}, try: unseen(simulation.Unseen{Event: second(resource)}, one(slow(3)))},
+			scenario{name: "event-unseen-" + resource, numbers: []int{3}, try: unseen(simulation.MissedEvent{Event: second(resource)}, one(slow(3)))},
 			scenario{name: "watch-falls-silent-" + resource, numbers: []int{5}, try: fallsSilent(resource), long: true},
 			scenario{name: "410-when-a-watch-opens-" + resource, numbers: []int{1}, try: expiredWhenOpened(resource)},
 			scenario{name: "watch-at-50-bytes-a-second-" + resource, numbers: []int{11}, try: slowWatch(resource), long: true},
@@ -56,16 +56,16 @@ func inMidRun(resource string, v apiserver.EventVerdict) func(*stage) {
 	}
 }
 
-func (s *stage) changes(resource string) faultproxy.On {
-	return faultproxy.On{Verb: "watch", Resource: resource, Namespace: s.ns, Event: "MODIFIED"}
+func (s *stage) changes(resource string) faultproxy.Selector {
+	return faultproxy.Selector{Verb: "watch", Resource: resource, Namespace: s.ns, Event: "MODIFIED"}
 }
 
 // unseen has a version of a run, or of its pod, not told until another one follows.
-func unseen(u simulation.Unseen, of story) func(*stage) {
+func unseen(u simulation.MissedEvent, of story) func(*stage) {
 	return func(s *stage) {
 		s.start()
 		u.Event.Key.Namespace = s.ns
-		over := s.plan(faultproxy.Unseen(u, 10*time.Second))
+		over := s.plan(faultproxy.MissedEvent(u, 10*time.Second))
 		of.begin(s)
 		of.end(s)
 		over()
@@ -85,10 +85,10 @@ func fallsSilent(resource string) func(*stage) {
 	const found = 90 * time.Second
 	return func(s *stage) {
 		s.start()
-		over := s.plan(faultproxy.Fault{On: s.changes(resource).Nth(1), Event: apiserver.EventVerdict{Fault: "watch falls silent", End: apiserver.GoMute}})
+		over := s.plan(faultproxy.Fault{On: s.changes(resource).Nth(1), Event: apiserver.EventVerdict{Fault: "watch falls silent", End: apiserver.StopSending}})
 		s.create("a", slow(3))
 		s.happens("watch falls silent")
-		s.again(time.Now(), found+busy, faultproxy.On{Verb: "watch", Resource: resource})
+		s.again(time.Now(), found+busy, faultproxy.Selector{Verb: "watch", Resource: resource})
 		over()
 		s.succeeds("a")
 		s.recovered()
@@ -98,10 +98,10 @@ func fallsSilent(resource string) func(*stage) {
 func expiredWhenOpened(resource string) func(*stage) {
 	return func(s *stage) {
 		s.start()
-		opens := faultproxy.On{Verb: "watch", Resource: resource, Of: func(r apiserver.Request) bool { return !r.Initial }}
+		opens := faultproxy.Selector{Verb: "watch", Resource: resource, Filter: func(r apiserver.Request) bool { return !r.Initial }}
 		over := s.plan(
 			faultproxy.Fault{On: s.changes(resource).Nth(1), Event: apiserver.EventVerdict{Fault: "watch closed", End: apiserver.Close}},
-			faultproxy.Fault{On: opens.Nth(1), Verdict: apiserver.Verdict{Fault: "410 when a watch opens", Refuse: faultproxy.Expired()}},
+			faultproxy.Fault{On: opens.Nth(1), Verdict: apiserver.Verdict{Fault: "410 when a watch opens", Reject: faultproxy.Expired()}},
 		)
 		s.create("a", slow(3))
 		s.succeeds("a")
@@ -115,7 +115,7 @@ func slowWatch(resource string) func(*stage) {
 	return func(s *stage) {
 		var slowly switched
 		over := s.plan(faultproxy.Fault{
-			On:      faultproxy.On{Verb: "watch", Resource: resource},
+			On:      faultproxy.Selector{Verb: "watch", Resource: resource},
 			Verdict: apiserver.Verdict{Fault: "50 B/s", BytesPerSecond: 50, Slow: slowly.isOn},
 		})
 		s.start()
@@ -131,7 +131,7 @@ func slowWatch(resource string) func(*stage) {
 
 func closeAtOnce(s *stage) {
 	s.start()
-	over := s.plan(faultproxy.Fault{On: faultproxy.On{Verb: "watch", Of: func(r apiserver.Request) bool { return r.Resource != "leases" }}, Verdict: apiserver.Verdict{Fault: "watch closed at once", End: apiserver.Close}})
+	over := s.plan(faultproxy.Fault{On: faultproxy.Selector{Verb: "watch", Filter: func(r apiserver.Request) bool { return r.Resource != "leases" }}, Verdict: apiserver.Verdict{Fault: "watch closed at once", End: apiserver.Close}})
 	s.proxy.Reset()
 	from := time.Now()
 	s.create("a", slow(3))
@@ -147,7 +147,7 @@ func closeAtOnce(s *stage) {
 func noBookmarks(s *stage) {
 	s.start()
 	over := s.plan(faultproxy.Fault{
-		On:    faultproxy.On{Verb: "watch", Event: "BOOKMARK"},
+		On:    faultproxy.Selector{Verb: "watch", Event: "BOOKMARK"},
 		Event: apiserver.EventVerdict{Fault: "no bookmark"}, Drop: true,
 	})
 	s.create("a", slow(100))

@@ -102,7 +102,7 @@ func webhookExpired(s *stage) {
 // webhookOfAnotherAuthority: its authority was changed, and the caBundle not yet.
 func webhookOfAnotherAuthority(s *stage) {
 	f := s.foreign("", createsPods())
-	another, err := faultproxy.NewAuthority()
+	another, err := faultproxy.NewCA()
 	s.must(err)
 	f.believes(another)
 	s.start()

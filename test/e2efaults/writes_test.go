@@ -12,32 +12,32 @@ import (
 
 // writes: the answer to one is lost, or the write itself is.
 func writes() []scenario {
-	lost := apiserver.Verdict{Fault: "connection breaks after the server acted", Lose: apiserver.BeforeAnswering}
+	lost := apiserver.Verdict{Fault: "connection breaks after the server acted", Lose: apiserver.BeforeResponse}
 	never := apiserver.Verdict{Fault: "connection breaks before the server acts", Lose: apiserver.BeforeActing}
-	hangs := apiserver.Verdict{Fault: "no answer, though all was done", Lose: apiserver.BeforeAnswering, Hang: true}
-	status := faultproxy.On{Verb: "patch", Resource: "taskruns/status"}
+	hangs := apiserver.Verdict{Fault: "no answer, though all was done", Lose: apiserver.BeforeResponse, Hang: true}
+	status := faultproxy.Selector{Verb: "patch", Resource: "taskruns/status"}
 	return []scenario{
-		{name: "answer-lost-create-pod", numbers: []int{7}, try: atWrite(faultproxy.On{Verb: "create", Resource: "pods"}, lost)},
+		{name: "answer-lost-create-pod", numbers: []int{7}, try: atWrite(faultproxy.Selector{Verb: "create", Resource: "pods"}, lost)},
 		{name: "answer-lost-first-status", numbers: []int{7}, try: atWrite(status.Nth(1), lost)},
 		{name: "answer-lost-second-status", numbers: []int{7}, try: atWrite(status.Nth(2), lost)},
 		{name: "answer-lost-last-status", numbers: []int{7}, try: atWrite(status.Nth(3), lost)},
-		{name: "answer-lost-metadata", numbers: []int{7}, try: atWrite(faultproxy.On{Verb: "patch", Resource: crds.ResourceTaskRuns}, lost)},
+		{name: "answer-lost-metadata", numbers: []int{7}, try: atWrite(faultproxy.Selector{Verb: "patch", Resource: crds.ResourceTaskRuns}, lost)},
 		{name: "answer-lost-delete-pod", numbers: []int{7}, try: deletingLost(lost)},
-		{name: "answer-lost-lease", numbers: []int{7, 14}, try: atWrite(faultproxy.On{Verb: "update", Resource: "leases", To: 3}, lost)},
-		{name: "no-answer-lease", numbers: []int{7, 14}, try: atWrite(faultproxy.On{Verb: "update", Resource: "leases"}, hangs)},
-		{name: "request-lost-create-pod", numbers: []int{7}, try: atWrite(faultproxy.On{Verb: "create", Resource: "pods", To: 1}, never)},
-		{name: "request-lost-ready-mark", numbers: []int{7}, try: atWrite(faultproxy.On{Verb: "patch", Resource: "pods"}, never)},
+		{name: "answer-lost-lease", numbers: []int{7, 14}, try: atWrite(faultproxy.Selector{Verb: "update", Resource: "leases", To: 3}, lost)},
+		{name: "no-answer-lease", numbers: []int{7, 14}, try: atWrite(faultproxy.Selector{Verb: "update", Resource: "leases"}, hangs)},
+		{name: "request-lost-create-pod", numbers: []int{7}, try: atWrite(faultproxy.Selector{Verb: "create", Resource: "pods", To: 1}, never)},
+		{name: "request-lost-ready-mark", numbers: []int{7}, try: atWrite(faultproxy.Selector{Verb: "patch", Resource: "pods"}, never)},
 		{name: "request-lost-first-status", numbers: []int{7}, try: atWrite(status.Nth(1), never)},
 		{name: "request-lost-last-status", numbers: []int{7}, try: atWrite(status.Nth(3), never)},
 		{name: "request-lost-delete-pod", numbers: []int{7}, try: deletingLost(never)},
-		{name: "no-answer-create-pod", numbers: []int{7}, try: atWrite(faultproxy.On{Verb: "create", Resource: "pods", To: 1}, hangs), long: true},
+		{name: "no-answer-create-pod", numbers: []int{7}, try: atWrite(faultproxy.Selector{Verb: "create", Resource: "pods", To: 1}, hangs), long: true},
 		{name: "no-answer-last-status", numbers: []int{7}, try: atWrite(status.Nth(3), hangs), long: true},
 		{name: "conflicts-by-a-foreign-writer-each-50-ms", numbers: []int{8}, try: foreignWriter},
 	}
 }
 
 // atWrite has one run of a Task be done with a fault at one of its writes.
-func atWrite(on faultproxy.On, v apiserver.Verdict) func(*stage) {
+func atWrite(on faultproxy.Selector, v apiserver.Verdict) func(*stage) {
 	return func(s *stage) {
 		s.start()
 		s.makeTask()
@@ -57,7 +57,7 @@ func atWrite(on faultproxy.On, v apiserver.Verdict) func(*stage) {
 func deletingLost(v apiserver.Verdict) func(*stage) {
 	return func(s *stage) {
 		s.start()
-		over := s.plan(faultproxy.Fault{On: faultproxy.On{Verb: "delete", Resource: "pods"}.Nth(1), Verdict: v})
+		over := s.plan(faultproxy.Fault{On: faultproxy.Selector{Verb: "delete", Resource: "pods"}.Nth(1), Verdict: v})
 		s.create("a", slow(600))
 		s.steps("a")
 		s.must(s.patch("a", `{"spec":{"status":"TaskRunCancelled"}}`))
@@ -87,7 +87,7 @@ func foreignWriter(s *stage) {
 		return over
 	})
 	s.succeeds("a")
-	patches := len(s.proxy.Matching(faultproxy.On{Verb: "patch", Resource: "taskruns/status", Name: "a"}))
+	patches := len(s.proxy.Matching(faultproxy.Selector{Verb: "patch", Resource: "taskruns/status", Name: "a"}))
 	if patches > 60 {
 		s.fatalf("the run took %d patches", patches)
 	}

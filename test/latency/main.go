@@ -1,14 +1,11 @@
-// Bench measures what Millrace adds to a pod: it creates a bare pod, a
-// one-step TaskRun with a command and one with a script, one after another,
-// again and again on one cluster, and prints how long each took from the
-// create call to the watch event that says Succeeded. Of the pod it also
-// measures the event that says that its container has ended, which comes
-// earlier, and is all that a TaskRun waits for.
+// Latency measures the time that Millrace adds to a pod. It repeatedly creates a bare pod, a
+// one-step TaskRun with a command and one with a script, and times each from the create call to
+// the Succeeded watch event. For the pod it also times the container's termination, which comes
+// earlier and is all that a TaskRun waits for.
 //
-//	bench [-n 20] [-image busybox] [-audit FILE]
+//	latency [-n 20] [-image busybox] [-audit FILE]
 //
-// With the API server's audit log it also prints the controller's API calls
-// for each TaskRun, events aside.
+// With an audit log, it also prints the controller's API calls per TaskRun, excluding Events.
 package main
 
 import (

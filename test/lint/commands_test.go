@@ -9,7 +9,7 @@ import (
 )
 
 // What a page says to type can be typed: in a block, or in a line of text. Targets of make
-// in a line of text are looked at in TestNamesInPagesAreThere.
+// in a line of text are looked at in TestGoNamesInDocsExist.
 var (
 	block      = regexp.MustCompile(`(?m)^ {4,}(\S.*)$`)
 	target     = regexp.MustCompile(`(?:^|&& |… |[A-Z_]+=\S+ )make(?: +[A-Z_]+=\S+)* +([a-z][a-z0-9-]*)`)
@@ -19,7 +19,7 @@ var (
 	defined    = regexp.MustCompile(`Use:\s+"([a-z]+)`)
 )
 
-func TestCommandsInPagesAreThere(t *testing.T) {
+func TestCommandsInDocsExist(t *testing.T) {
 	makefile, err := os.ReadFile("../../Makefile")
 	if err != nil {
 		t.Fatal(err)

@@ -107,15 +107,15 @@ var table = map[string][]string{
 	"internal/cli/why":            {"internal/guard", "internal/cli/terminal", "internal/inspect", "shard", "workqueue"},
 	// The simulated world: it knows the API, and nothing of the chain that it tries. So
 	// does the collector of traces.
-	"hack/pictures":                         {"crds", "internal/testing/modelcluster", "internal/inspect", "fifo", "indexer", "reconcile", "reflector", "workqueue"},
-	"internal/testing/modelcluster":         {"internal/testing/simulation/apiserver", "internal/testing/simulation/kubelet", "internal/testing/simulation/turnstile"},
-	"internal/testing/simulation":           {"crds", "internal/testing/simulation/apiserver", "internal/testing/simulation/kubelet", "internal/testing/simulation/turnstile"},
-	"internal/testing/simulation/dialogue":  {"internal/testing/simulation/apiserver"},
-	"internal/testing/simulation/turnstile": {},
-	"internal/testing/tracetest":            {},
-	"internal/testing/simulation/planted":   {"internal/testing/simulation", "internal/testing/simulation/turnstile"},
-	"internal/testing/simulation/apiserver": {"crds", "wire", "internal/testing/simulation/turnstile"}, // wire, in a test: it reads what was spoilt
-	"internal/testing/simulation/kubelet":   {"crds", "internal/testing/simulation/apiserver", "internal/testing/simulation/turnstile"},
+	"hack/pictures":                           {"crds", "internal/testing/modelcluster", "internal/inspect", "fifo", "indexer", "reconcile", "reflector", "workqueue"},
+	"internal/testing/modelcluster":           {"internal/testing/simulation/apiserver", "internal/testing/simulation/kubelet", "internal/testing/simulation/schedule"},
+	"internal/testing/simulation":             {"crds", "internal/testing/simulation/apiserver", "internal/testing/simulation/kubelet", "internal/testing/simulation/schedule"},
+	"internal/testing/simulation/conformance": {"internal/testing/simulation/apiserver"},
+	"internal/testing/simulation/schedule":    {},
+	"internal/testing/tracetest":              {},
+	"internal/testing/simulation/mutation":    {"internal/testing/simulation", "internal/testing/simulation/schedule"},
+	"internal/testing/simulation/apiserver":   {"crds", "wire", "internal/testing/simulation/schedule"}, // wire, in a test: it reads what was spoilt
+	"internal/testing/simulation/kubelet":     {"crds", "internal/testing/simulation/apiserver", "internal/testing/simulation/schedule"},
 	// Features outside the reconcile path.
 	"internal/runs/cloudevents": {"crds", "crds/conversion", "indexer", "reconcile/call", "wire"},
 	"internal/runs/prune":       {"internal/runs/reuse", "internal/yamlread", "crds", "fifo", "indexer", "reconcile", "reconcile/call", "wire", "internal/testing/simulation/apiserver"},
@@ -182,7 +182,7 @@ func (p pkg) imports() []string {
 }
 
 // The page that shows the table has it from here (-update).
-func TestTheTableOfImportsIsWrittenDown(t *testing.T) {
+func TestImportTableInDocsIsCurrent(t *testing.T) {
 	const page, begin, end = "../../docs/architecture.md", "<!-- imports -->\n", "<!-- /imports -->"
 	raw, err := os.ReadFile(page)
 	if err != nil {
@@ -264,7 +264,7 @@ func TestImportsGoDownhill(t *testing.T) {
 	}
 }
 
-func TestTheTableNamesOnlyWhatIsThere(t *testing.T) {
+func TestImportTableNamesExistingPackages(t *testing.T) {
 	there := map[string]bool{}
 	for _, p := range packages(t) {
 		there[strings.TrimPrefix(p.ImportPath, "millrace/")] = true
@@ -278,7 +278,7 @@ func TestTheTableNamesOnlyWhatIsThere(t *testing.T) {
 	}
 }
 
-func TestTheTableHasNoCycle(t *testing.T) {
+func TestImportTableHasNoCycle(t *testing.T) {
 	var visit func(name string, path []string)
 	visit = func(name string, path []string) {
 		if slices.Contains(path, name) {
@@ -293,7 +293,7 @@ func TestTheTableHasNoCycle(t *testing.T) {
 	}
 }
 
-func TestNobodyImportsTheChainOfOthers(t *testing.T) {
+func TestNoForbiddenImports(t *testing.T) {
 	for _, p := range packages(t) {
 		imports := p.imports()
 		if p.ImportPath == "millrace/test/oracle" {

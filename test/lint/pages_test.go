@@ -28,7 +28,7 @@ var (
 // prose is a page without its blocks of code.
 func prose(text string) string { return fenced.ReplaceAllString(text, "") }
 
-func TestLinksOfPagesLeadSomewhere(t *testing.T) {
+func TestDocLinksResolve(t *testing.T) {
 	pages := sources(t, ".md")
 	n := 0
 	for name, text := range pages {
@@ -78,7 +78,7 @@ func anchors(page string) map[string]bool {
 
 // A block whose first line names a file, as ```go fifo/pop.go, quotes it. A line with
 // nothing but … stands for what is left out.
-func TestQuotesAreTrue(t *testing.T) {
+func TestQuotedCodeIsCurrent(t *testing.T) {
 	n := 0
 	for name, text := range sources(t, ".md") {
 		for _, block := range fenced.FindAllStringSubmatch(text, -1) {
@@ -186,7 +186,7 @@ func members(names map[string]bool, s *ast.TypeSpec) {
 	}
 }
 
-func TestNamesInPagesAreThere(t *testing.T) {
+func TestGoNamesInDocsExist(t *testing.T) {
 	of := declarations(t)
 	makefile, err := os.ReadFile("../../Makefile")
 	if err != nil {

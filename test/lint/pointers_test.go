@@ -17,7 +17,7 @@ import (
 // is declared.
 var pointed = regexp.MustCompile("`([A-Za-z]\\w*)` in \\[[^\\]]*\\]\\(([^)\\s]+\\.go)\\)")
 
-func TestWhatPagesPointAtIsThere(t *testing.T) {
+func TestPathsInDocsExist(t *testing.T) {
 	inReadme, code := 0, sources(t, ".go")
 	for name, text := range sources(t, ".md") {
 		for _, at := range pointed.FindAllStringSubmatch(prose(text), -1) {

@@ -9,7 +9,7 @@ import (
 
 // What the chapter says of /readyz, somebody says: who searches for what a replica tells
 // finds it.
-func TestWhatTheDocsQuoteOfReadyzIsSaid(t *testing.T) {
+func TestReadyzMessagesInDocsExist(t *testing.T) {
 	text, err := os.ReadFile("../../docs/troubleshooting.md")
 	if err != nil {
 		t.Fatal(err)

@@ -1,16 +1,9 @@
-// Package operate runs the documented commands against a real cluster of its own.
+// Package operate runs the commands in README.md and docs against a temporary cluster.
 //
-//	README.md, docs/*.md ──────────their own commands──▶ devcluster ◀── kill -9, delete
-//	                                                      │   ▲              │
-//	                         audit log, steps' ledger ◀───┘   └── runs ──────┘
-//	                                    │
-//	                                    ▼
-//	           was each run done once, and by who led, or whose share it was?
+//	make e2e-install    install, run, upgrade, shard and uninstall as documented
+//	make e2e-kill       kill leaders under load and measure the failover
 //
-//	make e2e-install    install, run, upgrade, share the work and remove by the words of the pages
-//	make e2e-kill       leaders die under work, and how long it takes the next one
-//
-// What a run has come to is not believed for its status alone. Each step writes a line of
-// its own into a ledger on the node's disk, and the API server's audit log has every pod
-// and TaskRun that was made, by which replica.
+// The tests do not rely on run status alone. Each step appends a line to a file on the node, and
+// the audit log shows which replica created each pod and TaskRun. Together they show that each run
+// executed once, under the replica that owned it.
 package operate

@@ -1,5 +1,5 @@
-// Package audit reads who asked an API server for what, from the server's own audit log:
-// the only account that a client cannot get wrong about itself.
+// Package audit reads an API server's audit log, so that tests can count a client's requests
+// without relying on the client.
 package audit
 
 import (

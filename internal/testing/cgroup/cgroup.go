@@ -1,5 +1,5 @@
-// Package cgroup finds a pod's processes on the machine that runs them, so that a test
-// can kill the one that it means and no other of that name.
+// Package cgroup finds a pod's processes on its node, so that a test can kill one without
+// matching other processes of the same name.
 package cgroup
 
 import (

@@ -1,28 +1,20 @@
-// Package chaintest plays stories: what happens to the objects of a model API server,
-// and what every stage of the chain makes of it, one step at a time.
+// Package stagetest runs golden-file tests through the whole informer pipeline, one step at a time.
 //
-//	story ──▶ server ──LIST/WATCH──▶ reflector ──▶ fifo ─┤step├▶ indexer ──▶ handler ──▶ workqueue ─┤worker├
-//	            set, delete, drop, expire, …                                              get, done, reconcile
+//	script ──▶ server ──list, watch──▶ reflector ──▶ fifo ─┤step├▶ indexer ──▶ handler ──▶ workqueue ─┤worker├
 //
-// The reflector runs by itself, as in production. What it has brought waits in the
-// FIFO until the story says step, and a key waits in the queue until a worker takes
-// it: so a story can look at what stands between two stages, which a program that runs
-// never shows. Time is the story's as well, and stands still until it says advance.
+// The reflector runs freely, as in production. Deltas wait in the FIFO until the script runs step,
+// and keys wait in the queue until it runs a worker, so a script can inspect the state between two
+// stages. Time passes only with advance.
 //
-// A story is a file of testdata: sentences, commands, and what the stages then said.
+// A file in testdata has comments, commands and their output:
 //
-//	# Two changes while nobody looks are one entry.
+//	# Two changes before the next pop are one entry.
 //	server set taskrun/a spec=two
 //	----
 //	server    MODIFIED n/a u1 @1002
 //	reflector taskruns MODIFIED
 //	fifo      taskruns n/a: Updated u1 @1002
 //
-// A line begins with who says it: server, reflector, fifo, indexer, predicate, handler,
-// queue, worker, or the program that drains. The output is what happened, and is never
-// written by hand: go test ./internal/testing/chaintest -rewrite writes it, and a test that
-// follows finds out where the stages have changed their minds. Commands are in verbs.go.
-//
-// What it promises: a story has the same output each time, or it fails
-// (TestStoriesAreTrue).
+// Each output line starts with the stage that produced it. The output is deterministic, and
+// go test ./internal/testing/stagetest -rewrite records it. The commands are in commands.go.
 package chaintest

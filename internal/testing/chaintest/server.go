@@ -37,7 +37,7 @@ func (w *World) doServer(_ context.Context, c Command) (string, error) {
 	}
 	disturb := map[string]func(){
 		"drop":   func() { w.server.EndWatches(apiserver.Close) },
-		"tear":   func() { w.server.EndWatches(apiserver.Tear) },
+		"tear":   func() { w.server.EndWatches(apiserver.CloseMidEvent) },
 		"expire": w.server.Compact,
 		"down":   func() { w.away = true; w.server.Down() },
 		"up":     func() { w.away = false; w.server.Up() },

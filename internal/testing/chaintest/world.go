@@ -58,12 +58,12 @@ type line struct {
 
 // New makes a world in which nothing runs. settle is synctest.Wait.
 func New(settle func()) *World {
-	return NewShown(settle, inspect.New("story", func() bool { return true }))
+	return NewInspected(settle, inspect.New("story", func() bool { return true }))
 }
 
-// NewShown is New, with somebody who looks on: the live page shows what the story has
+// NewInspected is New, with somebody who looks on: the live page shows what the story has
 // come to.
-func NewShown(settle func(), shown *inspect.Inspector) *World {
+func NewInspected(settle func(), shown *inspect.Inspector) *World {
 	w := &World{
 		settle: settle, server: apiserver.New(apiserver.Config{}),
 		chains: map[string]*chain{}, gate: reconcile.NewGate(), asks: map[types.NamespacedName]bool{}, uids: map[types.UID]string{}, newest: map[string]string{},
@@ -90,9 +90,9 @@ func (w *World) Run(ctx context.Context) error {
 	return errors.Join(err, w.parts.Wait())
 }
 
-// Away reports whether the server is. Then reflectors try again by the clock, and who
+// Unavailable reports whether the server is. Then reflectors try again by the clock, and who
 // plays a story in real time should not stop to think.
-func (w *World) Away() bool { return w.away }
+func (w *World) Unavailable() bool { return w.away }
 
 // sayf adds a line to what this command came to.
 func (w *World) sayf(stage, format string, args ...any) {

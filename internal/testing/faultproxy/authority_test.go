@@ -12,19 +12,19 @@ import (
 // heard of, are refused; the next one is looked at by the next connection.
 func TestCertificatesAreRotated(t *testing.T) {
 	w := newWorld(t)
-	stranger, err := faultproxy.NewAuthority()
+	stranger, err := faultproxy.NewCA()
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, c := range []struct {
-		of    *faultproxy.Authority
+		of    *faultproxy.CA
 		until time.Duration
 		want  string // empty: an answer
 	}{
-		{w.Authority(), -time.Minute, "certificate has expired"},
-		{w.Authority(), time.Hour, ""},
+		{w.CA(), -time.Minute, "certificate has expired"},
+		{w.CA(), time.Hour, ""},
 		{stranger, time.Hour, "unknown authority"},
-		{w.Authority(), time.Hour, ""},
+		{w.CA(), time.Hour, ""},
 	} {
 		if err := w.Present(c.of, time.Now().Add(c.until)); err != nil {
 			t.Fatal(err)
@@ -32,7 +32,7 @@ func TestCertificatesAreRotated(t *testing.T) {
 		w.client.CloseIdleConnections()
 		code, text := w.ask("GET", pods+"/a", "")
 		if c.want == "" && code != 200 || !strings.Contains(text, c.want) {
-			t.Errorf("a certificate that is good for %s, of the authority that is believed: %t: %d %s, want %q", c.until, c.of == w.Authority(), code, text, c.want)
+			t.Errorf("a certificate that is good for %s, of the authority that is believed: %t: %d %s, want %q", c.until, c.of == w.CA(), code, text, c.want)
 		}
 	}
 }

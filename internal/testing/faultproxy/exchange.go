@@ -35,8 +35,8 @@ type Exchange struct {
 	Version string
 }
 
-// Done tells whether a write was done.
-func (e Exchange) Done() bool { return e.Writes() && e.Code >= 200 && e.Code < 300 }
+// Committed tells whether a write was done.
+func (e Exchange) Committed() bool { return e.IsWrite() && e.Code >= 200 && e.Code < 300 }
 
 // String is one line of a timeline, without the time.
 func (e Exchange) String() string {

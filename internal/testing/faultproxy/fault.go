@@ -18,7 +18,7 @@ import (
 // and Bookmarks are for a server that is a model: see Query and On.Event.
 type Fault struct {
 	// On says which; the zero On means every request.
-	On On
+	On Selector
 	// Verdict befalls a request; Verdict.Fault names it.
 	apiserver.Verdict
 	// Event befalls an event, if On.Event is set. It is given with the events that
@@ -36,15 +36,15 @@ type Fault struct {
 	Garble func([]byte) []byte
 }
 
-// On says which requests, or which events of watches. Empty fields are any.
-type On struct {
+// Selector says which requests, or which events of watches. Empty fields are any.
+type Selector struct {
 	Verb     string // get, list, watch, create, update, patch, delete
 	Resource string // with its subresource: taskruns/status
 	// Namespace and Name are of what is asked for or, in an event, told of. Name may
 	// end in *.
 	Namespace, Name string
-	// Of is asked last.
-	Of func(apiserver.Request) bool
+	// Filter is asked last.
+	Filter func(apiserver.Request) bool
 	// Event is the type of the events that are meant, or Any. Empty: requests are
 	// meant.
 	Event string
@@ -57,18 +57,18 @@ type On struct {
 const Any = "*"
 
 // Nth means the n-th alone.
-func (o On) Nth(n int) On {
+func (o Selector) Nth(n int) Selector {
 	o.From, o.To = n, n
 	return o
 }
 
 // String is "patch taskruns/status blue/a #2", or "watch pods blue/* MODIFIED #1-3".
-func (o On) String() string {
+func (o Selector) String() string {
 	words := []string{orAny(o.Verb), orAny(o.Resource)}
 	if o.Namespace != "" || o.Name != "" {
 		words = append(words, orAny(o.Namespace)+"/"+orAny(o.Name))
 	}
-	if o.Of != nil {
+	if o.Filter != nil {
 		words = append(words, "of some kind")
 	}
 	if o.Event != "" {
@@ -93,17 +93,17 @@ func orAny(word string) string {
 	return word
 }
 
-// Request tells whether a request is one that o describes; it does not count.
-func (o On) Request(r apiserver.Request) bool {
+// Matches tells whether a request is one that o describes; it does not count.
+func (o Selector) Matches(r apiserver.Request) bool {
 	return o.stream(r) && is(o.Namespace, r.Key.Namespace) && is(o.Name, r.Key.Name)
 }
 
 // stream is Request but for the object: an event's is in the event.
-func (o On) stream(r apiserver.Request) bool {
-	return is(o.Verb, r.Verb) && is(o.Resource, resource(r)) && (o.Of == nil || o.Of(r))
+func (o Selector) stream(r apiserver.Request) bool {
+	return is(o.Verb, r.Verb) && is(o.Resource, resource(r)) && (o.Filter == nil || o.Filter(r))
 }
 
-func (o On) event(e Event) bool {
+func (o Selector) event(e Event) bool {
 	return o.stream(e.Watch) && (o.Event == Any || o.Event == e.Type) && is(o.Namespace, e.Key.Namespace) && is(o.Name, e.Key.Name)
 }
 
@@ -121,9 +121,9 @@ func is(want, have string) bool {
 	return want == "" || want == have
 }
 
-// Work tells whether a request is a write that a crash can fall between, as the
+// IsWorkloadWrite tells whether a request is a write that a crash can fall between, as the
 // simulation counts them: see [simulation.Work].
-func Work(r apiserver.Request) bool { return simulation.Work(r) }
+func IsWorkloadWrite(r apiserver.Request) bool { return simulation.IsWorkloadWrite(r) }
 
 // A planned fault knows how many have come that it is meant for.
 type planned struct {

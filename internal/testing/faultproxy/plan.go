@@ -16,30 +16,30 @@ func Faults(p simulation.Plan) ([]Fault, error) {
 	switch {
 	case p.Chaos > 0:
 		return nil, fmt.Errorf("plan %s: chances cannot be played again on a real server", p)
-	case p.Stale != nil:
+	case p.StaleRestart != nil:
 		return nil, fmt.Errorf("plan %s: a stale view takes more than faults", p)
 	}
 	var faults []Fault
 	if c := p.Crash; c != nil {
 		faults = append(faults, Crash(*c))
 	}
-	if u := p.Unseen; u != nil {
-		faults = append(faults, Unseen(*u, 10*time.Second))
+	if u := p.MissedEvent; u != nil {
+		faults = append(faults, MissedEvent(*u, 10*time.Second))
 	}
 	return faults, nil
 }
 
 // Crash is a plan's crash.
 func Crash(c simulation.Crash) Fault {
-	return Fault{On: On{Of: Work}.Nth(c.Write), Verdict: apiserver.Verdict{Fault: "killed at a write", Kill: c.When}}
+	return Fault{On: Selector{Filter: IsWorkloadWrite}.Nth(c.Write), Verdict: apiserver.Verdict{Fault: "killed at a write", Kill: c.When}}
 }
 
-// Unseen is a plan's unseen change. Until is not waited for, since it is the
+// MissedEvent is a plan's unseen change. Until is not waited for, since it is the
 // simulation that knows when it has come: the change is kept for a while.
-func Unseen(u simulation.Unseen, wait time.Duration) Fault {
+func MissedEvent(u simulation.MissedEvent, wait time.Duration) Fault {
 	return Fault{
-		On:    On{Verb: "watch", Resource: u.Event.Resource, Namespace: u.Event.Key.Namespace, Name: u.Event.Key.Name, Event: Any}.Nth(u.Event.Nth),
-		Event: apiserver.EventVerdict{Fault: "change not seen", Skip: true, Wait: wait},
+		On:    Selector{Verb: "watch", Resource: u.Event.Resource, Namespace: u.Event.Key.Namespace, Name: u.Event.Key.Name, Event: Any}.Nth(u.Event.Nth),
+		Event: apiserver.EventVerdict{Fault: "change not seen", Skip: true, Delay: wait},
 	}
 }
 
@@ -48,9 +48,9 @@ func Unseen(u simulation.Unseen, wait time.Duration) Fault {
 // tell the rest at once, so it stays mute.
 func AsOf(resource, version string) []Fault {
 	return []Fault{
-		{On: On{Verb: "watch", Resource: resource, Of: streamsList}, Verdict: apiserver.Verdict{Fault: "no streamed list", Refuse: Invalid("sendInitialEvents: Forbidden")}},
-		{On: On{Verb: "list", Resource: resource}, Verdict: apiserver.Verdict{Fault: "stale list"}, Query: exactly(version)},
-		{On: On{Verb: "watch", Resource: resource, Of: followsList}, Verdict: apiserver.Verdict{Fault: "mute watch", Mute: true}},
+		{On: Selector{Verb: "watch", Resource: resource, Filter: streamsList}, Verdict: apiserver.Verdict{Fault: "no streamed list", Reject: Invalid("sendInitialEvents: Forbidden")}},
+		{On: Selector{Verb: "list", Resource: resource}, Verdict: apiserver.Verdict{Fault: "stale list"}, Query: exactly(version)},
+		{On: Selector{Verb: "watch", Resource: resource, Filter: followsList}, Verdict: apiserver.Verdict{Fault: "mute watch", Mute: true}},
 	}
 }
 

@@ -36,7 +36,7 @@ type Config struct {
 // may be called from any goroutine.
 type Proxy struct {
 	cfg       Config
-	authority *Authority
+	authority *CA
 	door      *door
 	reverse   *httputil.ReverseProxy
 
@@ -53,7 +53,7 @@ type Proxy struct {
 
 // New makes a Proxy, and the keys that its listener answers with.
 func New(cfg Config) (*Proxy, error) {
-	authority, err := NewAuthority()
+	authority, err := NewCA()
 	if err != nil {
 		return nil, fmt.Errorf("a proxy: %w", err)
 	}
@@ -77,8 +77,8 @@ func New(cfg Config) (*Proxy, error) {
 // URL is where the process is to ask, CA who vouches for that.
 func (p *Proxy) URL() string { return "https://" + p.door.address }
 
-// CA is the certificate, as PEM, of the authority that has signed the proxy's.
-func (p *Proxy) CA() []byte { return p.authority.PEM() }
+// CABundle is the certificate, as PEM, of the authority that has signed the proxy's.
+func (p *Proxy) CABundle() []byte { return p.authority.PEM() }
 
 func (p *Proxy) presented(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 	p.mu.Lock()
@@ -133,11 +133,11 @@ func (p *Proxy) Plan(faults ...Fault) (end func() []int) {
 	}
 }
 
-// Shut refuses connections and resets those that there are, until Open.
-func (p *Proxy) Shut() error { return p.door.shut() }
+// RefuseConnections refuses connections and resets those that there are, until Open.
+func (p *Proxy) RefuseConnections() error { return p.door.shut() }
 
-// Open ends what Shut and Silence began.
-func (p *Proxy) Open() error { return p.door.open() }
+// AcceptConnections ends what Shut and Silence began.
+func (p *Proxy) AcceptConnections() error { return p.door.open() }
 
 // Reset breaks every connection.
 func (p *Proxy) Reset() { p.door.reset() }
@@ -158,10 +158,10 @@ func (p *Proxy) Exchanges() []Exchange {
 }
 
 // Matching are the exchanges that on describes, its bounds and its Event aside.
-func (p *Proxy) Matching(on On) []Exchange {
+func (p *Proxy) Matching(on Selector) []Exchange {
 	var some []Exchange
 	for _, x := range p.Exchanges() {
-		if on.Request(x.Request) {
+		if on.Matches(x.Request) {
 			some = append(some, x)
 		}
 	}
@@ -200,7 +200,7 @@ func (p *Proxy) request(r apiserver.Request) (Fault, bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, f := range p.plan {
-		if f.On.Event == "" && f.On.Request(r) && f.turn() {
+		if f.On.Event == "" && f.On.Matches(r) && f.turn() {
 			return f.Fault, true
 		}
 	}

@@ -107,7 +107,7 @@ func newWorld(t *testing.T) *world {
 		}
 	})
 	roots := x509.NewCertPool()
-	roots.AppendCertsFromPEM(w.CA())
+	roots.AppendCertsFromPEM(w.CABundle())
 	w.client = &http.Client{Transport: &http.Transport{ForceAttemptHTTP2: true, TLSClientConfig: &tls.Config{RootCAs: roots}}, Timeout: time.Minute}
 	return w
 }
@@ -148,7 +148,7 @@ func podNamed(name string) string {
 
 func TestWhatIsNotMeantPasses(t *testing.T) {
 	w := newWorld(t)
-	w.Plan(faultproxy.Fault{On: faultproxy.On{Verb: "create", Resource: "pods"}, Verdict: apiserver.Verdict{Refuse: faultproxy.Expired()}})
+	w.Plan(faultproxy.Fault{On: faultproxy.Selector{Verb: "create", Resource: "pods"}, Verdict: apiserver.Verdict{Reject: faultproxy.Expired()}})
 	if code, text := w.ask("GET", pods+"/a?x=1", ""); code != 200 || !strings.Contains(text, `"x=1"`) {
 		t.Errorf("%d %s", code, text)
 	}
@@ -163,8 +163,8 @@ func TestWhatIsNotMeantPasses(t *testing.T) {
 func TestTheNthOfThoseThatAreMeant(t *testing.T) {
 	w := newWorld(t)
 	end := w.Plan(faultproxy.Fault{
-		On:      faultproxy.On{Verb: "patch", Resource: "taskruns/status", Namespace: "blue", Name: "a*", From: 2, To: 3},
-		Verdict: apiserver.Verdict{Refuse: faultproxy.Answer(503, "", "no")},
+		On:      faultproxy.Selector{Verb: "patch", Resource: "taskruns/status", Namespace: "blue", Name: "a*", From: 2, To: 3},
+		Verdict: apiserver.Verdict{Reject: faultproxy.StatusError(503, "", "no")},
 	})
 	const runs = "/apis/tekton.dev/v1/namespaces/blue/taskruns/"
 	var codes []int
@@ -186,18 +186,18 @@ func TestBeforeAndAfter(t *testing.T) {
 		done int
 	}{
 		"lost before":  {apiserver.Verdict{Lose: apiserver.BeforeActing}, 0},
-		"lost after":   {apiserver.Verdict{Lose: apiserver.BeforeAnswering}, 1},
+		"lost after":   {apiserver.Verdict{Lose: apiserver.BeforeResponse}, 1},
 		"hangs before": {apiserver.Verdict{Lose: apiserver.BeforeActing, Hang: true}, 0},
-		"hangs after":  {apiserver.Verdict{Lose: apiserver.BeforeAnswering, Hang: true}, 1},
+		"hangs after":  {apiserver.Verdict{Lose: apiserver.BeforeResponse, Hang: true}, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t)
-			w.Plan(faultproxy.Fault{On: faultproxy.On{Verb: "create"}, Verdict: c.v})
+			w.Plan(faultproxy.Fault{On: faultproxy.Selector{Verb: "create"}, Verdict: c.v})
 			ctx, giveUp := context.WithCancel(t.Context())
 			defer giveUp()
 			if c.v.Hang { // until it is far enough for an answer, and has had a second for it
 				go func() {
-					if w.Await(ctx, func(all []faultproxy.Exchange) bool { return len(all) == 1 && all[0].Done() == (c.done == 1) }) == nil {
+					if w.Await(ctx, func(all []faultproxy.Exchange) bool { return len(all) == 1 && all[0].Committed() == (c.done == 1) }) == nil {
 						time.AfterFunc(time.Second, giveUp)
 					}
 				}()
@@ -208,7 +208,7 @@ func TestBeforeAndAfter(t *testing.T) {
 			if did := w.server.did(); len(did) != c.done {
 				t.Errorf("the server did %q", did)
 			}
-			w.settled(func(all []faultproxy.Exchange) bool { return all[0].Lost && all[0].Done() == (c.done == 1) })
+			w.settled(func(all []faultproxy.Exchange) bool { return all[0].Lost && all[0].Committed() == (c.done == 1) })
 		})
 	}
 }
@@ -224,8 +224,8 @@ func (w *world) settled(is func([]faultproxy.Exchange) bool) {
 }
 
 func TestKilledAtAWrite(t *testing.T) {
-	for when, want := range map[apiserver.Moment]struct{ done, code int }{
-		apiserver.BeforeActing: {0, 0}, apiserver.BeforeAnswering: {1, 0}, apiserver.AfterAnswering: {1, 200},
+	for when, want := range map[apiserver.Phase]struct{ done, code int }{
+		apiserver.BeforeActing: {0, 0}, apiserver.BeforeResponse: {1, 0}, apiserver.AfterResponse: {1, 200},
 	} {
 		w := newWorld(t)
 		faults, err := faultproxy.Faults(simulation.Plan{Crash: &simulation.Crash{Write: 2, When: when}})
@@ -239,7 +239,7 @@ func TestKilledAtAWrite(t *testing.T) {
 			t.Fatalf("%v: killed at the first write", when)
 		}
 		code, _ := w.ask("POST", pods, podNamed("b"))
-		if did := len(w.server.did()) - 2; did != want.done || code != want.code && when != apiserver.AfterAnswering {
+		if did := len(w.server.did()) - 2; did != want.done || code != want.code && when != apiserver.AfterResponse {
 			t.Errorf("%v: done %d, answered %d; want %+v", when, did, code, want)
 		}
 		select {
@@ -301,7 +301,7 @@ func (w *world) told(f faultproxy.Fault, events ...string) ([]string, error) {
 	ctx, cancel := context.WithTimeout(w.t.Context(), time.Minute)
 	defer cancel()
 	heard := func() {}
-	if f.Event.End == apiserver.GoMute { // whoever listens has to end it
+	if f.Event.End == apiserver.StopSending { // whoever listens has to end it
 		heard = func() { time.AfterFunc(time.Second, cancel) }
 	}
 	lines, err := w.watch(ctx, heard)
@@ -325,16 +325,16 @@ func (w *world) told(f faultproxy.Fault, events ...string) ([]string, error) {
 var story = []string{event("ADDED", "a", "1"), event("MODIFIED", "a", "2"), event("ADDED", "b", "3"), event("MODIFIED", "a", "4"), event("BOOKMARK", "", "5")}
 
 func TestEndingsOfAStream(t *testing.T) {
-	second := faultproxy.On{Verb: "watch", Resource: "pods", Namespace: "blue", Name: "a", Event: faultproxy.Any}.Nth(2)
-	for how, c := range map[apiserver.Ending]struct {
+	second := faultproxy.Selector{Verb: "watch", Resource: "pods", Namespace: "blue", Name: "a", Event: faultproxy.Any}.Nth(2)
+	for how, c := range map[apiserver.WatchEnd]struct {
 		lines []string
 		clean bool
 	}{
-		apiserver.Close:  {[]string{"ADDEDa1"}, true},
-		apiserver.Tear:   {[]string{"ADDEDa1", "half"}, false},
-		apiserver.Reset:  {[]string{"ADDEDa1"}, false},
-		apiserver.Expire: {[]string{"ADDEDa1", "ERRORExpired"}, true},
-		apiserver.GoMute: {[]string{"ADDEDa1"}, false},
+		apiserver.Close:         {[]string{"ADDEDa1"}, true},
+		apiserver.CloseMidEvent: {[]string{"ADDEDa1", "half"}, false},
+		apiserver.Reset:         {[]string{"ADDEDa1"}, false},
+		apiserver.Expire:        {[]string{"ADDEDa1", "ERRORExpired"}, true},
+		apiserver.StopSending:   {[]string{"ADDEDa1"}, false},
 	} {
 		w := newWorld(t)
 		lines, err := w.told(faultproxy.Fault{On: second, Event: apiserver.EventVerdict{Fault: "f", End: how}}, story...)
@@ -348,17 +348,17 @@ func TestEndingsOfAStream(t *testing.T) {
 }
 
 func TestEventsThatAreNotTold(t *testing.T) {
-	changed := faultproxy.On{Verb: "watch", Event: "MODIFIED"}.Nth(1)
+	changed := faultproxy.Selector{Verb: "watch", Event: "MODIFIED"}.Nth(1)
 	for name, c := range map[string]struct {
 		f     faultproxy.Fault
 		lines []string
 	}{
-		"all":     {faultproxy.Fault{On: faultproxy.On{Verb: "get"}}, []string{"ADDEDa1", "MODIFIEDa2", "ADDEDb3", "MODIFIEDa4", "BOOKMARK5"}},
-		"unseen":  {faultproxy.Fault{On: changed, Event: apiserver.EventVerdict{Skip: true, Wait: time.Minute}}, []string{"ADDEDa1", "ADDEDb3", "MODIFIEDa4", "BOOKMARK5"}},
+		"all":     {faultproxy.Fault{On: faultproxy.Selector{Verb: "get"}}, []string{"ADDEDa1", "MODIFIEDa2", "ADDEDb3", "MODIFIEDa4", "BOOKMARK5"}},
+		"unseen":  {faultproxy.Fault{On: changed, Event: apiserver.EventVerdict{Skip: true, Delay: time.Minute}}, []string{"ADDEDa1", "ADDEDb3", "MODIFIEDa4", "BOOKMARK5"}},
 		"twice":   {faultproxy.Fault{On: changed, Event: apiserver.EventVerdict{Twice: true}}, []string{"ADDEDa1", "MODIFIEDa2", "MODIFIEDa2", "ADDEDb3", "MODIFIEDa4", "BOOKMARK5"}},
 		"older":   {faultproxy.Fault{On: changed, Event: apiserver.EventVerdict{Older: true}}, []string{"ADDEDa1", "MODIFIEDa2", "ADDEDa1", "ADDEDb3", "MODIFIEDa4", "BOOKMARK5"}},
-		"dropped": {faultproxy.Fault{On: faultproxy.On{Verb: "watch", Event: "BOOKMARK"}, Drop: true}, []string{"ADDEDa1", "MODIFIEDa2", "ADDEDb3", "MODIFIEDa4"}},
-		"garbled": {faultproxy.Fault{On: changed, Garble: faultproxy.Instead(`"2"`, `"9"`)}, []string{"ADDEDa1", "MODIFIEDa9", "ADDEDb3", "MODIFIEDa4", "BOOKMARK5"}},
+		"dropped": {faultproxy.Fault{On: faultproxy.Selector{Verb: "watch", Event: "BOOKMARK"}, Drop: true}, []string{"ADDEDa1", "MODIFIEDa2", "ADDEDb3", "MODIFIEDa4"}},
+		"garbled": {faultproxy.Fault{On: changed, Garble: faultproxy.Replace(`"2"`, `"9"`)}, []string{"ADDEDa1", "MODIFIEDa9", "ADDEDb3", "MODIFIEDa4", "BOOKMARK5"}},
 	} {
 		w := newWorld(t)
 		if lines, err := w.told(c.f, story...); !slices.Equal(lines, c.lines) || !errors.Is(err, io.EOF) {
@@ -399,13 +399,13 @@ func TestDoor(t *testing.T) {
 		first := get(time.Minute)
 		return first == 200 || get(time.Minute) == 200
 	}
-	if err := w.Shut(); err != nil {
+	if err := w.RefuseConnections(); err != nil {
 		t.Fatal(err)
 	}
 	if _, why := w.ask("GET", pods+"/a", ""); !strings.Contains(why, "refused") {
 		t.Errorf("shut: %s", why)
 	}
-	if err := w.Open(); err != nil || !well() {
+	if err := w.AcceptConnections(); err != nil || !well() {
 		t.Errorf("not open again: %v", err)
 	}
 	w.Reset()
@@ -427,7 +427,7 @@ func TestDoor(t *testing.T) {
 		t.Errorf("a silent door answers: %d", code)
 	}
 	w.Reset()
-	if err := w.Open(); err != nil || !well() {
+	if err := w.AcceptConnections(); err != nil || !well() {
 		t.Errorf("not open again: %v", err)
 	}
 }
@@ -435,9 +435,9 @@ func TestDoor(t *testing.T) {
 func TestSlowAndGarbledAnswers(t *testing.T) {
 	w := newWorld(t)
 	w.Plan(
-		faultproxy.Fault{On: faultproxy.On{Verb: "get", Name: "slow"}, Verdict: apiserver.Verdict{BytesPerSecond: 100}},
-		faultproxy.Fault{On: faultproxy.On{Verb: "get", Name: "half"}, Garble: faultproxy.Truncated},
-		faultproxy.Fault{On: faultproxy.On{Verb: "list"}, Query: faultproxy.InPages(2)},
+		faultproxy.Fault{On: faultproxy.Selector{Verb: "get", Name: "slow"}, Verdict: apiserver.Verdict{BytesPerSecond: 100}},
+		faultproxy.Fault{On: faultproxy.Selector{Verb: "get", Name: "half"}, Garble: faultproxy.Truncated},
+		faultproxy.Fault{On: faultproxy.Selector{Verb: "list"}, Query: faultproxy.InPages(2)},
 	)
 	from := time.Now()
 	code, text := w.ask("GET", pods+"/slow", "")
@@ -472,15 +472,15 @@ func TestExchanges(t *testing.T) {
 	if !slices.Equal(told, want) {
 		t.Errorf("%q\nwant %q", told, want)
 	}
-	if n := len(w.Matching(faultproxy.On{Resource: "pods"})); n != 2 {
+	if n := len(w.Matching(faultproxy.Selector{Resource: "pods"})); n != 2 {
 		t.Errorf("%d about pods", n)
 	}
 }
 
 func ExampleOn() {
-	fmt.Println(faultproxy.On{})
-	fmt.Println(faultproxy.On{Verb: "patch", Resource: "taskruns/status", Namespace: "blue", Name: "a"}.Nth(2))
-	fmt.Println(faultproxy.On{Verb: "watch", Resource: "pods", Event: "MODIFIED", To: 3})
+	fmt.Println(faultproxy.Selector{})
+	fmt.Println(faultproxy.Selector{Verb: "patch", Resource: "taskruns/status", Namespace: "blue", Name: "a"}.Nth(2))
+	fmt.Println(faultproxy.Selector{Verb: "watch", Resource: "pods", Event: "MODIFIED", To: 3})
 	// Output:
 	// * *
 	// patch taskruns/status blue/a #2

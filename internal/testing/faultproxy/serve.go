@@ -76,7 +76,7 @@ func (p *Proxy) serve(w http.ResponseWriter, r *http.Request) {
 		}
 	}()
 	c.before(r.Context())
-	if e := c.fault.Refuse; e != nil {
+	if e := c.fault.Reject; e != nil {
 		code := refuse(w, e)
 		p.note(func() { c.x.Code = code })
 		return
@@ -92,7 +92,7 @@ func (p *Proxy) serve(w http.ResponseWriter, r *http.Request) {
 		r.Header.Set("Accept-Encoding", "identity")
 	}
 	p.reverse.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), callKey{}, c)))
-	if c.fault.Kill == apiserver.AfterAnswering {
+	if c.fault.Kill == apiserver.AfterResponse {
 		http.NewResponseController(w).Flush() //nolint:errcheck // the end of the handler does it, too
 		pause(context.Background(), settling)
 		c.kill()
@@ -103,7 +103,7 @@ func (p *Proxy) begin(r *http.Request, body []byte) *call {
 	c := &call{proxy: p, x: &Exchange{Request: name(r, body), Sent: time.Now()}}
 	c.conn, _ = r.Context().Value(connKey{}).(*conn)
 	c.x.Actor = p.cfg.Actor
-	if c.x.Writes() {
+	if c.x.IsWrite() {
 		c.x.UID, c.x.ResourceVersion = insists(c.x.Verb, body)
 	}
 	if c.x.Verb == "patch" {
@@ -124,7 +124,7 @@ func (p *Proxy) begin(r *http.Request, body []byte) *call {
 
 // before is what befalls a request on its way to the server.
 func (c *call) before(ctx context.Context) {
-	pause(ctx, c.fault.Wait)
+	pause(ctx, c.fault.RequestDelay)
 	if c.fault.Kill == apiserver.BeforeActing {
 		c.kill()
 	}
@@ -160,18 +160,18 @@ func answered(resp *http.Response) error {
 	ctx := resp.Request.Context()
 	c := ctx.Value(callKey{}).(*call) //nolint:forcetypeassert // serve has put it there
 	c.proxy.note(func() { c.x.Code = resp.StatusCode })
-	if c.x.Writes() {
+	if c.x.IsWrite() {
 		if err := c.committed(resp); err != nil {
 			return err
 		}
 	}
-	if c.fault.Kill == apiserver.BeforeAnswering {
+	if c.fault.Kill == apiserver.BeforeResponse {
 		c.kill()
 	}
-	if c.fault.Lose == apiserver.BeforeAnswering {
+	if c.fault.Lose == apiserver.BeforeResponse {
 		c.lose(ctx)
 	}
-	pause(ctx, c.fault.Linger)
+	pause(ctx, c.fault.ResponseDelay)
 	switch {
 	case c.x.Verb == "watch" && resp.StatusCode == http.StatusOK:
 		resp.Body = newStream(ctx, c, resp)

@@ -58,8 +58,8 @@ func newStream(ctx context.Context, c *call, resp *http.Response) *stream {
 	}
 	switch v := c.fault; {
 	case v.Mute:
-		s.finish(apiserver.GoMute, nil)
-	case v.End != apiserver.GoOn:
+		s.finish(apiserver.StopSending, nil)
+	case v.End != apiserver.StayOpen:
 		s.finish(v.End, nil)
 	}
 	go s.pump()
@@ -156,16 +156,16 @@ func (s *stream) next() error {
 		s.call.proxy.note(func() { s.call.x.Fault = strings.TrimPrefix(s.call.x.Fault+"; "+v.Fault, "; ") })
 	}
 	if v.Skip {
-		if followed, err := s.followed(e, v.Wait); err != nil || followed {
+		if followed, err := s.followed(e, v.Delay); err != nil || followed {
 			return err
 		}
 	} else {
-		pause(s.ctx, v.Wait)
+		pause(s.ctx, v.Delay)
 	}
 	if fault.Drop && ok {
 		return nil
 	}
-	if v.End != apiserver.GoOn {
+	if v.End != apiserver.StayOpen {
 		s.finish(v.End, e.frame)
 		return nil
 	}
@@ -238,13 +238,13 @@ func (s *stream) followed(e Event, within time.Duration) (bool, error) {
 }
 
 // finish has the stream end in that way, after what is left of out.
-func (s *stream) finish(how apiserver.Ending, torn []byte) {
+func (s *stream) finish(how apiserver.WatchEnd, torn []byte) {
 	end := func(err error) func() error { return func() error { return err } }
 	switch how {
-	case apiserver.GoOn:
+	case apiserver.StayOpen:
 	case apiserver.Close:
 		s.end = end(io.EOF)
-	case apiserver.Tear:
+	case apiserver.CloseMidEvent:
 		s.out = torn[:len(torn)/2]
 		s.end = end(errBroken)
 	case apiserver.Reset:
@@ -257,7 +257,7 @@ func (s *stream) finish(how apiserver.Ending, torn []byte) {
 	case apiserver.Expire:
 		s.out, _ = errorEvent(s.format, Expired())
 		s.end = end(io.EOF)
-	case apiserver.GoMute:
+	case apiserver.StopSending:
 		s.end = func() error {
 			<-s.ctx.Done()
 			return s.ctx.Err()

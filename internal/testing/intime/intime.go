@@ -1,16 +1,8 @@
-// Package intime holds work in tests to a bound that no busy machine breaks.
+// Package cputime limits the CPU time of work in a test. Unlike a wall-clock limit, this checks
+// the code's complexity without failing on a busy machine.
 //
-//	what is hostile ──▶ Within(t, 2 s, what, do) ──▶ do ──▶ as few seconds of a processor?
-//
-// That something takes linear time is a promise of the code; that it is over by some moment
-// is one of the machine. A test that asks a clock has both, and fails for the other.
-//
-//  1. What counts is the processors' time that the process has had, not what others on the
-//     machine have had meanwhile, nor how long it stood still. (TestWaitingIsNoWork)
-//  2. Work that takes too long has two more tries, and the least counts: a virtual machine
-//     may have been charged for others. (TestTheLeastOfThreeCounts)
-//
-// It has no goroutine.
+// Work that exceeds the limit is tried twice more and the lowest time counts, because a virtual
+// machine can be charged for its neighbours.
 package intime
 
 import (

@@ -1,22 +1,8 @@
-// Package modelcluster is a model cluster in real time, at a real address: what a program
-// can be run against where there is no cluster, for pictures of it and for recordings.
+// Package modelcluster serves the simulation's API server and kubelets on a loopback port, in real
+// time. Screenshots and benchmark recordings use it to run the controller without a cluster.
 //
-//	millrace, a process ──HTTP on loopback──▶ model server ◀──▶ model kubelets
-//	                                              ▲
-//	                   who runs it ──Server.Actor─┘
-//
-// The models are those of the simulation, which say what they leave out
-// (millrace/internal/testing/simulation/apiserver, …/kubelet).
-//
-// What it promises:
-//
-//  1. Any client reaches the server at Host, until the context of Start ends.
-//     (TestAClientReachesTheServer)
-//  2. Program's channel tells once how the program has ended, and is closed then; of the
-//     program nothing is left behind. (TestAProgramThatEndsIsTold)
-//
-// Goroutines: those of the models and one for each connection, which end with Start's
-// context; one for each program, which ends with it.
+// The server and its goroutines stop with the context of [Start]. The channel of [Cluster.Program]
+// delivers the program's exit once and is then closed.
 package modelcluster
 
 import (
@@ -30,7 +16,7 @@ import (
 
 	"millrace/internal/testing/simulation/apiserver"
 	"millrace/internal/testing/simulation/kubelet"
-	"millrace/internal/testing/simulation/turnstile"
+	"millrace/internal/testing/simulation/schedule"
 )
 
 // A Cluster is a model server that listens on a real port, and the kubelets behind it.
@@ -41,9 +27,9 @@ type Cluster struct {
 
 // Start starts both; they end with ctx.
 func Start(ctx context.Context) (*Cluster, error) {
-	agenda := turnstile.NewAgenda()
+	agenda := schedule.NewAgenda()
 	var kubelets *kubelet.Kubelet
-	c := &Cluster{Server: apiserver.New(apiserver.Config{Seen: func(e apiserver.Exchange) { kubelets.Saw(e) }})}
+	c := &Cluster{Server: apiserver.New(apiserver.Config{OnExchange: func(e apiserver.Exchange) { kubelets.OnExchange(e) }})}
 	kubelets = kubelet.New(kubelet.Config{Server: c.Server, Agenda: agenda, Seed: 7})
 	go agenda.Run(ctx)
 	go c.Server.Run(ctx) //nolint:errcheck // it ends with ctx

@@ -35,7 +35,7 @@ func cleanupUsers(w *World) {
 	seed := w.Plan.Seed
 	for _, ns := range []string{expiring, limited} {
 		at := func(name string) time.Duration {
-			return seed.Between(0, w.workload.Lasts-3*time.Minute, "created", ns, name)
+			return seed.Between(0, w.workload.Duration-3*time.Minute, "created", ns, name)
 		}
 		for i, what := range []recipe{oneStep, oneStep, failingMiddle, failingMiddle, lasting(2 * cleanupTTL)} {
 			name := fmt.Sprint("run-", i)
@@ -129,10 +129,10 @@ func (all finishedRuns) see(e apiserver.Exchange, report report) {
 func cleanupFollowsPolicy(f *Facts, report report) Check {
 	all := finishedRuns{}
 	return Check{
-		See: func(e apiserver.Exchange) { all.see(e, report) },
-		End: func() {
+		OnExchange: func(e apiserver.Exchange) { all.see(e, report) },
+		OnEnd: func() {
 			for _, r := range all {
-				if !r.gone && all.selects(r, f.Quiet, false) {
+				if !r.gone && all.selects(r, f.QuietStart, false) {
 					report("the cleanup policy selects %s %s, which still exists", r.resource, r.key)
 				}
 			}

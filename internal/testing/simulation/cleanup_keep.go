@@ -85,9 +85,9 @@ func (m keepMark) isOn(o *apiserver.Object) bool {
 // keepUsers create the runs that cleanup must keep. Ignored settings appear late, so that
 // their notice period does not end while the controller must be idle.
 func keepUsers(w *World) {
-	seed, late := w.Plan.Seed, w.workload.Lasts-10*time.Minute
+	seed, late := w.Plan.Seed, w.workload.Duration-10*time.Minute
 	at := func(from time.Duration, ns, name string) time.Duration {
-		return seed.Between(from, w.workload.Lasts-3*time.Minute, "created", ns, name)
+		return seed.Between(from, w.workload.Duration-3*time.Minute, "created", ns, name)
 	}
 	for _, ns := range slices.Sorted(maps.Keys(keepingLevels())) {
 		w.account(ns)
@@ -167,7 +167,7 @@ type keptRuns struct {
 // noKeptRunDeleted is I20b.
 func noKeptRunDeleted(_ *Facts, report report) Check {
 	k := &keptRuns{runs: map[types.UID]*apiserver.Object{}, reported: map[types.UID]time.Time{}, report: report}
-	return Check{See: k.see}
+	return Check{OnExchange: k.see}
 }
 
 func (k *keptRuns) see(e apiserver.Exchange) {

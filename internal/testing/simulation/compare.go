@@ -69,7 +69,7 @@ func Compare(clean, faulty *Result) []Violation {
 		if slices.ContainsFunc(exceptions(), func(x exception) bool { return x.covers(clean.Plan.Workload, w, g) }) {
 			continue
 		}
-		found = append(found, Violation{"I16", faulty.Lasted, fmt.Sprintf("%s comes to %+v, and without the fault to %+v", key, g, w)})
+		found = append(found, Violation{"I16", faulty.Duration, fmt.Sprintf("%s comes to %+v, and without the fault to %+v", key, g, w)})
 	}
 	return found
 }
@@ -91,8 +91,8 @@ func (r *Result) ends() map[types.NamespacedName]end {
 		created[run.Key] = run.Created
 		last := apiserver.As[crds.TaskRun](run.Last)
 		ends[run.Key] = end{
-			Reason: last.Succeeded().Reason, Gone: run.Gone, Attempts: len(last.Status.RetriesStatus) + 1,
-			Pods: r.Facts.PodsMade[uid], Claims: r.Facts.ClaimsMade[uid],
+			Reason: last.Succeeded().Reason, Gone: run.Deleted, Attempts: len(last.Status.RetriesStatus) + 1,
+			Pods: r.Facts.PodsCreated[uid], Claims: r.Facts.ClaimsCreated[uid],
 		}
 	}
 	for _, p := range r.Facts.PipelineRuns {

@@ -54,7 +54,7 @@ func disruptions() []disruption {
 			return w.takeDown()
 		}},
 		{kind: "etcd restarts", chance: 0.05, low: time.Second, high: 90 * time.Second, begin: func(w *World, _ string, _ apiserver.Exchange) func() {
-			return w.forbid("etcd restarts", all, apiserver.Verdict{Refuse: answerOf(500, "", "etcdserver: no leader")})
+			return w.forbid("etcd restarts", all, apiserver.Verdict{Reject: answerOf(500, "", "etcdserver: no leader")})
 		}},
 		{kind: "compaction", chance: 0.1, low: time.Second, high: 2 * time.Second, counted: true, begin: func(w *World, _ string, _ apiserver.Exchange) func() {
 			w.Server.Compact()
@@ -80,7 +80,7 @@ func disruptions() []disruption {
 			return w.ofLink(name, (*apiserver.Link).Partition, (*apiserver.Link).Heal)
 		}},
 		{kind: "network stands still", chance: 0.05, low: 20 * time.Second, high: 10 * time.Minute, counted: true, begin: func(w *World, name string, _ apiserver.Exchange) func() {
-			return w.ofLink(name, (*apiserver.Link).Stall, (*apiserver.Link).GoOn)
+			return w.ofLink(name, (*apiserver.Link).Stall, (*apiserver.Link).Resume)
 		}},
 		{kind: "conflict storm", chance: 0.1, low: 2 * time.Second, high: 15 * time.Second, amid: runMade, delay: 20 * time.Millisecond, begin: func(w *World, name string, amid apiserver.Exchange) func() {
 			conflict := func(e apiserver.Exchange) bool {
@@ -90,7 +90,7 @@ func disruptions() []disruption {
 		}},
 		{kind: "token rotated", chance: 0.05, low: 5 * time.Second, high: 60 * time.Second, begin: func(w *World, _ string, _ apiserver.Exchange) func() {
 			w.Server.EndWatches(apiserver.Close)
-			return w.forbid("token rotated", all, apiserver.Verdict{Refuse: answerOf(401, metav1.StatusReasonUnauthorized, "Unauthorized")})
+			return w.forbid("token rotated", all, apiserver.Verdict{Reject: answerOf(401, metav1.StatusReasonUnauthorized, "Unauthorized")})
 		}},
 		{kind: "CRD of TaskRuns removed", chance: 0.04, low: 5 * time.Second, high: 60 * time.Second, counted: true, begin: func(w *World, _ string, _ apiserver.Exchange) func() {
 			w.Server.RemoveCRD("taskruns")
@@ -102,7 +102,7 @@ func disruptions() []disruption {
 		{kind: "Lease stolen by one an hour behind", chance: 0.05, low: time.Second, high: 2 * time.Second, counted: true, begin: steal(-time.Hour)},
 		{kind: "Lease cannot be renewed", chance: 0.06, low: 20 * time.Second, high: 60 * time.Second, begin: func(w *World, _ string, _ apiserver.Exchange) func() {
 			renewal := func(r apiserver.Request) bool { return r.Resource == "leases" && r.Verb == "update" }
-			return w.forbid("Lease cannot be renewed", renewal, apiserver.Verdict{Refuse: answerOf(503, "", "etcdserver: request timed out")})
+			return w.forbid("Lease cannot be renewed", renewal, apiserver.Verdict{Reject: answerOf(503, "", "etcdserver: request timed out")})
 		}},
 		{kind: "server's clock an hour ahead", chance: 0.05, low: 10 * time.Second, high: 5 * time.Minute, begin: serverClock("server's clock an hour ahead", time.Hour)},
 		{kind: "server's clock an hour behind", chance: 0.05, low: 10 * time.Second, high: 5 * time.Minute, begin: serverClock("server's clock an hour behind", -time.Hour)},
@@ -134,7 +134,7 @@ func grantsTaken() []disruption {
 				w.Server.EndWatches(apiserver.Close)
 			}
 			return w.forbid(kind, func(r apiserver.Request) bool { return r.Verb == verb && r.Resource == resource },
-				apiserver.Verdict{Refuse: answerOf(403, metav1.StatusReasonForbidden, fmt.Sprintf("User cannot %s resource %s", verb, resource))})
+				apiserver.Verdict{Reject: answerOf(403, metav1.StatusReasonForbidden, fmt.Sprintf("User cannot %s resource %s", verb, resource))})
 		}}
 	}
 	return []disruption{
@@ -152,19 +152,19 @@ func refusals() []disruption {
 		}}
 	}
 	return []disruption{
-		lasts("quota exceeded for a while", apiserver.Verdict{Refuse: quotaExceeded()}),
-		lasts("LimitRange for a while", apiserver.Verdict{Refuse: limitRange()}),
-		lasts("another webhook's No for a while", apiserver.Verdict{Refuse: webhookSaysNo()}),
-		lasts("another webhook is away for a while", apiserver.Verdict{Refuse: webhookAway()}),
+		lasts("quota exceeded for a while", apiserver.Verdict{Reject: quotaExceeded()}),
+		lasts("LimitRange for a while", apiserver.Verdict{Reject: limitRange()}),
+		lasts("another webhook's No for a while", apiserver.Verdict{Reject: webhookSaysNo()}),
+		lasts("another webhook is away for a while", apiserver.Verdict{Reject: webhookAway()}),
 		{kind: "namespace terminating", chance: 0.03, low: 10 * time.Second, high: 3 * time.Minute, amid: runMade, delay: time.Millisecond, begin: func(w *World, _ string, amid apiserver.Exchange) func() {
 			in := func(r apiserver.Request) bool { return r.Verb == "create" && r.Key.Namespace == amid.Key.Namespace }
-			return w.forbid("namespace terminating", in, apiserver.Verdict{Refuse: namespaceGoes(amid.Key.Namespace)})
+			return w.forbid("namespace terminating", in, apiserver.Verdict{Reject: namespaceGoes(amid.Key.Namespace)})
 		}},
 		{kind: "ServiceAccount removed", chance: 0.03, low: 10 * time.Second, high: 3 * time.Minute, amid: runMade, delay: time.Millisecond, begin: func(w *World, _ string, amid apiserver.Exchange) func() {
 			ns := amid.Key.Namespace
 			_, _ = w.Server.Actor("cluster").Delete("serviceaccounts", types.NamespacedName{Namespace: ns, Name: "default"}, metav1.DeleteOptions{})
 			in := func(r apiserver.Request) bool { return createsPod(r) && r.Key.Namespace == ns }
-			return both(w.forbid("ServiceAccount removed", in, apiserver.Verdict{Refuse: noServiceAccount()}), func() { w.account(ns) })
+			return both(w.forbid("ServiceAccount removed", in, apiserver.Verdict{Reject: noServiceAccount()}), func() { w.account(ns) })
 		}},
 	}
 }
@@ -216,7 +216,7 @@ func (w *World) damagePod(kind string, key types.NamespacedName, damage func(*co
 	w.listen(func(e apiserver.Exchange) { // the next run of the name finds what is left of this one
 		if runMade(e) && e.Key == run {
 			made := w.facts.Runs[e.After.GetUID()]
-			made.Disturbed = append(made.Disturbed, kind)
+			made.Disturbances = append(made.Disturbances, kind)
 		}
 	})
 	if _, err := apiserver.Change(w.Server.Actor("foreign writer"), "pods", "", key, damage); err == nil {

@@ -1,59 +1,46 @@
-// Package simulation runs the whole program among a model API server, model
-// kubelets and users, in virtual time, and has everything go wrong that can.
+// Package simulation runs the whole controller against a model API server, model kubelets and
+// model users. It runs in virtual time, injects faults, and checks invariants.
 //
 //	users ───────┐                     ┌──────────────▶ Exchange ─▶ invariants, timeline, hash
-//	kubelets ────┼──▶ agenda ──▶ apiserver ◀─ Link ◀─ run of package main (client-go's REST client)
-//	disruptions ─┤                     ▲                 one process, or two
-//	collector ───┘                     │
-//	plan ──seed──▶ ledger ──▶ interference: how long each request takes, and what befalls it
+//	kubelets ────┼──▶ agenda ──▶ apiserver ◀─ Link ◀─ package main, with client-go's REST client
+//	disruptions ─┘                     ▲
+//	plan ──seed──▶ fault draws ──▶ the latency and fault of each request
 //
-// A Plan is a seed, what users do, and what goes wrong: by chance in a storm, or
-// at one point in a systematic plan. Play plays it in a bubble of testing/synctest
-// and returns what was broken. Shrink makes a failing plan smaller, Result.Tell tells
-// of it. Tests at the module's root call them, since the program is there:
+// A [Plan] is a seed, a workload and its faults. The faults are random, or in a systematic plan
+// placed at one point. [Simulate] runs a plan in a testing/synctest bubble, [Shrink] minimizes a
+// failing plan, and [Result.Report] explains it. The tests are in the module's root package:
 //
 //	make sim SEED=7           one seed, with its timeline
-//	make sim SEEDS=500        many, in child processes
+//	make sim SEEDS=500        many seeds, in child processes
 //	PLAN='…' make sim         the plan that a failure printed
-//	make sim-plans            every systematic plan
-//	make sim-replay           seeds that are played again and again, to the same hash
+//	make sim-plans            systematic plans
+//	make sim-replay           check that a seed always gives the same hash
 //
-// # What it promises
+// # Guarantees
 //
-//  1. The same plan, played with the same program, is the same to the nanosecond:
-//     the same requests in the same order, the same faults.
-//  2. A fault that is left out (Plan.Only) changes no draw of another one.
-//  3. A storm is 50 minutes; then nothing goes wrong, and every run has two minutes
-//     beside its own work; then come ten minutes in which nothing may be written.
-//  4. The text of a plan is the plan (TestAPlansTextIsThePlan). Shrink leaves what is
-//     needed for the breach, and nothing else if it has the time
-//     (TestShrinkLeavesWhatMattersAlone).
-//  5. What it came to is a page that stands alone (TestAPageStandsAlone).
-//  6. A process that is killed sends nothing more, and is told nothing more, from
-//     the moment of its death, though its goroutines take some time to go.
+//  1. A plan gives the same requests and faults, at the same times, on every run of one program.
+//  2. Leaving out a fault with Plan.Only does not change the draws of other faults.
+//  3. Random faults last 50 minutes. Each run then has its own duration plus two minutes to
+//     complete. For ten minutes after that, the controller must not write.
+//  4. A plan's text form is complete, so [ParsePlan] reproduces it.
+//  5. The HTML report needs no other file.
+//  6. A killed process sends and receives nothing more, although its goroutines exit later.
 //
-// # How to add
+// # Extending the simulation
 //
-//   - A fault of requests or events: a line in faults.go.
-//   - A fault that lasts: a line in disruption.go.
-//   - A thing that happens to pods: a line in kubelet/mishap.go.
-//   - A kind of run: a function in recipe.go, named in recipes.
-//   - A workload: an entry of Workloads, in workload.go.
-//   - An actor: a goroutine-free thing that puts what it does on World.Agenda, as
-//     the garbage collector in world.go does, and acts through Server.Actor.
-//   - An invariant: a function that returns a Check, in Invariants; and a planted
-//     violation in invariant_test.go, which fails if one is missing.
-//   - A fault of the program that an invariant must catch: an entry in planted/faults.go,
-//     which make sim-planted plays; planted/testdata/caught.golden is the list of them.
-//   - A resource that the program has come to use: a line in apiserver/resources.go.
-//     Until then every plan fails, and says so.
+//   - A request or event fault goes in faults.go, a lasting fault in disruption.go, and a pod
+//     fault in kubelet/faults.go.
+//   - A kind of run goes in run_templates.go, and a workload in [Workloads].
+//   - An actor starts no goroutine. It schedules its work on World.Agenda and writes through
+//     Server.Actor, as the garbage collector in world.go does.
+//   - An invariant goes in [Invariants]. invariant_test.go requires a violation that it detects.
+//   - A controller bug that an invariant must detect goes in package mutation.
+//   - A newly used resource goes in apiserver/resources.go. Every plan fails until it does.
 //
-// Whatever is added must draw its times from the seed, with words that nothing
-// else draws with, and must not depend on the order of a map: of two things that
-// are due at one instant the scheduler picks one.
+// New code must draw its delays from the seed, under labels that no other draw uses, and must not
+// depend on map order. The Go scheduler decides between two things that are due at one instant.
 //
-// # What cannot be simulated
+// # Limits
 //
-// A process that the kernel stops or kills for its memory, a clock that jumps, a
-// full disk, a standard error that nobody reads: those are for real processes.
+// Tests with real processes cover SIGSTOP, the OOM killer, clock jumps and a blocked stderr.
 package simulation

@@ -11,9 +11,9 @@ import (
 // Explain writes for people what a failing plan came to: the plan, what was
 // broken, what went wrong, and a timeline of what matters for it.
 func (r *Result) Explain(out io.Writer, commit string) {
-	_, _ = fmt.Fprintf(out, "SEED=%d COMMIT=%s\n%s\n", r.Plan.Seed, commit, r.Plan.InWords())
+	_, _ = fmt.Fprintf(out, "SEED=%d COMMIT=%s\n%s\n", r.Plan.Seed, commit, r.Plan.Describe())
 	for _, v := range r.Violations {
-		_, _ = fmt.Fprintf(out, "  broken: %s (%s), after %s: %s\n", v.Invariant, says(v.Invariant), v.At, v.What)
+		_, _ = fmt.Fprintf(out, "  broken: %s (%s), after %s: %s\n", v.Invariant, says(v.Invariant), v.At, v.Message)
 	}
 	_, _ = fmt.Fprintf(out, "  again: %s\n  what went wrong, and what users did:\n", r.Plan.Command())
 	for _, name := range r.inOrder() {
@@ -26,7 +26,7 @@ func (r *Result) Explain(out io.Writer, commit string) {
 // inOrder is what happened, as it happened first.
 func (r *Result) inOrder() []string {
 	fired := slices.Clone(r.Fired)
-	slices.SortStableFunc(fired, func(a, b string) int { return cmp.Compare(r.First[a], r.First[b]) })
+	slices.SortStableFunc(fired, func(a, b string) int { return cmp.Compare(r.FirstFired[a], r.FirstFired[b]) })
 	return fired
 }
 
@@ -36,7 +36,7 @@ func (p Plan) Command() string { return fmt.Sprintf("PLAN='%s' make sim", p) }
 func says(id string) string {
 	for _, i := range Invariants() {
 		if i.ID == id {
-			return i.Says
+			return i.Description
 		}
 	}
 	return "the model itself"
@@ -47,7 +47,7 @@ func says(id string) string {
 func (r *Result) matters() func(Line) bool {
 	about := r.about(r.Violations...)
 	return func(l Line) bool {
-		return l.Fault() || l.Breach() || l.aside() || slices.Contains(about, l.Run)
+		return l.IsFault() || l.IsViolation() || l.aside() || slices.Contains(about, l.Run)
 	}
 }
 
@@ -70,10 +70,10 @@ func (r *Result) runs() []string {
 // they name.
 func (r *Result) about(violations ...Violation) []string {
 	about := slices.DeleteFunc(r.runs(), func(run string) bool {
-		return !slices.ContainsFunc(violations, func(v Violation) bool { return names(v.What, run) })
+		return !slices.ContainsFunc(violations, func(v Violation) bool { return names(v.Message, run) })
 	})
 	for _, l := range r.Lines {
-		if l.Of != "" && slices.Contains(about, l.Of) {
+		if l.Parent != "" && slices.Contains(about, l.Parent) {
 			about = append(about, l.Run)
 		}
 	}

@@ -13,28 +13,28 @@ import (
 
 // Facts are what invariants may know beside the exchanges.
 type Facts struct {
-	Begun, Calm, Quiet, Over time.Time // Calm, Quiet and Over are zero until then
+	Start, FaultsEnd, QuietStart, End time.Time // Calm, Quiet and Over are zero until then
 
-	Runs         map[types.UID]*Run // TaskRuns
-	PipelineRuns map[types.UID]*PipelineRun
-	Faults       map[string]int    // by kind
-	PodsMade     map[types.UID]int // by run
-	ClaimsMade   map[types.UID]int // likewise
-	claims       map[types.NamespacedName]bool
-	Outages      []Span
-	Stops        []Stop
-	Violations   []Violation
-	Metrics      map[string]string // by pod, at the end
-	Leaks        string            // goroutines that should be gone
-	Held         map[string]int    // objects at the end, by resource; of pods those of runs
-	Newest       map[string]uint64 // version of the last change before the metrics were read, by resource
+	Runs           map[types.UID]*Run // TaskRuns
+	PipelineRuns   map[types.UID]*PipelineRun
+	Faults         map[string]int    // by kind
+	PodsCreated    map[types.UID]int // by run
+	ClaimsCreated  map[types.UID]int // likewise
+	claims         map[types.NamespacedName]bool
+	Outages        []Outage
+	Shutdowns      []Shutdown
+	Violations     []Violation
+	Metrics        map[string]string // by pod, at the end
+	Leaks          string            // goroutines that should be gone
+	ObjectCounts   map[string]int    // objects at the end, by resource; of pods those of runs
+	LatestVersions map[string]uint64 // version of the last change before the metrics were read, by resource
 
 	RenewDeadline, RetryPeriod time.Duration
 
-	Troubles
+	FaultFacts
 
-	Quits []Quit          // of processes
-	dead  map[string]bool // processes that were killed
+	Exits []UnexpectedExit // of processes
+	dead  map[string]bool  // processes that were killed
 
 	logs  lockedBuffer
 	links []*apiserver.Link
@@ -49,11 +49,11 @@ type Run struct {
 	Key     types.NamespacedName
 	Created time.Time
 	Expect  Expect
-	// Disturbed is what happened to it besides its work; empty: nothing.
-	Disturbed []string
-	Gone      bool // deleted
-	Ended     time.Time
-	Last      *apiserver.Object
+	// Disturbances is what happened to it besides its work; empty: nothing.
+	Disturbances []string
+	Deleted      bool // deleted
+	Completed    time.Time
+	Last         *apiserver.Object
 }
 
 // Expect is what a run comes to if nothing happens to it but its work.
@@ -70,13 +70,13 @@ type Expect struct {
 }
 
 // A Span is an outage.
-type Span struct {
+type Outage struct {
 	From, To time.Time
 	Dials    int // connections that were asked for in it
 }
 
 // A Stop is the end of a process that was told to stop.
-type Stop struct {
+type Shutdown struct {
 	Actor string
 	Took  time.Duration
 	Err   error
@@ -84,10 +84,10 @@ type Stop struct {
 
 func newFacts(w *World) *Facts {
 	return &Facts{
-		Begun: w.begun, Runs: map[types.UID]*Run{}, PipelineRuns: map[types.UID]*PipelineRun{}, Faults: map[string]int{}, PodsMade: map[types.UID]int{}, ClaimsMade: map[types.UID]int{}, claims: map[types.NamespacedName]bool{},
-		Held: map[string]int{}, Newest: map[string]uint64{}, dead: map[string]bool{},
+		Start: w.begun, Runs: map[types.UID]*Run{}, PipelineRuns: map[types.UID]*PipelineRun{}, Faults: map[string]int{}, PodsCreated: map[types.UID]int{}, ClaimsCreated: map[types.UID]int{}, claims: map[types.NamespacedName]bool{},
+		ObjectCounts: map[string]int{}, LatestVersions: map[string]uint64{}, dead: map[string]bool{},
 		RenewDeadline: w.setting.RenewDeadline, RetryPeriod: w.setting.RetryPeriod,
-		Troubles: Troubles{Grants: w.setting.Grants, Used: map[Grant]int{}},
+		FaultFacts: FaultFacts{Grants: w.setting.Grants, Used: map[Grant]int{}},
 	}
 }
 
@@ -98,13 +98,13 @@ func (f *Facts) see(e apiserver.Exchange) {
 		return
 	}
 	if e.After != nil && f.Metrics == nil { // afterwards nobody asks what is in the caches (seed 1251)
-		f.Newest[e.Resource] = e.After.Version()
+		f.LatestVersions[e.Resource] = e.After.Version()
 	}
 	if run, ok := born(e, "pods"); ok {
-		f.PodsMade[run]++
+		f.PodsCreated[run]++
 	}
 	if run, ok := born(e, "persistentvolumeclaims"); ok {
-		f.ClaimsMade[run]++
+		f.ClaimsCreated[run]++
 	}
 	if e.Resource == "persistentvolumeclaims" {
 		f.claims[e.Key] = e.After != nil
@@ -130,7 +130,7 @@ func (f *Facts) seeTaskRun(e apiserver.Exchange) {
 	if run := f.Runs[e.Before.GetUID()]; run != nil {
 		run.see(e, isDone[crds.TaskRun])
 		if e.After != nil && failedForRejection(apiserver.As[crds.TaskRun](e.After).Succeeded()) {
-			run.Disturbed = append(run.Disturbed, "its pod was rejected")
+			run.Disturbances = append(run.Disturbances, "its pod was rejected")
 		}
 	}
 }
@@ -150,15 +150,15 @@ func newRun(e apiserver.Exchange) Run {
 // see is told of a change of the run.
 func (r *Run) see(e apiserver.Exchange, isDone func(*apiserver.Object) bool) {
 	if e.After == nil {
-		r.Gone = true
+		r.Deleted = true
 		return
 	}
 	r.Last = e.After
-	if r.Ended.IsZero() && isDone(e.After) {
-		r.Ended = e.At
+	if r.Completed.IsZero() && isDone(e.After) {
+		r.Completed = e.At
 	}
 	if !program(e.Actor) && e.Before.GetGeneration() != e.After.GetGeneration() {
-		r.Disturbed = append(r.Disturbed, "its spec was changed")
+		r.Disturbances = append(r.Disturbances, "its spec was changed")
 	}
 }
 
@@ -177,9 +177,9 @@ func (x Expect) annotation() map[string]string { return map[string]string{expect
 func (f *Facts) disturbOwner(o metav1.Object, kind string) {
 	if owner := metav1.GetControllerOf(o); owner != nil {
 		if run := f.Runs[owner.UID]; run != nil {
-			run.Disturbed = append(run.Disturbed, kind)
+			run.Disturbances = append(run.Disturbances, kind)
 		} else if p := f.PipelineRuns[owner.UID]; p != nil {
-			p.Disturbed = append(p.Disturbed, kind)
+			p.Disturbances = append(p.Disturbances, kind)
 		}
 	}
 }
@@ -188,8 +188,8 @@ func (f *Facts) disturbOwner(o metav1.Object, kind string) {
 // has already that waits for the object to go, too.
 func (f *Facts) disturbNext(key types.NamespacedName, gone types.UID, kind string) {
 	for uid, run := range f.Runs {
-		if run.Key == key && uid != gone && !run.Gone && run.Ended.IsZero() {
-			run.Disturbed = append(run.Disturbed, kind)
+		if run.Key == key && uid != gone && !run.Deleted && run.Completed.IsZero() {
+			run.Disturbances = append(run.Disturbances, kind)
 		}
 	}
 }
@@ -218,7 +218,7 @@ func (r *Run) allowance() time.Duration {
 
 // lostTime is what lost nodes take to be given up.
 func (r *Run) lostTime() (lost time.Duration) {
-	for _, what := range r.Disturbed {
+	for _, what := range r.Disturbances {
 		if what == "node lost" {
 			lost += 3 * time.Minute
 		}
@@ -229,11 +229,11 @@ func (r *Run) lostTime() (lost time.Duration) {
 // final counts what is there at the end.
 func (f *Facts) final(s *apiserver.Server) {
 	for _, resource := range []string{"taskruns", "tasks", "stepactions", "serviceaccounts", "pipelineruns", "pipelines", "customruns"} {
-		f.Held[resource] = len(s.Objects(resource))
+		f.ObjectCounts[resource] = len(s.Objects(resource))
 	}
 	for _, o := range s.Objects("pods") {
 		if o.GetLabels()["tekton.dev/taskRun"] != "" {
-			f.Held["pods"]++
+			f.ObjectCounts["pods"]++
 		}
 	}
 }

@@ -14,7 +14,7 @@ import (
 type PipelineRun struct {
 	Run
 
-	Within   *PipelineRun // the one that it was made for; nil for a user's
+	Parent   *PipelineRun // the one that it was made for; nil for a user's
 	Children map[types.UID]*Child
 
 	watched
@@ -24,7 +24,7 @@ type PipelineRun struct {
 type Child struct {
 	Key  types.NamespacedName
 	Task string // of the pipeline
-	Over bool   // it has ended, or is gone
+	Done bool   // it has ended, or is gone
 	Late bool   // it was on its way to the server when the PipelineRun ended
 
 	making
@@ -53,8 +53,8 @@ func (f *Facts) parent(run *apiserver.Object) *PipelineRun {
 func (f *Facts) seePipelineRun(e apiserver.Exchange) {
 	done := isDone[crds.PipelineRun]
 	if e.Before == nil {
-		run := &PipelineRun{Run: newRun(e), Within: f.parent(e.After), Children: map[types.UID]*Child{}, watched: watched{shownTo: map[string]bool{}}}
-		if run.Within != nil {
+		run := &PipelineRun{Run: newRun(e), Parent: f.parent(e.After), Children: map[types.UID]*Child{}, watched: watched{shownTo: map[string]bool{}}}
+		if run.Parent != nil {
 			run.Expect = Expect{} // what its annotations tell is of the one around it, which has handed them down
 		}
 		f.PipelineRuns[e.After.GetUID()] = run
@@ -72,7 +72,7 @@ func (f *Facts) seeChild(e apiserver.Exchange, done func(*apiserver.Object) bool
 		if p := f.parent(e.After); p != nil {
 			p.follows(e.Actor)
 			p.shownTo[e.Actor] = true
-			late := !p.Ended.IsZero() && e.Sent.Before(p.Ended)
+			late := !p.Completed.IsZero() && e.Sent.Before(p.Completed)
 			p.Children[e.After.GetUID()] = &Child{Key: e.Key, Late: late, Task: e.After.GetLabels()["tekton.dev/pipelineTask"], making: making{by: e.Actor, unheard: e.Lost}}
 		}
 		return
@@ -80,10 +80,10 @@ func (f *Facts) seeChild(e apiserver.Exchange, done func(*apiserver.Object) bool
 	over := e.After == nil || done(e.After)
 	for _, p := range f.PipelineRuns {
 		if c := p.Children[e.Before.GetUID()]; c != nil {
-			if over && !c.Over {
+			if over && !c.Done {
 				p.fails(c, e)
 			}
-			c.Over = c.Over || over
+			c.Done = c.Done || over
 			if e.After == nil {
 				f.forgets(p, c)
 			}
@@ -94,14 +94,14 @@ func (f *Facts) seeChild(e apiserver.Exchange, done func(*apiserver.Object) bool
 // troubled tells whether anything happened to a PipelineRun or its runs besides their
 // work.
 func (f *Facts) troubled(p *PipelineRun) bool {
-	troubled := len(p.Disturbed) > 0
+	troubled := len(p.Disturbances) > 0
 	for uid := range p.Children {
 		if within := f.PipelineRuns[uid]; within != nil {
-			troubled = troubled || within.Gone || f.troubled(within)
+			troubled = troubled || within.Deleted || f.troubled(within)
 			continue
 		}
 		child := f.Runs[uid]
-		troubled = troubled || child.Gone || len(child.Disturbed) > 0
+		troubled = troubled || child.Deleted || len(child.Disturbances) > 0
 	}
 	return troubled
 }

@@ -14,7 +14,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/testing/simulation/apiserver"
 	"millrace/internal/testing/simulation/kubelet"
-	"millrace/internal/testing/simulation/turnstile"
+	"millrace/internal/testing/simulation/schedule"
 )
 
 // A requestFault is one that befalls a request. To add one, add a line.
@@ -22,14 +22,14 @@ type requestFault struct {
 	kind   string
 	chance float64
 	of     func(apiserver.Request) bool
-	with   func(turnstile.Seed, apiserver.Request) apiserver.Verdict
+	with   func(schedule.Seed, apiserver.Request) apiserver.Verdict
 }
 
 func requestFaults() []requestFault {
-	refuse := func(err *apierrors.StatusError) func(turnstile.Seed, apiserver.Request) apiserver.Verdict {
-		return just(apiserver.Verdict{Refuse: err})
+	refuse := func(err *apierrors.StatusError) func(schedule.Seed, apiserver.Request) apiserver.Verdict {
+		return just(apiserver.Verdict{Reject: err})
 	}
-	code := func(code int, reason metav1.StatusReason, message string) func(turnstile.Seed, apiserver.Request) apiserver.Verdict {
+	code := func(code int, reason metav1.StatusReason, message string) func(schedule.Seed, apiserver.Request) apiserver.Verdict {
 		return refuse(answerOf(code, reason, message))
 	}
 	return slices.Concat(spoiledLists(), refusedOnce(), []requestFault{
@@ -51,21 +51,21 @@ func requestFaults() []requestFault {
 		{"503", 0.005, all, code(503, metav1.StatusReasonServiceUnavailable, "apiserver is shutting down")},
 		{"504", 0.005, all, code(504, metav1.StatusReasonTimeout, "request did not complete within the allotted timeout")},
 		{"etcd changes its leader", 0.005, all, code(500, "", "etcdserver: leader changed")},
-		{"conflict", 0.01, updates, func(_ turnstile.Seed, r apiserver.Request) apiserver.Verdict {
-			return apiserver.Verdict{Refuse: apierrors.NewConflict(metav1.SchemeGroupVersion.WithResource(r.Resource).GroupResource(), r.Key.Name, fmt.Errorf("the object has been modified; please apply your changes to the latest version and try again"))}
+		{"conflict", 0.01, updates, func(_ schedule.Seed, r apiserver.Request) apiserver.Verdict {
+			return apiserver.Verdict{Reject: apierrors.NewConflict(metav1.SchemeGroupVersion.WithResource(r.Resource).GroupResource(), r.Key.Name, fmt.Errorf("the object has been modified; please apply your changes to the latest version and try again"))}
 		}},
 
 		{"connection breaks before the server acts", 0.006, all, just(apiserver.Verdict{Lose: apiserver.BeforeActing})},
-		{"connection breaks after the server acted", 0.01, all, just(apiserver.Verdict{Lose: apiserver.BeforeAnswering})},
+		{"connection breaks after the server acted", 0.01, all, just(apiserver.Verdict{Lose: apiserver.BeforeResponse})},
 		{"no answer, and nothing done", 0.006, work, just(apiserver.Verdict{Lose: apiserver.BeforeActing, Hang: true})},
-		{"no answer, though all was done", 0.006, work, just(apiserver.Verdict{Lose: apiserver.BeforeAnswering, Hang: true})},
-		{"latency of 30 s", 0.003, all, func(s turnstile.Seed, r apiserver.Request) apiserver.Verdict {
-			return apiserver.Verdict{Wait: s.Between(20*time.Second, 30*time.Second, "latency", r.String())}
+		{"no answer, though all was done", 0.006, work, just(apiserver.Verdict{Lose: apiserver.BeforeResponse, Hang: true})},
+		{"latency of 30 s", 0.003, all, func(s schedule.Seed, r apiserver.Request) apiserver.Verdict {
+			return apiserver.Verdict{RequestDelay: s.Between(20*time.Second, 30*time.Second, "latency", r.String())}
 		}},
 
 		{"killed before a write is sent", 0.004, work, just(apiserver.Verdict{Kill: apiserver.BeforeActing})},
-		{"killed after a write, its answer lost", 0.004, work, just(apiserver.Verdict{Kill: apiserver.BeforeAnswering})},
-		{"killed after a write's answer", 0.004, work, just(apiserver.Verdict{Kill: apiserver.AfterAnswering})},
+		{"killed after a write, its answer lost", 0.004, work, just(apiserver.Verdict{Kill: apiserver.BeforeResponse})},
+		{"killed after a write's answer", 0.004, work, just(apiserver.Verdict{Kill: apiserver.AfterResponse})},
 	})
 }
 
@@ -77,7 +77,7 @@ func refusedOnce() []requestFault {
 	}
 	faults := make([]requestFault, 0, len(refusals))
 	for kind, err := range refusals {
-		faults = append(faults, requestFault{kind, 0.02, createsPod, just(apiserver.Verdict{Refuse: err})})
+		faults = append(faults, requestFault{kind, 0.02, createsPod, just(apiserver.Verdict{Reject: err})})
 	}
 	slices.SortFunc(faults, func(a, b requestFault) int { return strings.Compare(a.kind, b.kind) })
 	return faults
@@ -88,12 +88,12 @@ func refusedOnce() []requestFault {
 func spoilings() []struct {
 	kind   string
 	chance float64
-	how    apiserver.Spoiling
+	how    apiserver.Corruption
 } {
 	return []struct {
 		kind   string
 		chance float64
-		how    apiserver.Spoiling
+		how    apiserver.Corruption
 	}{
 		{"object cut in half", 0.002, apiserver.Truncated},
 		{"object malformed", 0.002, apiserver.Malformed},
@@ -116,8 +116,8 @@ func spoiledLists() []requestFault {
 	faults := make([]requestFault, 0, len(ways))
 	for _, s := range ways {
 		of := func(r apiserver.Request) bool { return r.Verb == "list" && spoilable(r.Resource) }
-		faults = append(faults, requestFault{s.kind, 5 * s.chance, of, func(seed turnstile.Seed, r apiserver.Request) apiserver.Verdict {
-			return apiserver.Verdict{Spoil: s.how, Item: seed.Below(1000, "item", r.String())}
+		faults = append(faults, requestFault{s.kind, 5 * s.chance, of, func(seed schedule.Seed, r apiserver.Request) apiserver.Verdict {
+			return apiserver.Verdict{Corrupt: s.how, Item: seed.Below(1000, "item", r.String())}
 		}})
 	}
 	return faults
@@ -128,13 +128,13 @@ func spoiledEvents() []eventFault {
 	faults := make([]eventFault, 0, len(ways))
 	for _, s := range ways {
 		of := func(e apiserver.Event) bool { return e.Type != "BOOKMARK" && spoilable(e.Watch.Resource) }
-		faults = append(faults, eventFault{s.kind, s.chance, of, apiserver.EventVerdict{Spoil: s.how}})
+		faults = append(faults, eventFault{s.kind, s.chance, of, apiserver.EventVerdict{Corrupt: s.how}})
 	}
 	return faults
 }
 
-func just(v apiserver.Verdict) func(turnstile.Seed, apiserver.Request) apiserver.Verdict {
-	return func(turnstile.Seed, apiserver.Request) apiserver.Verdict { return v }
+func just(v apiserver.Verdict) func(schedule.Seed, apiserver.Request) apiserver.Verdict {
+	return func(schedule.Seed, apiserver.Request) apiserver.Verdict { return v }
 }
 
 // An eventFault is one that befalls an event of a watch.
@@ -152,13 +152,13 @@ func eventFaults() []eventFault {
 	return append(spoiledEvents(), []eventFault{
 		{"410 within a watch", 0.003, anyEvent, apiserver.EventVerdict{End: apiserver.Expire}},
 		{"watch closed", 0.004, anyEvent, apiserver.EventVerdict{End: apiserver.Close}},
-		{"watch torn within an event", 0.004, anyEvent, apiserver.EventVerdict{End: apiserver.Tear}},
+		{"watch torn within an event", 0.004, anyEvent, apiserver.EventVerdict{End: apiserver.CloseMidEvent}},
 		{"watch reset", 0.004, anyEvent, apiserver.EventVerdict{End: apiserver.Reset}},
 		{"watch ends before its initial events do", 0.02, initial, apiserver.EventVerdict{End: apiserver.Close}},
-		{"watch falls silent", 0.001, anyEvent, apiserver.EventVerdict{End: apiserver.GoMute}},
+		{"watch falls silent", 0.001, anyEvent, apiserver.EventVerdict{End: apiserver.StopSending}},
 		{"event twice", 0.01, change, apiserver.EventVerdict{Twice: true}},
 		{"older version after a newer one", 0.01, change, apiserver.EventVerdict{Older: true}},
-		{"intermediate version not seen", 0.03, change, apiserver.EventVerdict{Skip: true, Wait: time.Second}},
+		{"intermediate version not seen", 0.03, change, apiserver.EventVerdict{Skip: true, Delay: time.Second}},
 	}...)
 }
 
@@ -193,7 +193,7 @@ func namespaceGoes(namespace string) *apierrors.StatusError {
 // Who is asked about.
 
 func all(apiserver.Request) bool         { return true }
-func reads(r apiserver.Request) bool     { return !r.Writes() }
+func reads(r apiserver.Request) bool     { return !r.IsWrite() }
 func lists(r apiserver.Request) bool     { return r.Initial || r.Verb == "list" && !r.Continues }
 func continues(r apiserver.Request) bool { return r.Continues }
 func watches(r apiserver.Request) bool   { return r.Verb == "watch" }
@@ -202,11 +202,11 @@ func updates(r apiserver.Request) bool {
 	return work(r) && (r.Verb == "patch" || r.Verb == "update")
 }
 
-// Work is what a crash can fall between: writes other than Leases and Events.
-func Work(r apiserver.Request) bool { return work(r) }
+// IsWorkloadWrite is what a crash can fall between: writes other than Leases and Events.
+func IsWorkloadWrite(r apiserver.Request) bool { return work(r) }
 
 func work(r apiserver.Request) bool {
-	return r.Writes() && slices.Contains([]string{"taskruns", "pods", "persistentvolumeclaims", "pipelineruns"}, r.Resource)
+	return r.IsWrite() && slices.Contains([]string{"taskruns", "pods", "persistentvolumeclaims", "pipelineruns"}, r.Resource)
 }
 
 func createsPod(r apiserver.Request) bool { return r.Verb == "create" && r.Resource == "pods" }
@@ -218,9 +218,9 @@ func answerOf(code int, reason metav1.StatusReason, message string) *apierrors.S
 	return &apierrors.StatusError{ErrStatus: metav1.Status{Status: metav1.StatusFailure, Code: int32(code), Reason: reason, Message: message}}
 }
 
-// Kinds are the faults that come by chance, and what users do that is one; each
+// FaultKinds are the faults that come by chance, and what users do that is one; each
 // once.
-func Kinds() []string {
+func FaultKinds() []string {
 	var kinds []string //nolint:prealloc // of five sources
 	kinds = append(kinds, "told to stop at a write", "user cancels a run", "user deletes a run", "user recreates a run",
 		"user orphans a pod", "user deletes a pod", "user edits a Task", nodeAhead, nodeBehind)
@@ -233,7 +233,7 @@ func Kinds() []string {
 	for _, d := range disruptions() {
 		kinds = append(kinds, d.kind)
 	}
-	for _, m := range kubelet.Mishaps() {
+	for _, m := range kubelet.PodFaultKinds() {
 		kinds = append(kinds, "pod "+m)
 	}
 	slices.Sort(kinds)

@@ -40,8 +40,8 @@ func (i *interference) Request(r apiserver.Request) apiserver.Verdict {
 	name := r.String()
 	v := i.befall(r, name)
 	v.Slow = i.ledger.raging
-	v.Wait += i.plan.Seed.Between(300*time.Microsecond, 12*time.Millisecond, "there", name)
-	v.Linger += i.plan.Seed.Between(100*time.Microsecond, 4*time.Millisecond, "back", name)
+	v.RequestDelay += i.plan.Seed.Between(300*time.Microsecond, 12*time.Millisecond, "there", name)
+	v.ResponseDelay += i.plan.Seed.Between(100*time.Microsecond, 4*time.Millisecond, "back", name)
 	return v
 }
 
@@ -72,7 +72,7 @@ func (i *interference) planned(r apiserver.Request) (v apiserver.Verdict, due bo
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	// Concurrency groups rely on Kubernetes' guarantee that a list without a resourceVersion is current.
-	if i.shown != nil && r.Resource == i.plan.Stale.Resource && lists(r) && !strings.HasPrefix(r.Labels, "millrace.dev/queue=") {
+	if i.shown != nil && r.Resource == i.plan.StaleRestart.Resource && lists(r) && !strings.HasPrefix(r.Labels, "millrace.dev/queue=") {
 		return apiserver.Verdict{AsOf: i.asOf, Fault: "shown as of an older version"}, true
 	}
 	if !work(r) {
@@ -85,20 +85,20 @@ func (i *interference) planned(r apiserver.Request) (v apiserver.Verdict, due bo
 	if c := i.plan.Crash; c != nil && i.writes == c.Write {
 		return apiserver.Verdict{Kill: c.When, Fault: "killed " + moment(c.When)}, true
 	}
-	if s := i.plan.Stale; s != nil {
+	if s := i.plan.StaleRestart; s != nil {
 		return i.staleLocked(*s)
 	}
 	return v, false
 }
 
-func (i *interference) staleLocked(s Stale) (v apiserver.Verdict, due bool) {
+func (i *interference) staleLocked(s StaleRestart) (v apiserver.Verdict, due bool) {
 	if i.writes == s.Seen {
 		i.asOf = i.now()
 	}
 	if i.writes != s.Lost {
 		return v, false
 	}
-	return apiserver.Verdict{Kill: apiserver.AfterAnswering, Fault: "killed after its answer"}, true
+	return apiserver.Verdict{Kill: apiserver.AfterResponse, Fault: "killed after its answer"}, true
 }
 
 // freeze has who starts from now on see what Stale shows: the process is dead.
@@ -134,7 +134,7 @@ func (i *interference) Event(e apiserver.Event) apiserver.EventVerdict {
 	if i.quick {
 		low, high = time.Microsecond, 20*time.Microsecond
 	}
-	v.Wait += i.plan.Seed.Between(low, high, "told", watch, nth)
+	v.Delay += i.plan.Seed.Between(low, high, "told", watch, nth)
 	return v
 }
 
@@ -143,7 +143,7 @@ func (i *interference) hold(resource string) {
 	i.mu.Lock()
 	shown := i.shown
 	i.mu.Unlock()
-	if shown != nil && resource == i.plan.Stale.Resource {
+	if shown != nil && resource == i.plan.StaleRestart.Resource {
 		<-shown
 	}
 }

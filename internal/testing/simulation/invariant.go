@@ -7,9 +7,9 @@ import (
 // An Invariant is what must hold whatever goes wrong. To add one, write its New
 // and put it into Invariants; and plant a violation in invariant_test.go.
 type Invariant struct {
-	ID   string
-	Says string
-	New  func(*Facts, report) Check
+	ID          string
+	Description string
+	New         func(*Facts, report) Check
 }
 
 // report tells of a violation.
@@ -18,9 +18,9 @@ type report func(format string, args ...any)
 // A Check watches one simulation. See is called after each exchange, Told before
 // each event of a watch, End when all is over; each may be nil. It is told things one after the other.
 type Check struct {
-	See  func(apiserver.Exchange)
-	Told func(apiserver.Event) // of a watch, when it is sent
-	End  func()
+	OnExchange func(apiserver.Exchange)
+	OnEvent    func(apiserver.Event) // of a watch, when it is sent
+	OnEnd      func()
 }
 
 // Invariants are all there are, by the numbers that docs/reliability.md gives them.
@@ -66,24 +66,24 @@ func together(all ...func(*Facts, report) Check) func(*Facts, report) Check {
 			parts = append(parts, one(f, report))
 		}
 		return Check{
-			See: func(e apiserver.Exchange) {
+			OnExchange: func(e apiserver.Exchange) {
 				for _, p := range parts {
-					if p.See != nil {
-						p.See(e)
+					if p.OnExchange != nil {
+						p.OnExchange(e)
 					}
 				}
 			},
-			Told: func(e apiserver.Event) {
+			OnEvent: func(e apiserver.Event) {
 				for _, p := range parts {
-					if p.Told != nil {
-						p.Told(e)
+					if p.OnEvent != nil {
+						p.OnEvent(e)
 					}
 				}
 			},
-			End: func() {
+			OnEnd: func() {
 				for _, p := range parts {
-					if p.End != nil {
-						p.End()
+					if p.OnEnd != nil {
+						p.OnEnd()
 					}
 				}
 			},

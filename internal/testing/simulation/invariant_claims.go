@@ -17,7 +17,7 @@ func oneClaim(f *Facts, report report) Check {
 	made := map[types.NamespacedName]bool{} // names have the run's UID in them
 	names := map[types.UID]int{}
 	lives := podLives{}
-	return Check{Told: lives.tell, See: func(e apiserver.Exchange) {
+	return Check{OnEvent: lives.tell, OnExchange: func(e apiserver.Exchange) {
 		lives.see(e)
 		lives.note(e)
 		if uid, ok := born(e, "persistentvolumeclaims"); ok && f.PipelineRuns[uid] == nil {

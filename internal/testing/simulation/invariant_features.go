@@ -45,7 +45,7 @@ func asGroupRun(resource string, o *apiserver.Object) groupRun {
 // groupRuns returns the existing runs of all groups. A run whose labels were removed has left its group.
 func (f *Facts) groupRuns() (all []groupRun) {
 	add := func(resource string, run *Run) {
-		if r := asGroupRun(resource, run.Last); r.group != "" && !run.Gone && len(r.GetLabels()) > 0 {
+		if r := asGroupRun(resource, run.Last); r.group != "" && !run.Deleted && len(r.GetLabels()) > 0 {
 			all = append(all, r)
 		}
 	}
@@ -80,7 +80,7 @@ func (f *Facts) stepOwner(resource string, o *apiserver.Object) groupRun {
 // withinLimit is I17.
 func withinLimit(f *Facts, report report) Check {
 	pods := map[types.NamespacedName]*apiserver.Object{}
-	return Check{See: func(e apiserver.Exchange) {
+	return Check{OnExchange: func(e apiserver.Exchange) {
 		if e.Resource == "pods" && e.Committed() {
 			pods[e.Key] = e.After
 		}
@@ -122,7 +122,7 @@ func noStarvation(f *Facts, report report) Check {
 	freed := map[string]time.Time{}
 	resolved := map[string]time.Time{} // by namespace: when a run that might join a group last stopped resolving
 	return Check{
-		See: func(e apiserver.Exchange) {
+		OnExchange: func(e apiserver.Exchange) {
 			if e.Committed() && resolving(e.Resource, e.Before) && !resolving(e.Resource, e.After) {
 				resolved[e.Key.Namespace] = e.At
 			}
@@ -134,12 +134,12 @@ func noStarvation(f *Facts, report report) Check {
 				}
 			case was.running && !is.running:
 				freed[was.group] = e.At
-			case was.waiting && is.running && !f.Calm.IsZero() && e.At.Sub(f.Calm) > healing &&
+			case was.waiting && is.running && !f.FaultsEnd.IsZero() && e.At.Sub(f.FaultsEnd) > healing &&
 				e.At.Sub(freed[is.group]) > 10*time.Second && e.At.Sub(resolved[e.Key.Namespace]) > 10*time.Second:
 				report("%s started %s after a slot became free", e.Key, e.At.Sub(freed[is.group]))
 			}
 		},
-		End: func() {
+		OnEnd: func() {
 			for _, r := range f.groupRuns() {
 				if r.waiting {
 					report("%s is still queued", r.Key())

@@ -21,7 +21,7 @@ func logsStay(f *Facts, report report) Check {
 	}
 	var removals []removal
 	return Check{
-		See: func(e apiserver.Exchange) {
+		OnExchange: func(e apiserver.Exchange) {
 			if e.Resource != "pods" || e.Verb != "delete" || !e.Committed() || !program(e.Actor) || !firstStepRan(apiserver.As[corev1.Pod](e.Before)) {
 				return
 			}
@@ -29,9 +29,9 @@ func logsStay(f *Facts, report report) Check {
 				removals = append(removals, removal{e.Key, owner.UID, e.Request})
 			}
 		},
-		End: func() {
+		OnEnd: func() {
 			for _, r := range removals {
-				if run := f.Runs[r.run]; run != nil && !run.Gone && !run.stopped(r.pod.Name) {
+				if run := f.Runs[r.run]; run != nil && !run.Deleted && !run.stopped(r.pod.Name) {
 					report("%s had begun, and was not stopped (its run: %s); yet there was %s", r.pod, condition(run.Last), r.by)
 				}
 			}

@@ -18,8 +18,8 @@ import (
 func oldestStartsFirst(_ *Facts, report report) Check {
 	o := startOrder{newest: map[[2]string]start{}, settled: map[types.UID]bool{}, arrived: map[arrival]time.Time{}}
 	return Check{
-		See: func(e apiserver.Exchange) { o.see(e, report) },
-		Told: func(e apiserver.Event) {
+		OnExchange: func(e apiserver.Exchange) { o.see(e, report) },
+		OnEvent: func(e apiserver.Event) {
 			if e.Type == "BOOKMARK" || e.Object == nil {
 				return
 			}
@@ -77,7 +77,7 @@ func (o startOrder) overtook(first start, run groupRun) bool {
 
 // ownTasksAreNotSuperseded is I17c.
 func ownTasksAreNotSuperseded(f *Facts, report report) Check {
-	return Check{See: func(e apiserver.Exchange) {
+	return Check{OnExchange: func(e apiserver.Exchange) {
 		_, after, ok := changes(e)
 		if !ok || metav1.GetControllerOf(after) == nil {
 			return

@@ -17,14 +17,14 @@ import (
 
 // noPipelineLost is of I2.
 func noPipelineLost(f *Facts, report report) Check {
-	return Check{End: func() {
+	return Check{OnEnd: func() {
 		for _, run := range f.PipelineRuns {
-			if run.Gone {
+			if run.Deleted {
 				continue
 			}
-			since := f.Calm
-			if around := run.Within; around != nil {
-				if run.Ended.IsZero() && !around.Gone {
+			since := f.FaultsEnd
+			if around := run.Parent; around != nil {
+				if run.Completed.IsZero() && !around.Deleted {
 					report("%s, within %s, has not ended", run.Key, around.Key)
 				}
 				continue // in time is what the one around it is
@@ -35,10 +35,10 @@ func noPipelineLost(f *Facts, report report) Check {
 			due := since.Add(healing + f.allowanceOf(run))
 			c := apiserver.As[crds.PipelineRun](run.Last).Succeeded()
 			switch {
-			case run.Ended.IsZero():
+			case run.Completed.IsZero():
 				report("%s has not ended: Succeeded %s %s: %s", run.Key, c.Status, c.Reason, c.Message)
-			case run.Ended.After(due):
-				report("%s ended %s too late", run.Key, run.Ended.Sub(due))
+			case run.Completed.After(due):
+				report("%s ended %s too late", run.Key, run.Completed.Sub(due))
 			}
 		}
 	}}
@@ -47,7 +47,7 @@ func noPipelineLost(f *Facts, report report) Check {
 // eachTaskOnceInItsTurn is of I3: a task has one run, or one for each combination
 // of its matrix, and none before those have ended that it follows.
 func eachTaskOnceInItsTurn(f *Facts, report report) Check {
-	return Check{See: func(e apiserver.Exchange) {
+	return Check{OnExchange: func(e apiserver.Exchange) {
 		if e.Resource != "taskruns" && e.Resource != "pipelineruns" || !e.Committed() || e.Before != nil {
 			return
 		}
@@ -61,7 +61,7 @@ func eachTaskOnceInItsTurn(f *Facts, report report) Check {
 		}
 		follows := follows(specOf(run), task)
 		for _, other := range run.Children {
-			if !other.Over && slices.Contains(follows, other.Task) {
+			if !other.Done && slices.Contains(follows, other.Task) {
 				report("%s of %s is made before %s has ended", e.Key, run.Key, other.Key)
 			}
 		}
@@ -109,7 +109,7 @@ func changesOf(e apiserver.Exchange) (before, after *crds.PipelineRun, ok bool) 
 
 // pipelinesGoForward is of I4.
 func pipelinesGoForward(_ *Facts, report report) Check {
-	return Check{See: func(e apiserver.Exchange) {
+	return Check{OnExchange: func(e apiserver.Exchange) {
 		before, after, ok := changesOf(e)
 		if !ok {
 			return
@@ -137,7 +137,7 @@ func pipelinesGoForward(_ *Facts, report report) Check {
 
 // pipelinesEndLast is of I5.
 func pipelinesEndLast(f *Facts, report report) Check {
-	return Check{See: func(e apiserver.Exchange) {
+	return Check{OnExchange: func(e apiserver.Exchange) {
 		before, after, ok := changesOf(e)
 		if !ok || e.Verb == "delete" { // a finalizer makes a deletion a change
 			return
@@ -150,7 +150,7 @@ func pipelinesEndLast(f *Facts, report report) Check {
 			return
 		}
 		for uid, c := range f.PipelineRuns[after.UID].Children {
-			if after.IsDone() && !c.Over && (!after.IsFailed() || !f.stopping(uid)) {
+			if after.IsDone() && !c.Done && (!after.IsFailed() || !f.stopping(uid)) {
 				report("%s has ended before %s of its task %s, and has not cancelled it", e.Key, c.Key, c.Task)
 			}
 		}
@@ -177,9 +177,9 @@ func (f *Facts) stopping(uid types.UID) bool {
 // samePipelineEnds is of I16: it tells of every TaskRun that was made and that anybody
 // could know of, and if nothing but faults happened to it, these are what they are without.
 func samePipelineEnds(f *Facts, report report) Check {
-	return Check{End: func() {
+	return Check{OnEnd: func() {
 		for _, run := range f.PipelineRuns {
-			if run.Gone || run.Ended.IsZero() || run.Expect.Reason == "" {
+			if run.Deleted || run.Completed.IsZero() || run.Expect.Reason == "" {
 				continue
 			}
 			last := apiserver.As[crds.PipelineRun](run.Last)

@@ -163,7 +163,7 @@ func podName(run string, attempt int) string {
 // onePod is I1. The pod of an earlier attempt is another pod, too.
 func onePod(_ *Facts, report report) Check {
 	lives := podLives{}
-	return Check{See: func(e apiserver.Exchange) {
+	return Check{OnExchange: func(e apiserver.Exchange) {
 		if run, ok := born(e, "pods"); ok {
 			for _, other := range lives.of(run) {
 				if other.live {
@@ -193,7 +193,7 @@ func onePod(_ *Facts, report report) Check {
 func nothingTwice(f *Facts, report report) Check {
 	lives := podLives{}
 	return Check{
-		See: func(e apiserver.Exchange) {
+		OnExchange: func(e apiserver.Exchange) {
 			if run, ok := born(e, "pods"); ok {
 				if why := f.Runs[run].unfit(e.Key.Name); why != "" {
 					report("%s is made, %s", e.Key, why)
@@ -211,6 +211,6 @@ func nothingTwice(f *Facts, report report) Check {
 			lives.see(e)
 			lives.note(e)
 		},
-		Told: lives.tell,
+		OnEvent: lives.tell,
 	}
 }

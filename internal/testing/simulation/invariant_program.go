@@ -13,23 +13,23 @@ import (
 
 // quiescence is I6. A Lease is renewed for ever, and an event may come late.
 func quiescence(f *Facts, report report) Check {
-	return Check{See: func(e apiserver.Exchange) {
-		if !f.Quiet.IsZero() && program(e.Actor) && work(e.Request) {
-			report("%s, %s after all had ended", e, e.At.Sub(f.Quiet).Round(time.Second))
+	return Check{OnExchange: func(e apiserver.Exchange) {
+		if !f.QuietStart.IsZero() && program(e.Actor) && work(e.Request) {
+			report("%s, %s after all had ended", e, e.At.Sub(f.QuietStart).Round(time.Second))
 		}
 	}}
 }
 
 // cachesAreTrue is I7, as far as the metrics tell.
 func cachesAreTrue(f *Facts, report report) Check {
-	return Check{End: func() {
+	return Check{OnEnd: func() {
 		for pod, metrics := range f.Metrics {
 			if metrics == "" {
 				report("%s has no metrics", pod)
 				continue
 			}
-			for resource, held := range f.Held {
-				cacheIsTrue(pod, metrics, resource, held, f.Newest[resource], report)
+			for resource, held := range f.ObjectCounts {
+				cacheIsTrue(pod, metrics, resource, held, f.LatestVersions[resource], report)
 			}
 			if metric(metrics, `leader_election_master_status{name="millrace-controller"}`) == 1 {
 				queuesAreEmpty(pod, metrics, report)
@@ -78,7 +78,7 @@ func queues() map[string]string {
 // writesInsist is I8.
 func writesInsist(f *Facts, report report) Check {
 	lease := leaseLog{sent: map[string]time.Time{}}
-	return Check{See: func(e apiserver.Exchange) {
+	return Check{OnExchange: func(e apiserver.Exchange) {
 		lease.see(e)
 		if !program(e.Actor) || !work(e.Request) || !e.Committed() {
 			return
@@ -139,11 +139,11 @@ func (l *leaseLog) judge(e apiserver.Exchange, patience time.Duration, report re
 
 // nothingLeaks is I9.
 func nothingLeaks(f *Facts, report report) Check {
-	return Check{End: func() {
+	return Check{OnEnd: func() {
 		if f.Leaks != "" {
 			report("left running:\n%s", f.Leaks)
 		}
-		for _, s := range f.Stops {
+		for _, s := range f.Shutdowns {
 			if s.Took > 30*time.Second {
 				report("%s took %s to stop", s.Actor, s.Took)
 			}
@@ -159,7 +159,7 @@ func backsOff(f *Facts, report report) Check {
 	type who struct{ actor, resource, selector string }
 	refused := map[who][]time.Time{}
 	return Check{
-		See: func(e apiserver.Exchange) {
+		OnExchange: func(e apiserver.Exchange) {
 			if !program(e.Actor) || e.Verb != "list" && e.Verb != "watch" || e.Code == 200 {
 				return
 			}
@@ -172,7 +172,7 @@ func backsOff(f *Facts, report report) Check {
 				report("%s was refused %s %d times in %s", e.Actor, e.Resource, n, window)
 			}
 		},
-		End: func() {
+		OnEnd: func() {
 			const resources = 7 // Lease, events and what workers write are three; caches are more than four, and take turns
 			for _, o := range f.Outages {
 				if o.To.IsZero() {
@@ -192,7 +192,7 @@ var secret = regexp.MustCompile(canary)
 // are where users look for them.
 func secretsAreKept(f *Facts, report report) Check {
 	return Check{
-		See: func(e apiserver.Exchange) {
+		OnExchange: func(e apiserver.Exchange) {
 			if !e.Committed() || e.After == nil || !program(e.Actor) {
 				return
 			}
@@ -213,7 +213,7 @@ func secretsAreKept(f *Facts, report report) Check {
 				}
 			}
 		},
-		End: func() {
+		OnEnd: func() {
 			if i := strings.Index(f.Logs(), canary); i >= 0 {
 				logs := f.Logs()
 				report("the log tells the secret: %s", logs[max(0, i-200):i])

@@ -17,7 +17,7 @@ type taskKey struct{ task, params string }
 // reusedOnce is I19.
 func reusedOnce(f *Facts, report report) Check {
 	done := map[types.UID]map[taskKey]bool{} // by rerun: what had succeeded when it copied its source
-	return Check{See: func(e apiserver.Exchange) {
+	return Check{OnExchange: func(e apiserver.Exchange) {
 		if _, run, ok := changesOf(e); ok {
 			reuses := run.Status.Annotations["millrace.dev/origin"] != ""
 			if run.Labels[labelCopy] != "" && (reuses || run.Succeeded().Reason == string(crds.PipelineRunReasonRerunUnavailable)) {

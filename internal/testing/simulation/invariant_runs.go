@@ -17,21 +17,21 @@ import (
 
 // nothingLost is I2.
 func nothingLost(f *Facts, report report) Check {
-	return Check{End: func() {
+	return Check{OnEnd: func() {
 		for _, run := range f.Runs {
-			if run.Gone {
+			if run.Deleted {
 				continue
 			}
-			since := f.Calm
+			since := f.FaultsEnd
 			if run.Created.After(since) {
 				since = run.Created
 			}
 			due := since.Add(healing + run.allowance())
 			switch {
-			case run.Ended.IsZero():
+			case run.Completed.IsZero():
 				report("%s has not ended: %s", run.Key, condition(run.Last))
-			case run.Ended.After(due):
-				report("%s ended %s too late", run.Key, run.Ended.Sub(due))
+			case run.Completed.After(due):
+				report("%s ended %s too late", run.Key, run.Completed.Sub(due))
 			}
 		}
 	}}
@@ -52,7 +52,7 @@ func changes(e apiserver.Exchange) (before, after *crds.TaskRun, ok bool) {
 
 // monotone is I4.
 func monotone(_ *Facts, report report) Check {
-	return Check{See: func(e apiserver.Exchange) {
+	return Check{OnExchange: func(e apiserver.Exchange) {
 		before, after, ok := changes(e)
 		if !ok {
 			return
@@ -165,7 +165,7 @@ func completedIsOver(_ *Facts, report report) Check {
 		}
 	}
 	return Check{
-		See: func(e apiserver.Exchange) {
+		OnExchange: func(e apiserver.Exchange) {
 			before, after, ok := changes(e)
 			if ok && before.IsDone() && e.Verb != "delete" && !onlySidecarsStopped(before.Status, after.Status) {
 				report("%s had ended, and is written by %s", e.Key, e.Request)
@@ -181,7 +181,7 @@ func completedIsOver(_ *Facts, report report) Check {
 				}
 			}
 		},
-		Told: func(e apiserver.Event) {
+		OnEvent: func(e apiserver.Event) {
 			if e.Watch.Resource == "taskruns" && apiserver.As[crds.TaskRun](e.Object).IsDone() {
 				// It is on its way yet.
 				know(e.Object.GetUID(), e.Watch.Actor, time.Now().Add(time.Second))
@@ -192,9 +192,9 @@ func completedIsOver(_ *Facts, report report) Check {
 
 // sameEnds is I16, for runs that nothing but faults happened to.
 func sameEnds(f *Facts, report report) Check {
-	return Check{End: func() {
+	return Check{OnEnd: func() {
 		for uid, run := range f.Runs {
-			if run.Gone || len(run.Disturbed) > 0 || run.Ended.IsZero() || run.Expect.Reason == "" {
+			if run.Deleted || len(run.Disturbances) > 0 || run.Completed.IsZero() || run.Expect.Reason == "" {
 				continue
 			}
 			status := apiserver.As[crds.TaskRun](run.Last).Status
@@ -209,7 +209,7 @@ func sameEnds(f *Facts, report report) Check {
 			if got := len(status.RetriesStatus) + 1; got != max(1, run.Expect.Attempts) {
 				report("%s was tried %d times, and %d times without faults", run.Key, got, max(1, run.Expect.Attempts))
 			}
-			if got := f.ClaimsMade[uid]; got != run.Expect.Claims {
+			if got := f.ClaimsCreated[uid]; got != run.Expect.Claims {
 				report("%s has had %d claims made, and %d without faults", run.Key, got, run.Expect.Claims)
 			}
 			if got := strings.Join(results, ","); got != run.Expect.Results {

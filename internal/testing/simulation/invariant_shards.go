@@ -26,17 +26,17 @@ func ShardedInvariants() []Invariant {
 // and how new the newest is: whoever has the last change must be as far as that. One
 // without a share has none, and no queues.
 func sharesAreTrue(f *Facts, report report) Check {
-	return Check{End: func() {
+	return Check{OnEnd: func() {
 		for pod, metrics := range f.Metrics {
 			if metrics == "" {
 				report("%s has no metrics", pod)
 			}
-			for resource := range f.Held {
+			for resource := range f.ObjectCounts {
 				nothingWaits(pod, metrics, resource, report)
 			}
 			queuesAreEmpty(pod, metrics, report)
 		}
-		for resource, held := range f.Held {
+		for resource, held := range f.ObjectCounts {
 			sum, newest := 0.0, 0.0
 			for _, metrics := range f.Metrics {
 				for _, tier := range []string{"plain", "packed"} {
@@ -47,8 +47,8 @@ func sharesAreTrue(f *Facts, report report) Check {
 			if sum != float64(held) {
 				report("all together have %g %s in their caches, the server %d", sum, resource, held)
 			}
-			if newest < float64(f.Newest[resource]) && held > 0 {
-				report("the newest of all caches of %s is at version %g, the last change was %d", resource, newest, f.Newest[resource])
+			if newest < float64(f.LatestVersions[resource]) && held > 0 {
+				report("the newest of all caches of %s is at version %g, the last change was %d", resource, newest, f.LatestVersions[resource])
 			}
 		}
 	}}
@@ -107,7 +107,7 @@ func (l *claimLog) allows(e apiserver.Exchange, patience time.Duration) bool {
 // writesAreClaimed hashes with the API's own library.
 func writesAreClaimed(f *Facts, report report) Check {
 	var claimed claimLog
-	return Check{See: func(e apiserver.Exchange) {
+	return Check{OnExchange: func(e apiserver.Exchange) {
 		if !program(e.Actor) || !e.Committed() {
 			return
 		}

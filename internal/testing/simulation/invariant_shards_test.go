@@ -39,7 +39,7 @@ func TestAWriteWithoutAClaimIsCaught(t *testing.T) {
 		var found []string
 		f := &Facts{RenewDeadline: 30 * time.Second}
 		check := writesAreClaimed(f, func(format string, _ ...any) { found = append(found, format) })
-		server := apiserver.New(apiserver.Config{Seen: check.See})
+		server := apiserver.New(apiserver.Config{OnExchange: check.OnExchange})
 		holder := "millrace-0"
 		x := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: lease.Name, Annotations: map[string]string{"millrace/claim": story.claims}}}
 		x.Spec.HolderIdentity = &holder
@@ -52,7 +52,7 @@ func TestAWriteWithoutAClaimIsCaught(t *testing.T) {
 			t.Fatal(err)
 		}
 		at := time.Now().Add(story.later)
-		check.See(apiserver.Exchange{
+		check.OnExchange(apiserver.Exchange{
 			Request: apiserver.Request{Actor: leader, Verb: "create", Resource: "pods", Key: aPod},
 			Sent:    at, At: at, Code: 201, After: &apiserver.Object{},
 		})
@@ -85,11 +85,11 @@ func TestCachesThatShareTheWorkAreHeldToTheServer(t *testing.T) {
 		{"not done", []string{one, two + "workqueue_depth{name=\"taskrun\"} 1\n"}, "in its queue"},
 	} {
 		var found []string
-		f := &Facts{Held: map[string]int{"pods": 3}, Newest: map[string]uint64{"pods": 9}, Metrics: map[string]string{}}
+		f := &Facts{ObjectCounts: map[string]int{"pods": 3}, LatestVersions: map[string]uint64{"pods": 9}, Metrics: map[string]string{}}
 		for i, metrics := range story.metrics {
 			f.Metrics[fmt.Sprint("millrace-", i)] = metrics
 		}
-		sharesAreTrue(f, func(format string, args ...any) { found = append(found, fmt.Sprintf(format, args...)) }).End()
+		sharesAreTrue(f, func(format string, args ...any) { found = append(found, fmt.Sprintf(format, args...)) }).OnEnd()
 		caught := slices.ContainsFunc(found, func(said string) bool { return strings.Contains(said, story.want) })
 		if story.want == "" && len(found) > 0 || story.want != "" && !caught {
 			t.Errorf("%s: caught %q", story.what, found)

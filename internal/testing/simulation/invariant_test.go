@@ -34,19 +34,19 @@ const leader = "millrace-0.1"
 func tell(t *testing.T, id string) *tale {
 	t.Helper()
 	now := time.Now()
-	w := &World{begun: now, setting: Setting{RenewDeadline: 30 * time.Second, RetryPeriod: 7 * time.Second}}
+	w := &World{begun: now, setting: Config{RenewDeadline: 30 * time.Second, RetryPeriod: 7 * time.Second}}
 	l := &tale{T: t, facts: newFacts(w)}
-	l.facts.Calm = now
+	l.facts.FaultsEnd = now
 	for _, i := range Invariants() {
 		if i.ID == id {
 			l.check = i.New(l.facts, func(format string, _ ...any) { l.found = append(l.found, format) })
 		}
 	}
-	l.server = apiserver.New(apiserver.Config{Seen: func(e apiserver.Exchange) {
+	l.server = apiserver.New(apiserver.Config{OnExchange: func(e apiserver.Exchange) {
 		e.Lost, e.Sent = e.Lost || l.deaf, e.Sent.Add(-l.sent)
 		l.facts.see(e)
-		if l.check.See != nil {
-			l.check.See(e)
+		if l.check.OnExchange != nil {
+			l.check.OnExchange(e)
 		}
 	}})
 	lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: leaseName}}
@@ -254,8 +254,8 @@ var planted = map[string][]twins{
 		func(l *tale) { run := l.run(); l.succeeds(); l.pod("a-pod", run) },
 	}},
 	"I6": {{
-		func(l *tale) { l.run(); l.succeeds(); l.facts.Quiet = time.Now() },
-		func(l *tale) { l.run(); l.facts.Quiet = time.Now(); l.succeeds() },
+		func(l *tale) { l.run(); l.succeeds(); l.facts.QuietStart = time.Now() },
+		func(l *tale) { l.run(); l.facts.QuietStart = time.Now(); l.succeeds() },
 	}},
 	"I7": {{
 		func(l *tale) { l.scraped("informer_store_objects{resource=\"pods\",tier=\"plain\"} 2\n") },
@@ -269,7 +269,7 @@ var planted = map[string][]twins{
 		},
 	}},
 	"I9": {{
-		func(l *tale) { l.facts.Stops = []Stop{{Actor: leader, Took: time.Second}} },
+		func(l *tale) { l.facts.Shutdowns = []Shutdown{{Actor: leader, Took: time.Second}} },
 		func(l *tale) { l.facts.Leaks = "goroutine 7 [select]" },
 	}},
 	"I10": {{
@@ -338,8 +338,11 @@ var planted = map[string][]twins{
 		func(l *tale) { run := l.run(); l.pod("a-pod", run); l.pod("a-pod-retry1", run); l.reconciled(41) },
 	}},
 	"I9b": {{
-		func(l *tale) { l.lists(); l.facts.Quits = []Quit{{Actor: leader, At: time.Now().Add(time.Minute)}} },
-		func(l *tale) { l.lists(); l.facts.Quits = []Quit{{Actor: leader, At: time.Now()}} },
+		func(l *tale) {
+			l.lists()
+			l.facts.Exits = []UnexpectedExit{{Actor: leader, At: time.Now().Add(time.Minute)}}
+		},
+		func(l *tale) { l.lists(); l.facts.Exits = []UnexpectedExit{{Actor: leader, At: time.Now()}} },
 	}},
 	"I11b": {{
 		func(l *tale) { l.refusedWrites(20) },
@@ -389,9 +392,9 @@ func (l *tale) gone(pod types.NamespacedName) {
 }
 
 func (l *tale) scraped(metrics string) {
-	l.facts.Held = map[string]int{"taskruns": len(l.server.Objects("taskruns"))}
+	l.facts.ObjectCounts = map[string]int{"taskruns": len(l.server.Objects("taskruns"))}
 	if strings.Contains(metrics, "pods") {
-		l.facts.Held = map[string]int{"pods": 2}
+		l.facts.ObjectCounts = map[string]int{"pods": 2}
 		metrics += "informer_queued_items{resource=\"pods\"} 0\ninformer_store_resource_version{resource=\"pods\"} 9\n"
 	}
 	l.facts.Metrics = map[string]string{"millrace-0": metrics + "workqueue_depth{name=\"taskrun\"} 0\n"}
@@ -403,11 +406,11 @@ func (l *tale) granted(verb, resource string) {
 }
 
 func (l *tale) silence(lasts time.Duration) {
-	l.facts.Silences = []Silence{{From: l.facts.Begun, To: l.facts.Begun.Add(lasts)}}
+	l.facts.SilentWatches = []SilentWatch{{From: l.facts.Start, To: l.facts.Start.Add(lasts)}}
 }
 
 func (l *tale) refusedPod(fault string) {
-	l.check.See(apiserver.Exchange{Request: apiserver.Request{Actor: leader, Verb: "create", Resource: "pods", Key: aPod}, Code: 403, Fault: fault})
+	l.check.OnExchange(apiserver.Exchange{Request: apiserver.Request{Actor: leader, Verb: "create", Resource: "pods", Key: aPod}, Code: 403, Fault: fault})
 }
 
 func (l *tale) stored() *apiserver.Object {
@@ -418,20 +421,20 @@ func (l *tale) stored() *apiserver.Object {
 // refused is a reflector that is refused n times within half a minute.
 func (l *tale) refused(n int) {
 	for i := range n {
-		at := l.facts.Begun.Add(time.Duration(i) * 29 * time.Second / time.Duration(n))
-		l.check.See(apiserver.Exchange{Request: apiserver.Request{Actor: leader, Verb: "watch", Resource: "pods"}, At: at, Code: 503})
+		at := l.facts.Start.Add(time.Duration(i) * 29 * time.Second / time.Duration(n))
+		l.check.OnExchange(apiserver.Exchange{Request: apiserver.Request{Actor: leader, Verb: "watch", Resource: "pods"}, At: at, Code: 503})
 	}
 }
 
 func TestEachInvariantCatchesAPlantedBreach(t *testing.T) {
-	mutations, err := os.ReadFile("planted/testdata/caught.golden") // breaches in the controller itself
+	mutations, err := os.ReadFile("mutation/testdata/caught.golden") // breaches in the controller itself
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, i := range Invariants() {
 		stories := slices.Concat(planted[i.ID], plantedInPipelines[i.ID])
 		if len(planted[i.ID]) == 0 && !strings.Contains(string(mutations), "| "+i.ID+"\n") {
-			t.Errorf("no breach of %s (%s) is planted", i.ID, i.Says)
+			t.Errorf("no breach of %s (%s) is planted", i.ID, i.Description)
 		}
 		for n, story := range stories {
 			for _, breach := range []bool{false, true} {
@@ -441,11 +444,11 @@ func TestEachInvariantCatchesAPlantedBreach(t *testing.T) {
 				} else {
 					story.well(l)
 				}
-				if l.check.End != nil {
-					l.check.End()
+				if l.check.OnEnd != nil {
+					l.check.OnEnd()
 				}
 				if caught := len(l.found) > 0; caught != breach {
-					t.Errorf("%s (%s), story %d: breach %t, caught %q", i.ID, i.Says, n, breach, l.found)
+					t.Errorf("%s (%s), story %d: breach %t, caught %q", i.ID, i.Description, n, breach, l.found)
 				}
 			}
 		}
@@ -465,7 +468,7 @@ func TestAWriteWithoutTheLeaseIsCaught(t *testing.T) {
 		Sent:    time.Now().Add(40 * time.Second), At: time.Now().Add(40 * time.Second), Code: 200,
 		ResourceVersion: "1", UID: o.GetUID(), Before: o, After: l.must(l.server.Actor("user").Patch("taskruns", "", aRun, `{"metadata":{"labels":{"x":"y"}}}`)),
 	}
-	l.check.See(late)
+	l.check.OnExchange(late)
 	if len(l.found) != 2 { // too long after its renewal, and somebody else has the Lease
 		t.Errorf("caught %q", l.found)
 	}

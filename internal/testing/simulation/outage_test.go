@@ -8,7 +8,7 @@ import (
 // Two that take the server away are one outage, over when both are: the attempts to
 // connect of a whole storm were taken for those of 47 s otherwise (seed 77).
 func TestOutagesThatOverlapAreOne(t *testing.T) {
-	w := newWorld(Plan{Seed: 1, Workload: "one step"}, Setting{})
+	w := newWorld(Plan{Seed: 1, Workload: "one step"}, Config{})
 	first, second := w.takeDown(), w.takeDown()
 	first()
 	if out := w.facts.Outages; len(out) != 1 || !out[0].To.IsZero() {

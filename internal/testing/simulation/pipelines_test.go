@@ -289,6 +289,6 @@ func (l *tale) childOf(event string) *crds.TaskRun {
 }
 
 func (l *tale) scrapedPipelines(depth int) {
-	l.facts.Held = map[string]int{"pipelineruns": len(l.server.Objects("pipelineruns"))}
+	l.facts.ObjectCounts = map[string]int{"pipelineruns": len(l.server.Objects("pipelineruns"))}
 	l.facts.Metrics = map[string]string{"millrace-0": "workqueue_depth{name=\"pipelinerun\"} " + string(rune('0'+depth)) + "\n"}
 }

@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/internal/testing/simulation/apiserver"
-	"millrace/internal/testing/simulation/turnstile"
+	"millrace/internal/testing/simulation/schedule"
 )
 
 // String is the plan as a text, from which ParsePlan makes it again: words of the
@@ -35,10 +35,10 @@ func (p Plan) String() string {
 	if c := p.Crash; c != nil {
 		words = append(words, fmt.Sprintf("crash=%d:%s", c.Write, moments()[c.When]))
 	}
-	if s := p.Stale; s != nil {
+	if s := p.StaleRestart; s != nil {
 		words = append(words, fmt.Sprintf("stale=%s:%d:%d", s.Resource, s.Seen, s.Lost))
 	}
-	if u := p.Unseen; u != nil {
+	if u := p.MissedEvent; u != nil {
 		words = append(words, fmt.Sprintf("unseen=%s:%s:%s", u.Actor, u.Event, u.Until))
 	}
 	return strings.Join(words, " ")
@@ -47,9 +47,9 @@ func (p Plan) String() string {
 func quoted(s string) string { return strings.ReplaceAll(strconv.Quote(s), "'", `\u0027`) }
 
 // moments are the words for when a process dies.
-func moments() map[apiserver.Moment]string {
-	return map[apiserver.Moment]string{
-		apiserver.BeforeActing: "unsent", apiserver.BeforeAnswering: "unanswered", apiserver.AfterAnswering: "answered",
+func moments() map[apiserver.Phase]string {
+	return map[apiserver.Phase]string{
+		apiserver.BeforeActing: "unsent", apiserver.BeforeResponse: "unanswered", apiserver.AfterResponse: "answered",
 	}
 }
 
@@ -97,7 +97,7 @@ func (p *Plan) set(name, value string) (err error) {
 	switch name {
 	case "seed":
 		seed, err := strconv.ParseUint(value, 10, 64)
-		p.Seed = turnstile.Seed(seed)
+		p.Seed = schedule.Seed(seed)
 		return err
 	case "workload":
 		p.Workload = value
@@ -116,9 +116,9 @@ func (p *Plan) set(name, value string) (err error) {
 	case "crash":
 		p.Crash, err = parseCrash(value)
 	case "stale":
-		p.Stale, err = parseStale(value)
+		p.StaleRestart, err = parseStale(value)
 	case "unseen":
-		p.Unseen, err = parseUnseen(value)
+		p.MissedEvent, err = parseUnseen(value)
 	default:
 		return fmt.Errorf("there is no such thing")
 	}
@@ -141,7 +141,7 @@ func parseCrash(value string) (*Crash, error) {
 	return nil, fmt.Errorf("%q is none of unsent, unanswered, answered", when)
 }
 
-func parseStale(value string) (*Stale, error) {
+func parseStale(value string) (*StaleRestart, error) {
 	parts := strings.Split(value, ":")
 	if len(parts) != 3 {
 		return nil, fmt.Errorf("%q is not RESOURCE:SEEN:LOST", value)
@@ -151,10 +151,10 @@ func parseStale(value string) (*Stale, error) {
 		return nil, err
 	}
 	lost, err := strconv.Atoi(parts[2])
-	return &Stale{Resource: parts[0], Seen: seen, Lost: lost}, err
+	return &StaleRestart{Resource: parts[0], Seen: seen, Lost: lost}, err
 }
 
-func parseUnseen(value string) (*Unseen, error) {
+func parseUnseen(value string) (*MissedEvent, error) {
 	parts := strings.Split(value, ":")
 	if len(parts) != 3 {
 		return nil, fmt.Errorf("%q is not PROCESS:CHANGE:CHANGE", value)
@@ -164,7 +164,7 @@ func parseUnseen(value string) (*Unseen, error) {
 		return nil, err
 	}
 	until, err := parseChange(parts[2])
-	return &Unseen{Actor: parts[0], Event: event, Until: until}, err
+	return &MissedEvent{Actor: parts[0], Event: event, Until: until}, err
 }
 
 func parseChange(value string) (Change, error) {

@@ -13,12 +13,12 @@ import (
 func somePlans() []Plan {
 	pod := types.NamespacedName{Namespace: "blue", Name: "a-pod"}
 	return []Plan{
-		{Seed: 7, Workload: Storm, Chaos: 1},
-		{Seed: 1<<64 - 1, Workload: Storm, Chaos: 0.25, Only: map[string]bool{}},
-		{Workload: Storm, Chaos: 1, Only: map[string]bool{"another webhook's No: millrace-0.1 create pods/blue/a #1": true, `user "run": blue/a`: true}},
-		{Seed: 3, Workload: "one step", Crash: &Crash{Write: 2, When: apiserver.BeforeAnswering}},
-		{Seed: 3, Workload: "one step", Stale: &Stale{Resource: "pods", Seen: 1, Lost: 4}},
-		{Seed: 3, Workload: "two namespaces", Unseen: &Unseen{
+		{Seed: 7, Workload: Random, Chaos: 1},
+		{Seed: 1<<64 - 1, Workload: Random, Chaos: 0.25, Only: map[string]bool{}},
+		{Workload: Random, Chaos: 1, Only: map[string]bool{"another webhook's No: millrace-0.1 create pods/blue/a #1": true, `user "run": blue/a`: true}},
+		{Seed: 3, Workload: "one step", Crash: &Crash{Write: 2, When: apiserver.BeforeResponse}},
+		{Seed: 3, Workload: "one step", StaleRestart: &StaleRestart{Resource: "pods", Seen: 1, Lost: 4}},
+		{Seed: 3, Workload: "two namespaces", MissedEvent: &MissedEvent{
 			Actor: "millrace-0.2", Event: Change{"pods", pod, 3}, Until: Change{"taskruns", types.NamespacedName{Namespace: "blue", Name: "a"}, 2},
 		}},
 	}

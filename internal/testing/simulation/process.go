@@ -74,7 +74,7 @@ func (w *World) start(pod string) {
 		})
 		stop()
 		_ = p.door.Close() // it may have ended before it came to its listener
-		p.link.Cut()
+		p.link.Disconnect()
 		p.transport.CloseIdleConnections()
 		w.Agenda.After(0, func() { w.ended(p, err) })
 		w.Agenda.After(time.Microsecond, func() { w.shuffle(actor) })
@@ -114,9 +114,9 @@ func (w *World) ended(p *process, err error) {
 	w.notef("%s has ended: %v", p.actor, err)
 	w.mu.Lock()
 	if p.told.IsZero() {
-		w.facts.Quits = append(w.facts.Quits, Quit{p.actor, time.Now(), err})
+		w.facts.Exits = append(w.facts.Exits, UnexpectedExit{p.actor, time.Now(), err})
 	} else {
-		w.facts.Stops = append(w.facts.Stops, Stop{p.actor, time.Since(p.told), err})
+		w.facts.Shutdowns = append(w.facts.Shutdowns, Shutdown{p.actor, time.Since(p.told), err})
 	}
 	w.mu.Unlock()
 	w.again(p)
@@ -141,7 +141,7 @@ func (w *World) bury(actor string) {
 			w.notef("%s is dead", actor)
 			p.stop() // its goroutines have to go, though they can tell nobody anything
 			w.again(p)
-			if w.Plan.Stale != nil {
+			if w.Plan.StaleRestart != nil {
 				w.interference.freeze()
 				w.Agenda.After(30*time.Second, w.interference.thaw)
 			}
@@ -151,7 +151,7 @@ func (w *World) bury(actor string) {
 }
 
 func (w *World) kill(p *process) {
-	p.link.Cut()
+	p.link.Disconnect()
 	w.bury(p.actor)
 }
 

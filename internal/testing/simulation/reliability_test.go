@@ -48,13 +48,13 @@ func TestThePageTellsWhereEachFaultIsTried(t *testing.T) {
 			t.Errorf("fault %d is tried nowhere", n)
 		}
 	}
-	for _, kind := range Kinds() {
+	for _, kind := range FaultKinds() {
 		if !slices.Contains(named, kind) {
 			t.Errorf("the simulation has %q, and the page does not", kind)
 		}
 	}
 	for i, kind := range named {
-		if !slices.Contains(Kinds(), kind) {
+		if !slices.Contains(FaultKinds(), kind) {
 			t.Errorf("the page has %q, and the simulation does not", kind)
 		}
 		if slices.Contains(named[:i], kind) {
@@ -95,7 +95,7 @@ func TestThePageTellsTheInvariants(t *testing.T) {
 	var table strings.Builder
 	table.WriteString("\n| ID | Invariant |\n| --- | --- |\n")
 	for _, i := range Invariants() {
-		fmt.Fprintf(&table, "| %s | %s |\n", i.ID, i.Says)
+		fmt.Fprintf(&table, "| %s | %s |\n", i.ID, i.Description)
 	}
 	table.WriteString("\n")
 	block := regexp.MustCompile(`(?s)(<!-- invariants:[^>]*-->\n).*(<!-- end -->)`)

@@ -32,21 +32,21 @@ func Scenarios() []Workload {
 		if r.kind == "quota" {
 			judge = waitsAndSaysWhy(r.says)
 		}
-		all = append(all, Workload{Name: "refused: " + r.kind, Lasts: 2 * time.Minute, Users: refusedFor(r.err), judge: judge})
+		all = append(all, Workload{Name: "refused: " + r.kind, Duration: 2 * time.Minute, Users: refusedFor(r.err), judge: judge})
 	}
 	return append(all,
-		Workload{Name: TheFlood, Lasts: floodBegins + 5*time.Second, Users: flood, brief: true, quick: true, judge: fairToTheSmall},
-		Workload{Name: "refers to what is not there", Lasts: time.Minute, Users: refersToNothing},
-		Workload{Name: "settings go wrong", Lasts: 6 * time.Minute, Users: settingsGoWrong, judge: waitsForSense("1 minute", 0)},
-		Workload{Name: "settings make no sense at the start", Lasts: 3 * time.Minute, Users: startsWithNonsense, judge: waitsForSense("soon", startsMakingSense)},
-		Workload{Name: "calls for one run hang", Lasts: 12 * time.Minute, Users: oneHangs, judge: othersFlow},
-		Workload{Name: "a child comes late", Lasts: 2 * time.Minute, Users: childComesLate, judge: stopsWhatIsLate},
-		Workload{Name: stalls, Lasts: stallsFor + time.Minute, Users: oneStalls, judge: goesOnWithoutPods},
+		Workload{Name: FloodScenario, Duration: floodBegins + 5*time.Second, Users: flood, brief: true, quick: true, judge: fairToTheSmall},
+		Workload{Name: "refers to what is not there", Duration: time.Minute, Users: refersToNothing},
+		Workload{Name: "settings go wrong", Duration: 6 * time.Minute, Users: settingsGoWrong, judge: waitsForSense("1 minute", 0)},
+		Workload{Name: "settings make no sense at the start", Duration: 3 * time.Minute, Users: startsWithNonsense, judge: waitsForSense("soon", startsMakingSense)},
+		Workload{Name: "calls for one run hang", Duration: 12 * time.Minute, Users: oneHangs, judge: othersFlow},
+		Workload{Name: "a child comes late", Duration: 2 * time.Minute, Users: childComesLate, judge: stopsWhatIsLate},
+		Workload{Name: stalls, Duration: stallsFor + time.Minute, Users: oneStalls, judge: goesOnWithoutPods},
 	)
 }
 
-// TheFlood is the scenario of two namespaces, one with FloodSize runs and one with one.
-const TheFlood = "flood"
+// FloodScenario is the scenario of two namespaces, one with FloodSize runs and one with one.
+const FloodScenario = "flood"
 
 // soon is when the program has its caches and its Lease.
 const soon = 5 * time.Second
@@ -76,12 +76,12 @@ func fairToTheSmall(f *Facts, report report) Check {
 	made, served, waiting := 0, 0, 0
 	only := types.NamespacedName{Namespace: "brook", Name: "only"}
 	return Check{
-		Told: func(e apiserver.Event) {
+		OnEvent: func(e apiserver.Event) {
 			if told.IsZero() && e.Object.GetName() == only.Name && e.Watch.Resource == "taskruns" {
 				told, waiting = time.Now(), made-len(began)
 			}
 		},
-		See: func(e apiserver.Exchange) {
+		OnExchange: func(e apiserver.Exchange) {
 			run := e.Key
 			run.Name, _, _ = strings.Cut(run.Name, "-pod")
 			switch {
@@ -99,7 +99,7 @@ func fairToTheSmall(f *Facts, report report) Check {
 				began[run] = e.Sent
 			}
 		},
-		End: func() {
+		OnEnd: func() {
 			if served == 0 || waiting < FloodSize/2 || told.IsZero() {
 				report("%d runs were served and %d waited: that is no flood", served, waiting)
 				return
@@ -134,13 +134,13 @@ func oneHangs(w *World) {
 
 // othersFlow is of fault 24.
 func othersFlow(f *Facts, report report) Check {
-	return Check{End: func() {
+	return Check{OnEnd: func() {
 		hung := f.Faults["calls for one run hang"]
 		if hung < 5 {
 			report("%d calls hung", hung)
 		}
 		for _, run := range f.Runs {
-			if took := run.Ended.Sub(run.Created); run.Key.Name != "stuck" && (run.Ended.IsZero() || took > run.allowance()) {
+			if took := run.Completed.Sub(run.Created); run.Key.Name != "stuck" && (run.Completed.IsZero() || took > run.allowance()) {
 				report("%s took %s, while the calls of another run hung", run.Key, took)
 			}
 		}
@@ -164,7 +164,7 @@ func refersToNothing(w *World) {
 func refusedFor(err *apierrors.StatusError) func(*World) {
 	return func(w *World) {
 		w.account("blue")
-		end := w.forbid("refused", createsPod, apiserver.Verdict{Refuse: err})
+		end := w.forbid("refused", createsPod, apiserver.Verdict{Reject: err})
 		w.creates(soon, "blue", "a", oneStep)
 		w.Agenda.After(soon+time.Minute, end)
 	}
@@ -173,7 +173,7 @@ func refusedFor(err *apierrors.StatusError) func(*World) {
 // waitsAndSaysWhy is of fault 17.
 func waitsAndSaysWhy(why string) func(*Facts, report) Check {
 	return func(f *Facts, report report) Check {
-		return Check{See: func(e apiserver.Exchange) {
+		return Check{OnExchange: func(e apiserver.Exchange) {
 			if !podMade(e) {
 				return
 			}
@@ -190,10 +190,10 @@ func waitsAndSaysWhy(why string) func(*Facts, report) Check {
 // failsAndSaysWhy checks that a lasting rejection of its pod fails a run within ten seconds.
 func failsAndSaysWhy(why string) func(*Facts, report) Check {
 	return func(f *Facts, report report) Check {
-		return Check{End: func() {
+		return Check{OnEnd: func() {
 			for _, run := range f.Runs {
 				c := apiserver.As[crds.TaskRun](run.Last).Succeeded()
-				if took := run.Ended.Sub(run.Created); c.Reason != string(crds.TaskRunReasonPodCreationFailed) || !strings.Contains(c.Message, why) || took > 10*time.Second {
+				if took := run.Completed.Sub(run.Created); c.Reason != string(crds.TaskRunReasonPodCreationFailed) || !strings.Contains(c.Message, why) || took > 10*time.Second {
 					report("the pod was rejected, and after %s the run reported %s: %s", took, c.Reason, c.Message)
 				}
 			}

@@ -90,9 +90,9 @@ func waitsForSense(wrong string, until time.Duration) func(*Facts, report) Check
 	return func(f *Facts, report report) Check {
 		told := false
 		return Check{
-			See: func(e apiserver.Exchange) {
+			OnExchange: func(e apiserver.Exchange) {
 				switch {
-				case podMade(e) && e.At.Sub(f.Begun) < until:
+				case podMade(e) && e.At.Sub(f.Start) < until:
 					report("a pod was made, and nobody knew by which time-out")
 				case e.Verb == "create" && e.Resource == "events" && e.Committed() && e.Key.Namespace == namespace:
 					event := apiserver.As[corev1.Event](e.After)
@@ -100,7 +100,7 @@ func waitsForSense(wrong string, until time.Duration) func(*Facts, report) Check
 						strings.Contains(event.Message, "default-timeout-minutes") && strings.Contains(event.Message, wrong)
 				}
 			},
-			End: func() {
+			OnEnd: func() {
 				if !told {
 					report("no event says that %q is no time-out", wrong)
 				}

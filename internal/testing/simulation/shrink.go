@@ -6,9 +6,9 @@ import (
 	"strings"
 )
 
-// Breaks says which of some plans is the first that still breaks an invariant, and
+// Reproducer says which of some plans is the first that still breaks an invariant, and
 // what happened in it (Result.Fired); -1 if none does. It may play them at once.
-type Breaks func([]Plan) (first int, fired []string)
+type Reproducer func([]Plan) (first int, fired []string)
 
 // Shrink makes a failing plan smaller, as long as it breaks the same invariant:
 // faults and users' doings that are not needed for it are left out, which changes
@@ -17,7 +17,7 @@ type Breaks func([]Plan) (first int, fired []string)
 // It is delta debugging (Zeller and Hildebrandt, 2002): of whole kinds of faults
 // first, then of one thing after the other; after a few guesses, which often are
 // all that is needed.
-func Shrink(ctx context.Context, failing *Result, breach Violation, breaks Breaks) Plan {
+func Shrink(ctx context.Context, failing *Result, breach Violation, breaks Reproducer) Plan {
 	s := &shrinking{ctx: ctx, plan: failing.Plan, breaks: breaks, needed: slices.Clone(failing.Fired)}
 	s.try(s.guesses(failing, breach))
 	s.minimize(kinds(s.needed))
@@ -35,7 +35,7 @@ func (s *shrinking) guesses(failing *Result, breach Violation) [][]string {
 		others = nil // it may be about any of them
 	}
 	user := func(name string) bool { return strings.HasPrefix(name, "user ") }
-	early := func(name string) bool { return failing.First[name] <= breach.At }
+	early := func(name string) bool { return failing.FirstFired[name] <= breach.At }
 	its := func(name string) bool { return namesAny(name, about) }
 	general := func(name string) bool { return !namesAny(name, others) }
 	return [][]string{
@@ -58,7 +58,7 @@ func namesAny(text string, runs []string) bool {
 type shrinking struct {
 	ctx    context.Context //nolint:containedctx // of one call
 	plan   Plan
-	breaks Breaks
+	breaks Reproducer
 	needed []string
 }
 

@@ -37,7 +37,7 @@ func (h *history) happens(name string) {
 }
 
 func (h *history) result() *Result {
-	r := &Result{Fired: h.fired, First: h.first}
+	r := &Result{Fired: h.fired, FirstFired: h.first}
 	for _, name := range h.fired {
 		if run, ok := strings.CutPrefix(name, "user run: "); ok {
 			r.Lines = append(r.Lines, Line{Run: run})
@@ -46,7 +46,7 @@ func (h *history) result() *Result {
 	return r
 }
 
-func (h *history) breaksIf(these ...string) Breaks {
+func (h *history) breaksIf(these ...string) Reproducer {
 	return func(plans []Plan) (int, []string) {
 		for i, p := range plans {
 			h.plays++
@@ -69,7 +69,7 @@ func TestShrinkLeavesWhatMattersAlone(t *testing.T) {
 		},
 	} {
 		h := stormyHistory(60) // 330 things
-		breach := Violation{Invariant: "I3", At: h.first["user run: blue/run-40"], What: "blue/run-31-pod is made again"}
+		breach := Violation{Invariant: "I3", At: h.first["user run: blue/run-40"], Message: "blue/run-31-pod is made again"}
 		smallest := Shrink(t.Context(), h.result(), breach, h.breaksIf(matters...))
 		if got := slices.Sorted(maps.Keys(smallest.Only)); !slices.Equal(got, slices.Sorted(slices.Values(matters))) {
 			t.Errorf("%s: %d plays leave %q", name, h.plays, got)
@@ -85,7 +85,7 @@ func TestShrinkDropsWhatDoesNotHappenAnyMore(t *testing.T) {
 	h := stormyHistory(60)
 	needed := "user run: blue/run-5"
 	breaks := h.breaksIf(needed)
-	breach := Violation{Invariant: "I9", At: time.Hour, What: "left running"}
+	breach := Violation{Invariant: "I9", At: time.Hour, Message: "left running"}
 	smallest := Shrink(t.Context(), h.result(), breach, func(plans []Plan) (int, []string) {
 		first, _ := breaks(plans)
 		return first, []string{needed} // the others come of something that is gone
@@ -99,7 +99,7 @@ func TestShrinkKeepsWhatItHasWhenItsTimeIsUp(t *testing.T) {
 	h := stormyHistory(60)
 	ctx, cancel := context.WithCancel(t.Context())
 	breaks := h.breaksIf("user run: blue/run-5")
-	breach := Violation{Invariant: "I9", At: time.Hour, What: "left running"}
+	breach := Violation{Invariant: "I9", At: time.Hour, Message: "left running"}
 	smallest := Shrink(ctx, h.result(), breach, func(plans []Plan) (int, []string) {
 		if h.plays > 4 {
 			cancel()

@@ -10,7 +10,7 @@ import (
 
 	"k8s.io/klog/v2"
 
-	"millrace/internal/testing/simulation/turnstile"
+	"millrace/internal/testing/simulation/schedule"
 )
 
 // staggered delays each request by a time that depends on the request and its caller.
@@ -21,7 +21,7 @@ import (
 //   - A request is cancelled at the instant it is sent, and may or may not arrive.
 type staggered struct {
 	next http.RoundTripper
-	seed turnstile.Seed
+	seed schedule.Seed
 }
 
 // RoundTrip sends the request after its delay, unless it is cancelled first.

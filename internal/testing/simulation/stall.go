@@ -75,22 +75,22 @@ func oneStalls(w *World) {
 // the cache lacks its ready annotation.
 func goesOnWithoutPods(f *Facts, report report) Check {
 	return Check{
-		See: func(e apiserver.Exchange) {
+		OnExchange: func(e apiserver.Exchange) {
 			if run, ok := born(e, "pods"); ok && f.Runs[run] != nil {
 				if took := e.At.Sub(f.Runs[run].Created); took > 5*time.Second {
 					report("%s was made %s after its run, while handlers of pods stalled", e.Key, took)
 				}
 			}
 		},
-		End: func() {
+		OnEnd: func() {
 			if f.Faults[stalls] != 1 || len(f.Samples) == 0 {
 				report("handlers have stalled %d times, which once for all is meant to be, and a process was asked %d times what it holds", f.Faults[stalls], len(f.Samples))
 			}
 			held := 0
 			for _, run := range f.Runs {
-				switch took := run.Ended.Sub(run.Created); {
-				case run.Ended.IsZero(): // I2 says so
-				case run.Ended.After(f.Begun.Add(soon + stallsFor + 30*time.Second)):
+				switch took := run.Completed.Sub(run.Created); {
+				case run.Completed.IsZero(): // I2 says so
+				case run.Completed.After(f.Start.Add(soon + stallsFor + 30*time.Second)):
 					report("%s ended %s after its creation, when handlers had gone on", run.Key, took)
 				case took > run.allowance()+time.Minute:
 					held++

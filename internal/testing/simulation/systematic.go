@@ -19,18 +19,18 @@ func Systematic(clean *Result, most Limits) []Plan {
 	base := Plan{Seed: clean.Plan.Seed, Workload: clean.Plan.Workload}
 	return slices.Concat(
 		some(crashes(base, clean.Trace), most.Crash),
-		some(timeTravels(base, clean.Trace), most.Stale),
-		some(unobserved(base, clean.Trace), most.Unseen),
+		some(timeTravels(base, clean.Trace), most.StaleRestart),
+		some(unobserved(base, clean.Trace), most.MissedEvent),
 	)
 }
 
 // Limits are how many plans there are at most of each kind.
-type Limits struct{ Crash, Stale, Unseen int }
+type Limits struct{ Crash, StaleRestart, MissedEvent int }
 
 func crashes(base Plan, t *Trace) []Plan {
 	plans := make([]Plan, 0, 3*len(t.Writes))
 	for i := range t.Writes {
-		for _, when := range []apiserver.Moment{apiserver.BeforeActing, apiserver.BeforeAnswering, apiserver.AfterAnswering} {
+		for _, when := range []apiserver.Phase{apiserver.BeforeActing, apiserver.BeforeResponse, apiserver.AfterResponse} {
 			p := base
 			p.Crash = &Crash{Write: i + 1, When: when}
 			plans = append(plans, p)
@@ -58,7 +58,7 @@ func timeTravels(base Plan, t *Trace) []Plan {
 				}
 				next[resource] = earlier.At
 				p := base
-				p.Stale = &Stale{Resource: resource, Seen: seen, Lost: lost + 1}
+				p.StaleRestart = &StaleRestart{Resource: resource, Seen: seen, Lost: lost + 1}
 				plans = append(plans, p)
 			}
 		}
@@ -68,18 +68,18 @@ func timeTravels(base Plan, t *Trace) []Plan {
 
 func unobserved(base Plan, t *Trace) []Plan {
 	var plans []Plan
-	made := map[Unseen]bool{}
+	made := map[MissedEvent]bool{}
 	for _, w := range t.Writes {
 		told := t.before(w)
 		for i, first := range told {
 			for _, second := range told[i+1:] {
-				u := Unseen{Actor: w.Actor, Event: first.Change, Until: second.Change}
+				u := MissedEvent{Actor: w.Actor, Event: first.Change, Until: second.Change}
 				if made[u] {
 					continue
 				}
 				made[u] = true
 				p := base
-				p.Unseen = &u
+				p.MissedEvent = &u
 				plans = append(plans, p)
 			}
 		}

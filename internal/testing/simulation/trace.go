@@ -15,8 +15,8 @@ import (
 // A Trace is what systematic plans are made from: what the processes wrote in a
 // simulation, and what they had been told.
 type Trace struct {
-	Writes []Written // as they came in: the first is write 1
-	Told   []Told    // as they were told, without what was there when a watch began
+	Writes     []Write    // as they came in: the first is write 1
+	Deliveries []Delivery // as they were told, without what was there when a watch began
 
 	changes []changed
 	runs    map[object][]object // whom an object concerns: TaskRuns and PipelineRuns
@@ -27,8 +27,8 @@ type object struct {
 	key      types.NamespacedName
 }
 
-// Written is one write of a process, whether it was committed or not.
-type Written struct {
+// Write is one write of a process, whether it was committed or not.
+type Write struct {
 	Actor string
 	At    time.Time // when it came in
 
@@ -42,8 +42,8 @@ type changed struct {
 	at     time.Time
 }
 
-// Told is one change that a process was told of.
-type Told struct {
+// Delivery is one change that a process was told of.
+type Delivery struct {
 	Change
 
 	Actor string
@@ -54,13 +54,13 @@ func newTrace() *Trace { return &Trace{runs: map[object][]object{}} }
 
 // wrote takes note of a write that came in.
 func (t *Trace) wrote(r apiserver.Request, at time.Time) {
-	t.Writes = append(t.Writes, Written{r.Actor, at, object{r.Resource, r.Key}, r.Verb == "create"})
+	t.Writes = append(t.Writes, Write{r.Actor, at, object{r.Resource, r.Key}, r.Verb == "create"})
 }
 
 // told takes note of an event.
 func (t *Trace) told(e apiserver.Event, c Change, at time.Time) {
 	if !e.Initial && c.Nth > 0 {
-		t.Told = append(t.Told, Told{c, e.Watch.Actor, at})
+		t.Deliveries = append(t.Deliveries, Delivery{c, e.Watch.Actor, at})
 	}
 }
 
@@ -109,7 +109,7 @@ func (t *Trace) concerns(o, run object) {
 
 // between counts the changes of a resource for the run of a write from one moment
 // until another.
-func (t *Trace) between(from, to time.Time, w Written, resource string) (n int) {
+func (t *Trace) between(from, to time.Time, w Write, resource string) (n int) {
 	for _, c := range t.changes {
 		if c.object.resource == resource && c.at.After(from) && c.at.Before(to) && t.related(w, c.object) {
 			n++
@@ -120,9 +120,9 @@ func (t *Trace) between(from, to time.Time, w Written, resource string) (n int) 
 
 // before are the changes that a write can have come of: those that its process had
 // been told of by then that concern the write's run.
-func (t *Trace) before(w Written) []Told {
-	var told []Told
-	for _, c := range t.Told {
+func (t *Trace) before(w Write) []Delivery {
+	var told []Delivery
+	for _, c := range t.Deliveries {
 		if c.Actor == w.Actor && c.At.Before(w.At) && t.related(w, object{c.Resource, c.Key}) {
 			told = append(told, c)
 		}
@@ -133,7 +133,7 @@ func (t *Trace) before(w Written) []Told {
 // related tells whether an object concerns the run of a write. A TaskRun is its own
 // run, and that of its PipelineRun only when it is made: who writes its status has
 // not looked at its siblings.
-func (t *Trace) related(w Written, o object) bool {
+func (t *Trace) related(w Write, o object) bool {
 	runs := t.runs[w.object]
 	if w.object.resource == "taskruns" && !w.creates {
 		runs = []object{w.object}

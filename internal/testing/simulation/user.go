@@ -92,7 +92,7 @@ func (w *World) fullQuota() {
 	again := func(r apiserver.Request) bool {
 		return r.Verb == "create" && r.Resource == "persistentvolumeclaims" && w.facts.claims[r.Key]
 	}
-	w.forbid("the quota is used up", again, apiserver.Verdict{Refuse: answerOf(403, metav1.StatusReasonForbidden,
+	w.forbid("the quota is used up", again, apiserver.Verdict{Reject: answerOf(403, metav1.StatusReasonForbidden,
 		`persistentvolumeclaims "x" is forbidden: exceeded quota: claims, requested: persistentvolumeclaims=1, used: persistentvolumeclaims=1, limited: persistentvolumeclaims=1`)})
 }
 

@@ -14,12 +14,12 @@ import (
 // A Workload is what users do. To add one, add it to Workloads.
 type Workload struct {
 	Name string
-	// Lasts is how long it goes on, and how long things go wrong.
-	Lasts time.Duration
+	// Duration is how long it goes on, and how long things go wrong.
+	Duration time.Duration
 	// Users puts on the agenda what they do.
 	Users func(*World)
-	// Mishaps are what happens to a pod, by its name.
-	Mishaps map[string]kubelet.Mishap
+	// PodFaults are what happens to a pod, by its name.
+	PodFaults map[string]kubelet.PodFault
 	// Replicas of the program. Default: 1.
 	Replicas int
 
@@ -42,26 +42,26 @@ func (l Workload) replicas(p Plan) int {
 	}
 }
 
-func (l Workload) mishap(pod *corev1.Pod) (kubelet.Mishap, bool) {
-	m, ok := l.Mishaps[pod.Name]
+func (l Workload) mishap(pod *corev1.Pod) (kubelet.PodFault, bool) {
+	m, ok := l.PodFaults[pod.Name]
 	return m, ok
 }
 
-// Storm is the workload in which everything happens.
-const Storm = "storm"
+// Random is the workload in which everything happens.
+const Random = "storm"
 
 const storm = 50 * time.Minute
 
 func workload(name string) Workload {
-	if name == Storm {
-		return Workload{Name: Storm, Lasts: storm, Users: stormUsers}
+	if name == Random {
+		return Workload{Name: Random, Duration: storm, Users: stormUsers}
 	}
 	if name == Features {
-		return Workload{Name: Features, Lasts: storm, Users: featureUsers}
+		return Workload{Name: Features, Duration: storm, Users: featureUsers}
 	}
 	for _, l := range Workloads() {
 		if l.Name == name {
-			l.Lasts, l.verbosity = 2*time.Minute, 4
+			l.Duration, l.verbosity = 2*time.Minute, 4
 			return l
 		}
 	}
@@ -167,8 +167,8 @@ func Workloads() []Workload {
 			w.creates(first, "blue", "a", slow)
 			w.cancels(first+4*time.Second, "blue", "a")
 		}},
-		{Name: "pod deleted before its first step", Users: one(slow), Mishaps: map[string]kubelet.Mishap{"a-pod": {Kind: "deleted before it starts", After: time.Millisecond}}},
-		{Name: "pod deleted after its first step", Users: one(slow), Mishaps: map[string]kubelet.Mishap{"a-pod": {Kind: "deleted", After: 8 * time.Second}}},
+		{Name: "pod deleted before its first step", Users: one(slow), PodFaults: map[string]kubelet.PodFault{"a-pod": {Kind: "deleted before it starts", After: time.Millisecond}}},
+		{Name: "pod deleted after its first step", Users: one(slow), PodFaults: map[string]kubelet.PodFault{"a-pod": {Kind: "deleted", After: 8 * time.Second}}},
 		{Name: "burst of 50", Users: func(w *World) {
 			w.account("blue")
 			for i := range 50 {
@@ -193,7 +193,7 @@ func Workloads() []Workload {
 					w.tellToStop(p.actor)
 				}
 			})
-		}, Mishaps: map[string]kubelet.Mishap{"a-pod": {Kind: "image pull fails once", After: time.Millisecond}}},
+		}, PodFaults: map[string]kubelet.PodFault{"a-pod": {Kind: "image pull fails once", After: time.Millisecond}}},
 		{Name: "retries", Users: one(thirdTime)},
 		{Name: "retries in vain", Users: one(inVain)},
 		{Name: "a time for each attempt", Users: one(twiceTooSlow)},
@@ -220,7 +220,7 @@ func Workloads() []Workload {
 			w.claims(first+15*time.Second, "blue")
 		}},
 		{Name: "a StepAction and its results", Users: one(fromAction)},
-		{Name: "no image volumes", Users: one(slow), Mishaps: map[string]kubelet.Mishap{"a-pod": {Kind: "node knows no image volumes"}}},
+		{Name: "no image volumes", Users: one(slow), PodFaults: map[string]kubelet.PodFault{"a-pod": {Kind: "node knows no image volumes"}}},
 		{Name: "two namespaces", Users: func(w *World) {
 			w.tasks("blue", "green")
 			for i := range 3 {

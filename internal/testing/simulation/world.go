@@ -15,7 +15,7 @@ import (
 
 	"millrace/internal/testing/simulation/apiserver"
 	"millrace/internal/testing/simulation/kubelet"
-	"millrace/internal/testing/simulation/turnstile"
+	"millrace/internal/testing/simulation/schedule"
 )
 
 // The program's own namespace and Lease.
@@ -33,8 +33,8 @@ const (
 	quiet = 10 * time.Minute
 )
 
-// Setting is what does not change from plan to plan.
-type Setting struct {
+// Config is what does not change from plan to plan.
+type Config struct {
 	// Program is what is simulated.
 	Program Program
 	// LeaseDuration, RenewDeadline and RetryPeriod are those that Program uses.
@@ -53,9 +53,9 @@ type Setting struct {
 type World struct {
 	Plan   Plan
 	Server *apiserver.Server
-	Agenda *turnstile.Agenda
+	Agenda *schedule.Agenda
 
-	setting      Setting
+	setting      Config
 	ledger       *ledger
 	interference *interference
 	trace        *Trace // for systematic plans; nil in a storm
@@ -83,8 +83,8 @@ type World struct {
 	listeners []*listener
 }
 
-// Play plays a plan. It has to be called in a bubble of testing/synctest.
-func Play(p Plan, s Setting) *Result {
+// Simulate plays a plan. It has to be called in a bubble of testing/synctest.
+func Simulate(p Plan, s Config) *Result {
 	w := newWorld(p, s)
 	ctx, stop := context.WithCancel(context.Background())
 	var parts sync.WaitGroup
@@ -101,9 +101,9 @@ func Play(p Plan, s Setting) *Result {
 	return w.result()
 }
 
-func newWorld(p Plan, s Setting) *World {
+func newWorld(p Plan, s Config) *World {
 	w := &World{
-		Plan: p, Agenda: turnstile.NewAgenda(), setting: s, begun: time.Now(), workload: workload(p.Workload),
+		Plan: p, Agenda: schedule.NewAgenda(), setting: s, begun: time.Now(), workload: workload(p.Workload),
 		alive: map[string]*process{}, lives: map[string]int{}, ledger: newLedger(p), lines: newLines(),
 	}
 	w.interference = newInterference(p, w.ledger)
@@ -113,17 +113,17 @@ func newWorld(p Plan, s Setting) *World {
 		w.interference.trace = w.trace
 	}
 	w.Server = apiserver.New(apiserver.Config{
-		Interference: w.interference, Seen: w.saw, Told: w.told,
-		Killed:      func(actor string) { w.Agenda.After(0, func() { w.bury(actor) }) },
-		Unknown:     w.unknown,
-		Silent:      w.silent,
-		PageCap:     5,
-		NoWatchList: p.Chaos > 0 && p.Seed.Happens(0.3, "no watch-list"),
+		Interference: w.interference, OnExchange: w.saw, OnEvent: w.told,
+		OnKill:        func(actor string) { w.Agenda.After(0, func() { w.bury(actor) }) },
+		OnUnknownPath: w.unknown,
+		OnSilentWatch: w.silent,
+		PageCap:       5,
+		NoWatchList:   p.Chaos > 0 && p.Seed.Happens(0.3, "no watch-list"),
 	})
 	w.interference.now, w.interference.quick = w.Server.Version, w.workload.quick
 	w.interference.ban = w.banned
 	w.interference.terms = func(actor string) { w.Agenda.After(0, func() { w.tellToStop(actor) }) }
-	w.kubelet = kubelet.New(kubelet.Config{Server: w.Server, Agenda: w.Agenda, Seed: p.Seed, Mishap: w.mishap, Clock: w.clockOf})
+	w.kubelet = kubelet.New(kubelet.Config{Server: w.Server, Agenda: w.Agenda, Seed: p.Seed, PodFault: w.mishap, Clock: w.clockOf})
 	w.user = w.Server.Actor("user")
 	w.facts = newFacts(w)
 	invariants := s.Invariants
@@ -146,20 +146,20 @@ func (w *World) unfold() {
 	}
 	w.workload.Users(w)
 	if w.Plan.Chaos > 0 {
-		w.disrupt(w.workload.Lasts)
-		w.sample(w.workload.Lasts)
+		w.disrupt(w.workload.Duration)
+		w.sample(w.workload.Duration)
 	}
 	w.collectOrphans()
-	pass(w.workload.Lasts)
+	pass(w.workload.Duration)
 	if w.workload.brief {
 		return
 	}
 	w.calm()
 	pass(healing + w.ownWork())
 	pass(time.Minute) // for what events and Leases there may still be
-	w.mark(&w.facts.Quiet)
+	w.mark(&w.facts.QuietStart)
 	pass(quiet)
-	w.mark(&w.facts.Over)
+	w.mark(&w.facts.End)
 	w.scrape()
 }
 
@@ -183,13 +183,13 @@ func pass(d time.Duration) { <-time.After(d) }
 func (w *World) calm() {
 	w.ledger.settle()
 	w.interference.thaw()
-	w.mark(&w.facts.Calm)
+	w.mark(&w.facts.FaultsEnd)
 	w.notef("nothing goes wrong from now on")
 }
 
 // saw is told of each exchange, under the server's lock.
 func (w *World) saw(e apiserver.Exchange) {
-	w.kubelet.Saw(e)
+	w.kubelet.OnExchange(e)
 	w.interference.blindfold.see(e)
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -217,8 +217,8 @@ func (w *World) saw(e apiserver.Exchange) {
 		w.trace.changed(e)
 	}
 	for _, c := range w.checks {
-		if c.See != nil {
-			c.See(e)
+		if c.OnExchange != nil {
+			c.OnExchange(e)
 		}
 	}
 }
@@ -237,8 +237,8 @@ func (w *World) told(e apiserver.Event, v apiserver.EventVerdict) {
 	if v.Arrives() {
 		w.facts.told(e)
 		for _, c := range w.checks {
-			if c.Told != nil {
-				c.Told(e)
+			if c.OnEvent != nil {
+				c.OnEvent(e)
 			}
 		}
 	}
@@ -260,20 +260,20 @@ func (w *World) unknown(path string) {
 func program(actor string) bool { return strings.HasPrefix(actor, "millrace-") }
 
 // mishap is what happens to a pod, if anything does.
-func (w *World) mishap(pod *corev1.Pod) kubelet.Mishap {
+func (w *World) mishap(pod *corev1.Pod) kubelet.PodFault {
 	name := pod.Namespace + "/" + pod.Name
 	planned, isPlanned := w.workload.mishap(pod)
-	for _, risk := range kubelet.Risks(pod) {
+	for _, risk := range kubelet.FaultChances(pod) {
 		switch {
 		case isPlanned && planned.Kind == risk.Kind:
 			w.disturbed(pod, planned.Kind)
 			return planned
 		case !isPlanned && w.ledger.happens("pod "+risk.Kind, risk.Chance, name+" "+string(pod.UID)):
 			w.disturbed(pod, risk.Kind)
-			return kubelet.Mishap{Kind: risk.Kind, After: w.Plan.Seed.Between(0, risk.Within, "mishap", name)}
+			return kubelet.PodFault{Kind: risk.Kind, After: w.Plan.Seed.Between(0, risk.Within, "mishap", name)}
 		}
 	}
-	return kubelet.Mishap{}
+	return kubelet.PodFault{}
 }
 
 func (w *World) disturbed(pod *corev1.Pod, kind string) {
@@ -379,7 +379,7 @@ func (w *World) takeDown() (up func()) {
 	defer w.mu.Unlock()
 	if w.downs++; w.downs == 1 {
 		w.Server.Down()
-		w.facts.Outages = append(w.facts.Outages, Span{From: time.Now(), Dials: w.dialsLocked()})
+		w.facts.Outages = append(w.facts.Outages, Outage{From: time.Now(), Dials: w.dialsLocked()})
 	}
 	return func() {
 		w.mu.Lock()
@@ -396,14 +396,14 @@ func (w *World) takeDown() (up func()) {
 type Violation struct {
 	Invariant string
 	At        time.Duration
-	What      string
+	Message   string
 }
 
 func (w *World) violated(i Invariant) func(format string, args ...any) {
 	return func(format string, args ...any) {
 		v := Violation{i.ID, time.Since(w.begun), fmt.Sprintf(format, args...)}
 		w.facts.Violations = append(w.facts.Violations, v)
-		w.lines.all = append(w.lines.all, Line{At: v.At, Text: "✗ " + i.ID + ": " + v.What})
+		w.lines.all = append(w.lines.all, Line{At: v.At, Text: "✗ " + i.ID + ": " + v.Message})
 	}
 }
 
@@ -413,12 +413,12 @@ type Result struct {
 	Violations []Violation
 	Lines      []Line
 	Hash       uint64
-	Lasted     time.Duration
+	Duration   time.Duration
 	Requests   int
 	Writes     int                      // of TaskRuns and pods, by the program
 	Faults     map[string]int           // by kind
 	Fired      []string                 // names of what could be left out of the plan
-	First      map[string]time.Duration // when each of them happened first
+	FirstFired map[string]time.Duration // when each of them happened first
 	Facts      *Facts
 	Trace      *Trace // nil if anything was to go wrong by chance
 }
@@ -427,13 +427,13 @@ func (w *World) result() *Result {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, c := range w.checks {
-		if c.End != nil {
-			c.End()
+		if c.OnEnd != nil {
+			c.OnEnd()
 		}
 	}
 	r := &Result{
-		Plan: w.Plan, Violations: w.facts.Violations, Lines: w.lines.all, Hash: w.lines.hash, Lasted: time.Since(w.begun),
-		Requests: w.requests, Writes: w.writes, Faults: w.facts.Faults, Facts: w.facts, Trace: w.trace, First: w.ledger.first,
+		Plan: w.Plan, Violations: w.facts.Violations, Lines: w.lines.all, Hash: w.lines.hash, Duration: time.Since(w.begun),
+		Requests: w.requests, Writes: w.writes, Faults: w.facts.Faults, Facts: w.facts, Trace: w.trace, FirstFired: w.ledger.first,
 	}
 	for name := range w.ledger.fired {
 		r.Fired = append(r.Fired, name)

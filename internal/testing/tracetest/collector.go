@@ -1,12 +1,5 @@
-// Package tracetest is a collector for tests: it takes OTLP over HTTP, as a real one
-// does, and shows what it was sent.
-//
-//		exporter ──POST /v1/traces, gzip, protobuf──▶ Collector ──Spans──▶ the test
-//
-//	 1. What is not a request of OTLP is refused with 400, and kept nowhere.
-//	 2. Spans are those of all requests so far, in order of arrival.
-//
-// Its goroutines are the HTTP server's; Close ends them.
+// Package tracetest is an OTLP/HTTP trace collector for tests. It keeps spans in order of arrival,
+// and rejects other requests with 400. [Collector.Close] stops its server.
 package tracetest
 
 import (

@@ -1,7 +1,5 @@
-// Package verdicts plays the tables of crds/validation to somebody else who judges the
-// same objects: a reconciler, which never trusts that admission ran.
-//
-//	crds/validation/testdata/*.txt ──object, verdict──▶ a reconciler's test ──▶ the same?
+// Package verdicts runs the cases in crds/validation/testdata against a reconciler. A reconciler
+// cannot assume that admission ran, so it must reach the same verdict as the webhook.
 package verdicts
 
 import (

@@ -1,54 +1,39 @@
-// Package apiserver is a model of the Kubernetes API server, and of the network
-// before it, for simulations: as exact as the program that is simulated can tell.
+// Package apiserver models the Kubernetes API server and the network in front of it.
 //
-//	program ─▶ client-go's REST client ─▶ Link (net.Pipe) ─▶ HTTP ─▶ Interference ─▶ store ─▶ watches
-//	                                       cut, partition             what goes wrong   │
-//	actors (kubelet, users) ─────────────────────────────────────── Actor ─▶────────────┤
-//	                                                                                    ▼
-//	                                                                        Exchange ─▶ invariants
+//	controller ─▶ REST client ─▶ Link (net.Pipe) ─▶ HTTP ─▶ Interference ─▶ store ─▶ watches
+//	kubelets, users ─────────────────────────────────────────── Actor ─────▶──┤
+//	                                                                          ▼
+//	                                                              Exchange ─▶ invariants
 //
-// It speaks HTTP/1.1 with an unmodified client, in a bubble of testing/synctest,
-// over pipes: real sockets would keep the bubble's clock from moving.
+// It serves HTTP/1.1 to an unmodified client. It uses pipes because a real socket would stop the
+// clock of a testing/synctest bubble. To add a resource, add a line to resources.go.
 //
-// # What is modelled
+// # Modelled
 //
-//   - Resource versions, one count for all resources; conflicts; preconditions of
-//     UID and resource version; generation; the status subresource; dry run.
-//   - Lists of now, not older than a version, or of one exactly; in pages, whose
-//     continuations expire; as streams (sendInitialEvents). Watches from a version,
-//     with history, bookmarks once a minute, and 410 where the history was
-//     compacted: as a refusal of lists, and as the first event of a watch.
+//   - One resourceVersion counter for all resources, conflicts, UID and resourceVersion
+//     preconditions, generation, the status subresource and dry run.
+//   - Consistent, not-older-than and exact lists; pages with expiring continue tokens; streaming
+//     lists; watches with history, a bookmark every minute, and 410 after compaction.
 //   - JSON merge patch, JSON patch, and strategic merge patch for built-in kinds.
-//   - Deletion: finalizers, a pod's grace, collections, and the garbage collection
-//     of what an owner leaves (Actor.Collect).
-//   - JSON, protobuf for built-in kinds, PartialObjectMetadata; paths, methods and
-//     encodings that are not served, and the words in which that is said.
-//   - What servers fill in and drop: defaults of built-in kinds, unknown fields;
-//     what they refuse of metadata, of the schemas of custom resources (types and
-//     required fields), and a little of pods.
-//   - A restore from a backup: objects go back; so do resource versions, or they
-//     leap ahead.
+//   - Finalizers, pod grace periods, deletecollection and garbage collection ([Actor.Collect]).
+//   - JSON, protobuf for built-in kinds, PartialObjectMetadata, and the errors for unsupported
+//     paths, methods and encodings.
+//   - Defaulting of built-in kinds, pruning of unknown fields, and validation of metadata, of
+//     types and required fields in custom resources, and of some pod fields.
+//   - Restore from a backup, with or without a resourceVersion bump.
 //
-// How far that is what a server does is held to a record of one, exchange by
-// exchange: package dialogue.
+// Package conformance compares the model with responses recorded from a real API server.
 //
-// # What is not
+// # Not modelled
 //
-// Admission, but for namespaces and accounts where somebody has made a namespace,
-// and for what Interference refuses; tables; managedFields and server-side apply;
-// the protection of claims; most of the validation of built-in kinds; aggregation;
-// OpenAPI; HTTP/2.
+// Admission, except for namespaces, ServiceAccounts and injected rejections; tables; managedFields
+// and server-side apply; PVC protection; most built-in validation; aggregation; OpenAPI; HTTP/2.
 //
-// # How to add a resource
+// # Guarantees
 //
-// One line in resources.go.
-//
-// # What it promises
-//
-//  1. Nothing happens at an instant that another thing may happen at, if
-//     Interference waits a different time for each request and event.
-//  2. Exchanges are told in the order in which the store acted, under its lock;
-//     whoever is told must not call the server.
-//  3. Objects handed out are shared, and are never changed.
-//  4. Run returns when every connection is closed and every handler has returned.
+//  1. No two things happen at one instant if [Interference] gives each a different delay.
+//  2. Exchanges are reported in store order, under the store's lock. A callback must not call
+//     the server.
+//  3. Returned objects are shared and immutable.
+//  4. [Server.Run] returns after every connection has closed and every handler has returned.
 package apiserver

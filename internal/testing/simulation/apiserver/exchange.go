@@ -17,7 +17,7 @@ type Request struct {
 	Resource    string
 	Subresource string
 	Key         types.NamespacedName
-	Only        string // a list or a watch: the one name that it asks for
+	OnlyName    string // a list or a watch: the one name that it asks for
 	Labels      string // a list in one namespace: its label selector
 	Continues   bool   // a list: it asks for another page
 	Initial     bool   // a watch: it asks for the present objects first
@@ -36,8 +36,8 @@ func (r Request) String() string {
 	if r.Subresource != "" {
 		path += "/" + r.Subresource
 	}
-	if r.Only != "" {
-		path += "?" + r.Only
+	if r.OnlyName != "" {
+		path += "?" + r.OnlyName
 	}
 	verb := r.Verb
 	switch {
@@ -49,8 +49,8 @@ func (r Request) String() string {
 	return r.Actor + " " + verb + " " + path + " #" + strconv.Itoa(r.Nth)
 }
 
-// Writes tells whether the request is to change something.
-func (r Request) Writes() bool {
+// IsWrite tells whether the request is to change something.
+func (r Request) IsWrite() bool {
 	switch r.Verb {
 	case "create", "update", "patch", "delete":
 		return true
@@ -64,10 +64,10 @@ func (r Request) Writes() bool {
 type Exchange struct {
 	Request
 
-	Sent time.Time // when the request had come in
-	At   time.Time // when the server acted
-	Code int       // of the answer that the server gave, or would have given; 0: it never acted
-	Why  string    // the reason in that answer, if it is a refusal
+	Sent   time.Time // when the request had come in
+	At     time.Time // when the server acted
+	Code   int       // of the answer that the server gave, or would have given; 0: it never acted
+	Reason string    // the reason in that answer, if it is a refusal
 	// Fault is what went wrong, in the words of who made it go wrong.
 	Fault string
 	// Lost: the answer never reached whoever had asked.
@@ -95,8 +95,8 @@ func (e Exchange) String() string {
 	} else {
 		fmt.Fprintf(&s, " → %d", e.Code)
 	}
-	if e.Why != "" {
-		s.WriteString(" " + e.Why)
+	if e.Reason != "" {
+		s.WriteString(" " + e.Reason)
 	}
 	if e.Committed() && e.After != nil {
 		fmt.Fprintf(&s, " @%d", e.After.version)

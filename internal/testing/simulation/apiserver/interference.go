@@ -16,31 +16,31 @@ type Interference interface {
 }
 
 // A Moment is a point in the life of a request.
-type Moment int
+type Phase int
 
 // The moments at which an answer can be lost, or a process killed.
 const (
-	Never Moment = iota
+	Never Phase = iota
 	BeforeActing
-	BeforeAnswering
-	AfterAnswering
+	BeforeResponse
+	AfterResponse
 )
 
 // A Verdict says what becomes of a request. The zero Verdict lets it pass.
 type Verdict struct {
 	// Fault names what goes wrong, for people; empty if nothing does.
 	Fault string
-	// Wait is the way to the server, Linger the way back.
-	Wait, Linger time.Duration
-	// Refuse is an answer in place of acting.
-	Refuse *apierrors.StatusError
+	// RequestDelay is the way to the server, Linger the way back.
+	RequestDelay, ResponseDelay time.Duration
+	// Reject is an answer in place of acting.
+	Reject *apierrors.StatusError
 	// Lose is when the connection breaks; with Hang it does not break, and
 	// nothing more comes, until whoever had asked goes away.
-	Lose Moment
+	Lose Phase
 	Hang bool
 	// Kill is when the process that asked dies: it is told nothing any more, and
 	// nothing that it sends arrives.
-	Kill Moment
+	Kill Phase
 	// Late is for who dies before the server acts: what it had sent was under way, and
 	// the server acts that much later. 0: it never does.
 	Late time.Duration
@@ -54,14 +54,14 @@ type Verdict struct {
 	// does not keep its word. 0: it does.
 	AsOf uint64
 	// End ends a watch as soon as it is open.
-	End Ending
+	End WatchEnd
 	// Mute accepts a watch, and never says anything.
 	Mute bool
 	// Bookmarks: how the watch's are.
 	Bookmarks Bookmarks
-	// Spoil spoils one item of a list, as it is sent: the one that Item picks.
-	Spoil Spoiling
-	Item  int
+	// Corrupt spoils one item of a list, as it is sent: the one that Item picks.
+	Corrupt Corruption
+	Item    int
 }
 
 // Bookmarks are what a watch says once a minute.
@@ -69,7 +69,7 @@ type Bookmarks int
 
 // How bookmarks can be.
 const (
-	BookmarksAsDue Bookmarks = iota
+	NormalBookmarks Bookmarks = iota
 	NoBookmarks
 	OldBookmarks  // of where the watch began
 	LateBookmarks // up to so late that whoever waits gives up
@@ -88,7 +88,7 @@ type Event struct {
 // An EventVerdict says what becomes of an event. The zero one lets it pass.
 type EventVerdict struct {
 	Fault string
-	Wait  time.Duration
+	Delay time.Duration
 	// Skip does not tell it, if the object has another version when the wait is
 	// over: then that one is told, as ADDED if none was before.
 	Skip bool
@@ -96,35 +96,35 @@ type EventVerdict struct {
 	Twice bool
 	// Older tells an older version of the object after it.
 	Older bool
-	// Spoil spoils the object, as it is sent.
-	Spoil Spoiling
+	// Corrupt spoils the object, as it is sent.
+	Corrupt Corruption
 	// End ends the watch in its place.
-	End Ending
+	End WatchEnd
 }
 
 // Arrives tells whether the watcher gets an object that it can read.
 func (v EventVerdict) Arrives() bool {
-	return v.End == GoOn && (v.Spoil == Whole || v.Spoil >= UnknownFields)
+	return v.End == StayOpen && (v.Corrupt == Intact || v.Corrupt >= UnknownFields)
 }
 
-// Ending is how a watch ends.
-type Ending int
+// WatchEnd is how a watch ends.
+type WatchEnd int
 
 // How a watch can end.
 const (
-	GoOn Ending = iota
+	StayOpen WatchEnd = iota
 	Close
-	Tear // in the middle of the event
+	CloseMidEvent // in the middle of the event
 	Reset
 	Expire // an ERROR event with 410
-	GoMute
+	StopSending
 )
 
-// Calm is no interference at all, and takes no time; for tests.
-type Calm struct{}
+// NoFaults is no interference at all, and takes no time; for tests.
+type NoFaults struct{}
 
 // Request lets every request pass.
-func (Calm) Request(Request) Verdict { return Verdict{} }
+func (NoFaults) Request(Request) Verdict { return Verdict{} }
 
 // Event lets every event pass.
-func (Calm) Event(Event) EventVerdict { return EventVerdict{} }
+func (NoFaults) Event(Event) EventVerdict { return EventVerdict{} }

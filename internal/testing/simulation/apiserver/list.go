@@ -26,7 +26,7 @@ func (s *Server) list(w http.ResponseWriter, r *http.Request, a ask) {
 	s.note(a, http.StatusOK, "")
 	s.wayBack(r, a)
 	raw := p.encoded(a)
-	if a.verdict.Spoil != Whole {
+	if a.verdict.Corrupt != Intact {
 		raw = spoilList(a, p)
 	}
 	w.Header().Set("Content-Type", a.form.contentType())

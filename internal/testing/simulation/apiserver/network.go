@@ -187,7 +187,7 @@ func (l *Link) Heal() {
 	}
 }
 
-// Stall lets nothing through until GoOn, and loses nothing: what was sent arrives
+// Stall lets nothing through until StayOpen, and loses nothing: what was sent arrives
 // then, if anybody is left to whom it matters.
 func (l *Link) Stall() {
 	l.mu.Lock()
@@ -198,8 +198,8 @@ func (l *Link) Stall() {
 	}
 }
 
-// GoOn ends Stall.
-func (l *Link) GoOn() {
+// StayOpen ends Stall.
+func (l *Link) Resume() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.trouble = time.Now()
@@ -230,8 +230,8 @@ func (l *Link) stands() {
 	}
 }
 
-// Cut ends all connections, for good: the process is dead.
-func (l *Link) Cut() {
+// Disconnect ends all connections, for good: the process is dead.
+func (l *Link) Disconnect() {
 	l.mu.Lock()
 	if !l.cut {
 		l.cut = true

@@ -16,12 +16,12 @@ func TestANetworkThatStandsStillLosesNothing(t *testing.T) {
 		}
 		begun := time.Now()
 		r.link.Stall()
-		time.AfterFunc(5*time.Minute, r.link.GoOn)
+		time.AfterFunc(5*time.Minute, r.link.Resume)
 		if _, err := r.pods.Get(ctx, "a", metav1.GetOptions{}); err != nil || time.Since(begun) != 5*time.Minute {
 			r.Errorf("after %s: %v", time.Since(begun), err)
 		}
 		r.link.Stall()
-		defer r.link.GoOn()
+		defer r.link.Resume()
 		ctx, cancel := context.WithTimeout(ctx, time.Minute)
 		defer cancel()
 		if _, err := r.pods.Create(ctx, pod("b"), metav1.CreateOptions{}); err == nil {

@@ -49,7 +49,7 @@ func (s *Server) parse(r *http.Request, a ask) *ask {
 	}
 	a.Continues, a.Initial = a.query.Has("continue"), a.query.Get("sendInitialEvents") == "true"
 	if a.Verb == "list" || a.Verb == "watch" {
-		a.Only = onlyName(a.query.Get("fieldSelector"))
+		a.OnlyName = onlyName(a.query.Get("fieldSelector"))
 	}
 	if a.Verb == "list" && a.Key.Namespace != "" {
 		a.Labels = a.query.Get("labelSelector")

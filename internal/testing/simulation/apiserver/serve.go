@@ -81,7 +81,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	a.verdict = s.cfg.Interference.Request(a.Request)
-	if !sleep(r.Context(), a.verdict.Wait) || link.isCut() {
+	if !sleep(r.Context(), a.verdict.RequestDelay) || link.isCut() {
 		return
 	}
 	s.passThrough(w, r, a)
@@ -92,7 +92,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func (s *Server) understand(r *http.Request, a *ask) *apierrors.StatusError {
 	parsed := s.parse(r, *a)
 	if parsed == nil {
-		s.cfg.Unknown(r.URL.Path)
+		s.cfg.OnUnknownPath(r.URL.Path)
 		if strings.HasPrefix(r.URL.Path, "/api/") {
 			return noResource()
 		}
@@ -101,7 +101,7 @@ func (s *Server) understand(r *http.Request, a *ask) *apierrors.StatusError {
 	*a = *parsed
 	if refused := a.served(); refused != nil {
 		if a.Subresource != "" {
-			s.cfg.Unknown(r.URL.Path)
+			s.cfg.OnUnknownPath(r.URL.Path)
 		}
 		return refused
 	}
@@ -121,9 +121,9 @@ func (s *Server) understand(r *http.Request, a *ask) *apierrors.StatusError {
 // passThrough has the request live through its moments.
 func (s *Server) passThrough(w http.ResponseWriter, r *http.Request, a ask) {
 	s.at(BeforeActing, r, a)
-	if a.verdict.Refuse != nil {
-		s.note(a, int(a.verdict.Refuse.ErrStatus.Code), string(a.verdict.Refuse.ErrStatus.Reason))
-		refuse(w, a, a.verdict.Refuse)
+	if a.verdict.Reject != nil {
+		s.note(a, int(a.verdict.Reject.ErrStatus.Code), string(a.verdict.Reject.ErrStatus.Reason))
+		refuse(w, a, a.verdict.Reject)
 		return
 	}
 	switch a.Verb {
@@ -140,21 +140,21 @@ func (s *Server) passThrough(w http.ResponseWriter, r *http.Request, a ask) {
 		s.write(w, r, a)
 	}
 	_ = http.NewResponseController(w).Flush()
-	s.at(AfterAnswering, r, a)
+	s.at(AfterResponse, r, a)
 }
 
 // at does what is to happen at that moment, if anything is.
-func (s *Server) at(m Moment, r *http.Request, a ask) {
+func (s *Server) at(m Phase, r *http.Request, a ask) {
 	if a.verdict.Kill == m {
 		if m == BeforeActing {
 			s.note(a, 0, "")
 		}
-		a.link.Cut()
-		s.cfg.Killed(a.Actor)
+		a.link.Disconnect()
+		s.cfg.OnKill(a.Actor)
 		switch {
 		case m == BeforeActing && a.verdict.Late > 0:
 			sleep(context.WithoutCancel(r.Context()), a.verdict.Late) // the connection is gone
-		case m != AfterAnswering:
+		case m != AfterResponse:
 			panic(http.ErrAbortHandler)
 		}
 		return
@@ -175,12 +175,12 @@ func (s *Server) at(m Moment, r *http.Request, a ask) {
 func (s *Server) note(a ask, code int, why string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.seenLocked(Exchange{Request: a.Request, Sent: a.sent, At: time.Now(), Code: code, Why: why, Fault: a.verdict.Fault, Lost: a.lost()})
+	s.seenLocked(Exchange{Request: a.Request, Sent: a.sent, At: time.Now(), Code: code, Reason: why, Fault: a.verdict.Fault, Lost: a.lost()})
 }
 
 func (a ask) lost() bool {
 	v := a.verdict
-	return v.Lose == BeforeActing || v.Lose == BeforeAnswering || v.Kill == BeforeActing || v.Kill == BeforeAnswering
+	return v.Lose == BeforeActing || v.Lose == BeforeResponse || v.Kill == BeforeActing || v.Kill == BeforeResponse
 }
 
 func (s *Server) get(w http.ResponseWriter, r *http.Request, a ask) {
@@ -219,10 +219,10 @@ func (s *Server) reply(w http.ResponseWriter, r *http.Request, a ask, o *Object,
 }
 
 func (s *Server) wayBack(r *http.Request, a ask) {
-	if !sleep(r.Context(), a.verdict.Linger) {
+	if !sleep(r.Context(), a.verdict.ResponseDelay) {
 		panic(http.ErrAbortHandler)
 	}
-	s.at(BeforeAnswering, r, a)
+	s.at(BeforeResponse, r, a)
 }
 
 func (s *Server) write(w http.ResponseWriter, r *http.Request, a ask) {

@@ -15,20 +15,20 @@ import (
 type Config struct {
 	// Interference decides what goes wrong. Default: Calm.
 	Interference Interference
-	// Seen is told of each exchange, under the server's lock. Default: nobody.
-	Seen func(Exchange)
-	// Told is told of each event of a watch that is not skipped, when it is sent or
+	// OnExchange is told of each exchange, under the server's lock. Default: nobody.
+	OnExchange func(Exchange)
+	// OnEvent is told of each event of a watch that is not skipped, when it is sent or
 	// the watch ends in its place. Default: nobody.
-	Told func(Event, EventVerdict)
-	// Silent is told that a watch that says nothing was given up, and since when it
+	OnEvent func(Event, EventVerdict)
+	// OnSilentWatch is told that a watch that says nothing was given up, and since when it
 	// had said nothing. Default: nobody.
-	Silent func(watch Request, since time.Time)
-	// Unknown is told the path of a request for what is not modelled. It is
+	OnSilentWatch func(watch Request, since time.Time)
+	// OnUnknownPath is told the path of a request for what is not modelled. It is
 	// answered with 404. Default: nobody.
-	Unknown func(path string)
-	// Killed is told that Interference killed the process of an actor: its Link
+	OnUnknownPath func(path string)
+	// OnKill is told that Interference killed the process of an actor: its Link
 	// is cut already. Default: nobody.
-	Killed func(actor string)
+	OnKill func(actor string)
 	// PageCap is how many objects a page has at most, whatever the client asks
 	// for. Default: 500.
 	PageCap int
@@ -79,22 +79,22 @@ func (c change) object() *Object {
 // New makes a server with an empty store.
 func New(cfg Config) *Server {
 	if cfg.Interference == nil {
-		cfg.Interference = Calm{}
+		cfg.Interference = NoFaults{}
 	}
-	if cfg.Seen == nil {
-		cfg.Seen = func(Exchange) {}
+	if cfg.OnExchange == nil {
+		cfg.OnExchange = func(Exchange) {}
 	}
-	if cfg.Told == nil {
-		cfg.Told = func(Event, EventVerdict) {}
+	if cfg.OnEvent == nil {
+		cfg.OnEvent = func(Event, EventVerdict) {}
 	}
-	if cfg.Silent == nil {
-		cfg.Silent = func(Request, time.Time) {}
+	if cfg.OnSilentWatch == nil {
+		cfg.OnSilentWatch = func(Request, time.Time) {}
 	}
-	if cfg.Unknown == nil {
-		cfg.Unknown = func(string) {}
+	if cfg.OnUnknownPath == nil {
+		cfg.OnUnknownPath = func(string) {}
 	}
-	if cfg.Killed == nil {
-		cfg.Killed = func(string) {}
+	if cfg.OnKill == nil {
+		cfg.OnKill = func(string) {}
 	}
 	if cfg.PageCap == 0 {
 		cfg.PageCap = 500
@@ -249,7 +249,7 @@ func (s *Server) compactLocked() {
 }
 
 // EndWatches ends every watch, as a restart does.
-func (s *Server) EndWatches(how Ending) {
+func (s *Server) EndWatches(how WatchEnd) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for f := range s.watches {
@@ -324,4 +324,4 @@ func (s *Server) RestoreCRD(resource string) {
 	delete(s.removed, resource)
 }
 
-func (s *Server) seenLocked(e Exchange) { s.cfg.Seen(e) }
+func (s *Server) seenLocked(e Exchange) { s.cfg.OnExchange(e) }

@@ -43,7 +43,7 @@ func bubble(t *testing.T, contentType string, interference apiserver.Interferenc
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		r := &rig{T: t}
-		r.Server = apiserver.New(apiserver.Config{Interference: interference, PageCap: 2, Seen: func(e apiserver.Exchange) { r.seen = append(r.seen, e) }})
+		r.Server = apiserver.New(apiserver.Config{Interference: interference, PageCap: 2, OnExchange: func(e apiserver.Exchange) { r.seen = append(r.seen, e) }})
 		ctx, stop := context.WithCancel(t.Context())
 		done := make(chan error, 1)
 		go func() { done <- r.Server.Run(ctx) }()
@@ -291,7 +291,7 @@ func TestARestoreThatIsBumpedHasForgottenWhereEverybodyWas(t *testing.T) {
 // hear of what the restore has lost on its way to it.
 func TestAWatchThatIsSlowTellsNothingOfWhatIsAfterARestore(t *testing.T) {
 	slow := script{event: func(apiserver.Event) apiserver.EventVerdict {
-		return apiserver.EventVerdict{Wait: 10 * time.Second}
+		return apiserver.EventVerdict{Delay: 10 * time.Second}
 	}}
 	bubble(t, runtime.ContentTypeProtobuf, slow, func(ctx context.Context, r *rig) {
 		w, err := r.pods.Watch(ctx, metav1.ListOptions{})
@@ -332,7 +332,7 @@ func (s script) Event(e apiserver.Event) apiserver.EventVerdict {
 }
 
 func TestAWriteIsLostBeforeOrAfterItIsDone(t *testing.T) {
-	for _, when := range []apiserver.Moment{apiserver.BeforeActing, apiserver.BeforeAnswering} {
+	for _, when := range []apiserver.Phase{apiserver.BeforeActing, apiserver.BeforeResponse} {
 		lose := script{request: func(r apiserver.Request) (v apiserver.Verdict) {
 			if r.Verb == "create" {
 				v.Lose = when
@@ -344,10 +344,10 @@ func TestAWriteIsLostBeforeOrAfterItIsDone(t *testing.T) {
 				r.Error("no error")
 			}
 			_, err := r.pods.Get(ctx, "a", metav1.GetOptions{})
-			if done := err == nil; done != (when == apiserver.BeforeAnswering) {
+			if done := err == nil; done != (when == apiserver.BeforeResponse) {
 				r.Errorf("lost at moment %d: %v", when, err)
 			}
-			if e := r.seen[0]; !e.Lost || e.Committed() != (when == apiserver.BeforeAnswering) {
+			if e := r.seen[0]; !e.Lost || e.Committed() != (when == apiserver.BeforeResponse) {
 				r.Errorf("told as %s", e)
 			}
 		})
@@ -357,7 +357,7 @@ func TestAWriteIsLostBeforeOrAfterItIsDone(t *testing.T) {
 func TestADeadProcessSendsNothing(t *testing.T) {
 	bubble(t, runtime.ContentTypeProtobuf, nil, func(ctx context.Context, r *rig) {
 		_, _ = r.pods.Create(ctx, pod("a"), metav1.CreateOptions{})
-		r.link.Cut()
+		r.link.Disconnect()
 		if _, err := r.pods.Create(ctx, pod("b"), metav1.CreateOptions{}); err == nil {
 			r.Error("no error")
 		}
@@ -399,7 +399,7 @@ func TestAPartitionLetsNothingThroughAndTellsNobody(t *testing.T) {
 const dialed = 30 * time.Second
 
 func TestAWatchEndsInEachWay(t *testing.T) {
-	for _, end := range []apiserver.Ending{apiserver.Close, apiserver.Tear, apiserver.Reset, apiserver.Expire} {
+	for _, end := range []apiserver.WatchEnd{apiserver.Close, apiserver.CloseMidEvent, apiserver.Reset, apiserver.Expire} {
 		s := script{event: func(apiserver.Event) apiserver.EventVerdict { return apiserver.EventVerdict{End: end} }}
 		bubble(t, runtime.ContentTypeProtobuf, s, func(ctx context.Context, r *rig) {
 			w, err := r.pods.Watch(ctx, metav1.ListOptions{})

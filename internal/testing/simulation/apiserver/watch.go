@@ -39,9 +39,9 @@ type follower struct {
 	untold map[types.NamespacedName]bool // objects that it was to be told of, and was not yet
 
 	// Guarded by the server's lock:
-	position uint64 // all up to that version is told
-	end      Ending // what the watch is to come to; GoOn while it is to go on
-	old      bool   // the store is another one by now: there is no news for this watch
+	position uint64   // all up to that version is told
+	end      WatchEnd // what the watch is to come to; StayOpen while it is to go on
+	old      bool     // the store is another one by now: there is no news for this watch
 }
 
 // watch opens a watch and follows it to its end.
@@ -65,7 +65,7 @@ func (s *Server) watch(w http.ResponseWriter, r *http.Request, a ask) {
 		f.send(f.framed("ERROR", f.form.status(f.broken.ErrStatus)))
 		return
 	}
-	if a.verdict.End != GoOn {
+	if a.verdict.End != StayOpen {
 		f.endBy(a.verdict.End, f.framed("BOOKMARK", []byte("{}")))
 		return
 	}
@@ -138,7 +138,7 @@ func (f *follower) follow() {
 				return
 			}
 		}
-		if end != GoOn {
+		if end != StayOpen {
 			f.endBy(end, f.framed("BOOKMARK", []byte("{}")))
 			return
 		}
@@ -169,9 +169,9 @@ func (f *follower) appointments() *appointments {
 		seconds = 1800
 	}
 	// Neither is on the second, as nothing here is, and both are never at once.
-	now, lasts := time.Now(), time.Duration(seconds)*time.Second+f.verdict.Wait+f.verdict.Linger
+	now, lasts := time.Now(), time.Duration(seconds)*time.Second+f.verdict.RequestDelay+f.verdict.ResponseDelay
 	return &appointments{
-		minute: now.Add(f.pause() + f.verdict.Wait),
+		minute: now.Add(f.pause() + f.verdict.RequestDelay),
 		last:   now.Add(max(0, lasts-bookmarkBeforeEnd)),
 		over:   now.Add(lasts),
 	}
@@ -217,7 +217,7 @@ func await(ctx context.Context, news <-chan struct{}, then time.Time) bool {
 }
 
 // missed is what happened after the watch's position, which becomes now.
-func (f *follower) missed() (missed []change, news <-chan struct{}, end Ending) {
+func (f *follower) missed() (missed []change, news <-chan struct{}, end WatchEnd) {
 	s := f.server
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -239,7 +239,7 @@ func (f *follower) missed() (missed []change, news <-chan struct{}, end Ending) 
 // pause is how long it is to the next bookmark.
 func (f *follower) pause() time.Duration {
 	if f.verdict.Bookmarks == LateBookmarks {
-		return bookmarkEvery + 20*time.Second + 1600*f.verdict.Wait
+		return bookmarkEvery + 20*time.Second + 1600*f.verdict.RequestDelay
 	}
 	return bookmarkEvery
 }
@@ -249,7 +249,7 @@ func (f *follower) sayNothing() {
 	since := time.Now()
 	<-f.r.Context().Done()
 	if !f.link.troubledSince(since) { // else nobody could tell us sooner
-		f.server.cfg.Silent(f.Request, since)
+		f.server.cfg.OnSilentWatch(f.Request, since)
 	}
 }
 
@@ -292,7 +292,7 @@ func (f *follower) tell(e Event) bool {
 		e.Type = "ADDED"
 	}
 	v := f.server.cfg.Interference.Event(e)
-	if !sleep(f.r.Context(), v.Wait) {
+	if !sleep(f.r.Context(), v.Delay) {
 		return false
 	}
 	skipped := v.Skip && (e.Type == "ADDED" || e.Type == "MODIFIED") && f.server.superseded(e.Object)
@@ -301,9 +301,9 @@ func (f *follower) tell(e Event) bool {
 		return true
 	}
 	delete(f.untold, key)
-	f.server.cfg.Told(e, v)
-	raw := f.spoiled(e.Object, v.Spoil)
-	if v.End != GoOn {
+	f.server.cfg.OnEvent(e, v)
+	raw := f.spoiled(e.Object, v.Corrupt)
+	if v.End != StayOpen {
 		f.endBy(v.End, f.framed(e.Type, raw))
 		return false
 	}
@@ -342,18 +342,18 @@ func (f *follower) bookmark(version uint64, initialEventsEnd bool) bool {
 }
 
 // endBy ends the watch; what is torn is the event that was due.
-func (f *follower) endBy(how Ending, due []byte) {
+func (f *follower) endBy(how WatchEnd, due []byte) {
 	switch how {
 	case Expire:
 		f.send(f.framed("ERROR", f.form.status(apierrors.NewResourceExpired("too old resource version").ErrStatus)))
-	case Tear:
+	case CloseMidEvent:
 		f.send(due[:len(due)/2])
 		panic(http.ErrAbortHandler)
 	case Reset:
 		panic(http.ErrAbortHandler)
-	case GoMute:
+	case StopSending:
 		f.sayNothing()
-	case GoOn, Close:
+	case StayOpen, Close:
 	}
 }
 

@@ -58,7 +58,7 @@ func (s *Server) apply(w write) (outcome, *apierrors.StatusError) {
 	out := outcome{object: before, created: before == nil, gone: err == nil && steps.gone}
 	switch {
 	case err != nil:
-		e.Code, e.Why = int(err.ErrStatus.Code), string(err.ErrStatus.Reason)
+		e.Code, e.Reason = int(err.ErrStatus.Code), string(err.ErrStatus.Reason)
 	case w.dryRun:
 		if steps.after != nil {
 			out.object = steps.after

@@ -10,17 +10,17 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/internal/testing/simulation/apiserver"
-	"millrace/internal/testing/simulation/turnstile"
+	"millrace/internal/testing/simulation/schedule"
 )
 
 // Config of a Kubelet. Server and Agenda are needed.
 type Config struct {
 	Server *apiserver.Server
-	Agenda *turnstile.Agenda
-	Seed   turnstile.Seed
-	// Mishap says what happens to a pod besides its work, when it is bound to a
+	Agenda *schedule.Agenda
+	Seed   schedule.Seed
+	// PodFault says what happens to a pod besides its work, when it is bound to a
 	// node. Default: nothing.
-	Mishap func(*corev1.Pod) Mishap
+	PodFault func(*corev1.Pod) PodFault
 	// Clock says what the clock of a pod's node is ahead of the time. Default: it is
 	// right.
 	Clock func(*corev1.Pod) time.Duration
@@ -42,8 +42,8 @@ type Kubelet struct {
 
 // New makes a kubelet that knows no pods.
 func New(cfg Config) *Kubelet {
-	if cfg.Mishap == nil {
-		cfg.Mishap = func(*corev1.Pod) Mishap { return Mishap{} }
+	if cfg.PodFault == nil {
+		cfg.PodFault = func(*corev1.Pod) PodFault { return PodFault{} }
 	}
 	if cfg.Clock == nil {
 		cfg.Clock = func(*corev1.Pod) time.Duration { return 0 }
@@ -82,8 +82,8 @@ type machine struct {
 	draws    int
 }
 
-// Saw is to be called with each exchange of the server. It does nothing itself.
-func (k *Kubelet) Saw(e apiserver.Exchange) {
+// OnExchange is to be called with each exchange of the server. It does nothing itself.
+func (k *Kubelet) OnExchange(e apiserver.Exchange) {
 	if e.Resource == "persistentvolumeclaims" && e.Committed() {
 		k.sawClaim(e)
 	}
@@ -181,7 +181,7 @@ func (k *Kubelet) bind(m *machine) {
 		return
 	}
 	m.clock = k.cfg.Clock(apiserver.As[corev1.Pod](pod))
-	mishap := k.cfg.Mishap(apiserver.As[corev1.Pod](pod))
+	mishap := k.cfg.PodFault(apiserver.As[corev1.Pod](pod))
 	if mishap.Kind != "" {
 		k.befall(m, mishap)
 	}
@@ -192,7 +192,7 @@ func (k *Kubelet) bind(m *machine) {
 	k.later(m, 50*time.Millisecond, 900*time.Millisecond, "pull", k.startNext)
 }
 
-func (k *Kubelet) befall(m *machine, what Mishap) {
+func (k *Kubelet) befall(m *machine, what PodFault) {
 	for _, known := range mishaps() {
 		if known.kind == what.Kind {
 			k.later(m, what.After, what.After+time.Millisecond, what.Kind, func(m *machine) { known.do(k, m) })

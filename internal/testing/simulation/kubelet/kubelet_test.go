@@ -14,25 +14,25 @@ import (
 
 	"millrace/internal/testing/simulation/apiserver"
 	"millrace/internal/testing/simulation/kubelet"
-	"millrace/internal/testing/simulation/turnstile"
+	"millrace/internal/testing/simulation/schedule"
 )
 
 var key = types.NamespacedName{Namespace: "default", Name: "p"}
 
 // live has a pod live for a time, and returns what was left of it, and how its
 // phase and its steps went.
-func live(t *testing.T, mishap kubelet.Mishap, lasts time.Duration, do func(apiserver.Actor), steps ...[]string) (pod *corev1.Pod, went string) {
+func live(t *testing.T, mishap kubelet.PodFault, lasts time.Duration, do func(apiserver.Actor), steps ...[]string) (pod *corev1.Pod, went string) {
 	t.Helper()
 	return lives(t, mishap, lasts, do, podOf(steps))
 }
 
-func lives(t *testing.T, mishap kubelet.Mishap, lasts time.Duration, do func(apiserver.Actor), it *corev1.Pod) (pod *corev1.Pod, went string) {
+func lives(t *testing.T, mishap kubelet.PodFault, lasts time.Duration, do func(apiserver.Actor), it *corev1.Pod) (pod *corev1.Pod, went string) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		var k *kubelet.Kubelet
 		var seen []string
-		server := apiserver.New(apiserver.Config{Seen: func(e apiserver.Exchange) {
-			k.Saw(e)
+		server := apiserver.New(apiserver.Config{OnExchange: func(e apiserver.Exchange) {
+			k.OnExchange(e)
 			if e.Resource != "pods" {
 				return
 			}
@@ -44,8 +44,8 @@ func lives(t *testing.T, mishap kubelet.Mishap, lasts time.Duration, do func(api
 				seen = append(seen, s)
 			}
 		}})
-		agenda := turnstile.NewAgenda()
-		k = kubelet.New(kubelet.Config{Server: server, Agenda: agenda, Seed: 3, Mishap: func(*corev1.Pod) kubelet.Mishap { return mishap }})
+		agenda := schedule.NewAgenda()
+		k = kubelet.New(kubelet.Config{Server: server, Agenda: agenda, Seed: 3, PodFault: func(*corev1.Pod) kubelet.PodFault { return mishap }})
 		ctx, stop := context.WithTimeout(t.Context(), lasts)
 		defer stop()
 		user := server.Actor("user")
@@ -110,7 +110,7 @@ func letters(statuses []corev1.ContainerStatus) (s string) {
 }
 
 func TestStepsRunOneAfterTheOther(t *testing.T) {
-	pod, went := live(t, kubelet.Mishap{}, time.Minute, nil, []string{"sleep=5s", "result=colour=red", "result=other=x"}, []string{"sleep=5s"})
+	pod, went := live(t, kubelet.PodFault{}, time.Minute, nil, []string{"sleep=5s", "result=colour=red", "result=other=x"}, []string{"sleep=5s"})
 	if !strings.HasSuffix(went, "Running rr, Running 0r, Succeeded 00") {
 		t.Errorf("it went %s", went)
 	}
@@ -121,7 +121,7 @@ func TestStepsRunOneAfterTheOther(t *testing.T) {
 }
 
 func TestAStepThatFailsHasTheOthersSkipped(t *testing.T) {
-	pod, went := live(t, kubelet.Mishap{}, time.Minute, nil, []string{"exit=3"}, []string{"sleep=5s"})
+	pod, went := live(t, kubelet.PodFault{}, time.Minute, nil, []string{"exit=3"}, []string{"sleep=5s"})
 	if !strings.HasSuffix(went, "Failed 31") {
 		t.Errorf("it went %s", went)
 	}
@@ -131,7 +131,7 @@ func TestAStepThatFailsHasTheOthersSkipped(t *testing.T) {
 }
 
 func TestADeletedPodEndsAndGoes(t *testing.T) {
-	_, went := live(t, kubelet.Mishap{}, time.Minute, func(user apiserver.Actor) {
+	_, went := live(t, kubelet.PodFault{}, time.Minute, func(user apiserver.Actor) {
 		if _, err := user.Delete("pods", key, metav1.DeleteOptions{}); err != nil {
 			t.Error(err)
 		}
@@ -142,7 +142,7 @@ func TestADeletedPodEndsAndGoes(t *testing.T) {
 }
 
 func TestADeadlineThatIsBroughtForwardEndsThePod(t *testing.T) {
-	pod, went := live(t, kubelet.Mishap{}, time.Minute, func(user apiserver.Actor) {
+	pod, went := live(t, kubelet.PodFault{}, time.Minute, func(user apiserver.Actor) {
 		if _, err := user.Patch("pods", "", key, `{"spec":{"activeDeadlineSeconds":1}}`); err != nil {
 			t.Error(err)
 		}
@@ -170,7 +170,7 @@ func TestMishapsHappen(t *testing.T) {
 		"sidecar out of memory":        "Succeeded 143/0",
 		"told to end at once":          "Failed 137",
 	}
-	for _, kind := range kubelet.Mishaps() {
+	for _, kind := range kubelet.PodFaultKinds() {
 		want, ok := ends[kind]
 		if !ok {
 			t.Errorf("no test says how %q ends", kind)
@@ -186,14 +186,14 @@ func TestMishapsHappen(t *testing.T) {
 		if strings.HasPrefix(kind, "sidecar") {
 			pod = withSidecar(pod)
 		}
-		if _, went := lives(t, kubelet.Mishap{Kind: kind, After: after}, 10*time.Minute, nil, pod); !strings.HasSuffix(went, want) {
+		if _, went := lives(t, kubelet.PodFault{Kind: kind, After: after}, 10*time.Minute, nil, pod); !strings.HasSuffix(went, want) {
 			t.Errorf("%s: it went %s, want %s", kind, went, want)
 		}
 	}
 }
 
 func TestStepsWaitForASidecarAndItIsStoppedAfterThem(t *testing.T) {
-	_, went := lives(t, kubelet.Mishap{}, time.Minute, nil, withSidecar(podOf([][]string{{"sleep=5s"}}), "ready=3s"))
+	_, went := lives(t, kubelet.PodFault{}, time.Minute, nil, withSidecar(podOf([][]string{{"sleep=5s"}}), "ready=3s"))
 	if !strings.HasSuffix(went, "Pending r/w, Running r/r, Succeeded 143/0") {
 		t.Errorf("it went %s", went)
 	}
@@ -201,32 +201,32 @@ func TestStepsWaitForASidecarAndItIsStoppedAfterThem(t *testing.T) {
 
 // The first restart comes at once, the next after 10 and 20 seconds.
 func TestASidecarThatEndsIsStartedAgain(t *testing.T) {
-	pod, went := lives(t, kubelet.Mishap{}, time.Minute, nil, withSidecar(podOf([][]string{{"sleep=5s"}}), "exit=3", "until=2"))
+	pod, went := lives(t, kubelet.PodFault{}, time.Minute, nil, withSidecar(podOf([][]string{{"sleep=5s"}}), "exit=3", "until=2"))
 	if !strings.Contains(went, "Running r/r") || !strings.HasSuffix(went, "Succeeded 143/0") {
 		t.Errorf("it went %s", went)
 	}
 	if s := pod.Status.InitContainerStatuses[0]; s.RestartCount != 2 || s.LastTerminationState.Terminated.ExitCode != 3 {
 		t.Errorf("the sidecar was left as %+v", s)
 	}
-	pod, went = lives(t, kubelet.Mishap{}, 30*time.Second, nil, withSidecar(podOf([][]string{{"sleep=5s"}}), "oom"))
+	pod, went = lives(t, kubelet.PodFault{}, 30*time.Second, nil, withSidecar(podOf([][]string{{"sleep=5s"}}), "oom"))
 	if s := pod.Status.InitContainerStatuses[0]; s.State.Waiting == nil || s.State.Waiting.Reason != "CrashLoopBackOff" || s.LastTerminationState.Terminated.Reason != "OOMKilled" {
 		t.Errorf("the sidecar was left as %+v; it went %s", s, went)
 	}
 }
 
 func TestAStubbornSidecarKeepsThePodFromEnding(t *testing.T) {
-	_, went := lives(t, kubelet.Mishap{}, 20*time.Second, nil, withSidecar(podOf([][]string{{"exit=3"}}), "stubborn"))
+	_, went := lives(t, kubelet.PodFault{}, 20*time.Second, nil, withSidecar(podOf([][]string{{"exit=3"}}), "stubborn"))
 	if !strings.HasSuffix(went, "Running r/3") {
 		t.Errorf("it went %s", went)
 	}
-	_, went = lives(t, kubelet.Mishap{}, time.Minute, nil, withSidecar(podOf([][]string{{"exit=3"}}), "stubborn"))
+	_, went = lives(t, kubelet.PodFault{}, time.Minute, nil, withSidecar(podOf([][]string{{"exit=3"}}), "stubborn"))
 	if !strings.HasSuffix(went, "Failed 137/3") {
 		t.Errorf("it went %s", went)
 	}
 }
 
 func TestAPodThatIsDeletedBeforeItStartsLosesItsSteps(t *testing.T) {
-	unpullable := kubelet.Mishap{Kind: "image pull backs off"}
+	unpullable := kubelet.PodFault{Kind: "image pull backs off"}
 	_, went := live(t, unpullable, time.Minute, func(user apiserver.Actor) {
 		_, _ = user.Delete("pods", key, metav1.DeleteOptions{})
 	}, []string{})
@@ -238,12 +238,12 @@ func TestAPodThatIsDeletedBeforeItStartsLosesItsSteps(t *testing.T) {
 func TestAPodWaitsForItsClaim(t *testing.T) {
 	pod := podOf([][]string{{}})
 	pod.Spec.Volumes = []corev1.Volume{{VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: "c"}}}}
-	left, went := lives(t, kubelet.Mishap{}, time.Minute, nil, pod)
+	left, went := lives(t, kubelet.PodFault{}, time.Minute, nil, pod)
 	if c := left.Status.Conditions[0]; c.Message != `0/1 nodes are available: persistentvolumeclaim "c" not found.` || c.Reason != "Unschedulable" {
 		t.Errorf("it waits with %+v, and went %s", c, went)
 	}
 	for _, class := range []string{"any", kubelet.FirstConsumer} {
-		_, went = lives(t, kubelet.Mishap{}, time.Minute, func(user apiserver.Actor) {
+		_, went = lives(t, kubelet.PodFault{}, time.Minute, func(user apiserver.Actor) {
 			claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "c"}}
 			claim.Spec.StorageClassName = &class
 			if _, err := user.Create("persistentvolumeclaims", claim); err != nil {
@@ -260,7 +260,7 @@ func TestAStepGetsWhatAnEarlierOneHasLeft(t *testing.T) {
 	pod := podOf([][]string{{"step-result=colour=red"}, {"-"}})
 	pod.Spec.Containers[0].Args = append([]string{"-step_results", "colour"}, pod.Spec.Containers[0].Args...)
 	pod.Spec.Containers[1].Args = append([]string{"-arg", "1", "-text", "result=colour=", "-ref", "step-0/colour"}, pod.Spec.Containers[1].Args...)
-	left, went := lives(t, kubelet.Mishap{}, time.Minute, nil, pod)
+	left, went := lives(t, kubelet.PodFault{}, time.Minute, nil, pod)
 	if m := left.Status.ContainerStatuses[1].State.Terminated.Message; !strings.Contains(m, `{"key":"colour","value":"red","type":1}`) {
 		t.Errorf("the second step left %s; it went %s", m, went)
 	}
@@ -271,8 +271,8 @@ func TestANodesClockShowsInWhatItTells(t *testing.T) {
 	for _, ahead := range []time.Duration{0, time.Hour} {
 		synctest.Test(t, func(t *testing.T) {
 			var k *kubelet.Kubelet
-			server := apiserver.New(apiserver.Config{Seen: func(e apiserver.Exchange) { k.Saw(e) }})
-			agenda := turnstile.NewAgenda()
+			server := apiserver.New(apiserver.Config{OnExchange: func(e apiserver.Exchange) { k.OnExchange(e) }})
+			agenda := schedule.NewAgenda()
 			k = kubelet.New(kubelet.Config{Server: server, Agenda: agenda, Seed: 3, Clock: func(*corev1.Pod) time.Duration { return ahead }})
 			ctx, stop := context.WithTimeout(t.Context(), time.Minute)
 			defer stop()

@@ -1,0 +1,78 @@
+package simulation
+
+import (
+	"errors"
+	"fmt"
+	jitter "math/rand"
+	"net"
+	"net/http"
+	"sync"
+	"time"
+
+	"millrace/internal/testing/simulation/schedule"
+)
+
+// oldConnections does in place of net/http what that does when a connection breaks
+// before an answer came: a read that went by a connection that had been used before
+// is sent again, at once, and nobody hears of it; whoever asked by a new one has the
+// error.
+//
+// Which connection a request finds free depends on which of the goroutines that
+// want one at an instant is the first. So here each has a connection of its own
+// (DisableKeepAlives, with which net/http repeats nothing), and the seed says
+// whether it is an old one.
+type oldConnections struct {
+	next  http.RoundTripper
+	seed  schedule.Seed
+	actor string
+
+	mu   sync.Mutex
+	sent map[string]int // by method and URL
+}
+
+func newOldConnections(next http.RoundTripper, seed schedule.Seed, actor string) *oldConnections {
+	return &oldConnections{next: next, seed: seed, actor: actor, sent: map[string]int{}}
+}
+
+// RoundTrip sends a request, and a read perhaps once more.
+func (o *oldConnections) RoundTrip(req *http.Request) (*http.Response, error) {
+	defer o.reseedJitter()
+	url, nth := req.URL.String(), o.count(req)
+	old := req.Method == http.MethodGet && o.seed.Happens(0.5, "by an old connection", o.actor, url, nth)
+	resp, err := o.next.RoundTrip(req)
+	if err != nil {
+		// An outage breaks all requests at one instant. Without a delay for each, the Go
+		// scheduler would decide which worker sees its error first.
+		select {
+		case <-time.After(o.seed.Between(time.Microsecond, time.Millisecond, "broken", o.actor, req.Method, url, nth)):
+		case <-req.Context().Done():
+		}
+	}
+	if err == nil || !old || neverSent(err) || req.Context().Err() != nil {
+		return resp, err
+	}
+	return o.next.RoundTrip(req)
+}
+
+// reseedJitter makes client-go's jitter depend on the virtual time alone. Its event
+// recorder and leader elector draw from the global source after a request, and the number
+// of earlier draws varies: a recorder that shuts down picks at random between its next
+// event and stopping.
+func (o *oldConnections) reseedJitter() {
+	jitter.Seed(int64(o.seed.Draw("jitter", fmt.Sprint(time.Now().UnixNano())))) //nolint:staticcheck // the only way to control the global source
+}
+
+// count numbers the requests that have the same method and URL.
+func (o *oldConnections) count(req *http.Request) string {
+	key := req.Method + " " + req.URL.String()
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.sent[key]++
+	return fmt.Sprint(o.sent[key])
+}
+
+// neverSent tells whether there was no connection to break.
+func neverSent(err error) bool {
+	dial, ok := errors.AsType[*net.OpError](err)
+	return ok && dial.Op == "dial"
+}
