@@ -1,0 +1,45 @@
+package lint
+
+import (
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+var (
+	guaranteeInDoc  = regexp.MustCompile(`(?m)^// +(\d+)\. `)
+	guaranteeInTest = regexp.MustCompile(`(?m)^// Guarantees? (\d[\d, and]*):`)
+	number          = regexp.MustCompile(`\d+`)
+)
+
+// A stage's doc.go numbers its guarantees, and a test names the one that it checks in a
+// comment that starts with "Guarantee N:".
+func TestStageDocsAreShortAndEachGuaranteeIsTested(t *testing.T) {
+	code := sources(t, ".go")
+	for _, stage := range []string{"wire", "reflector", "transform", "fifo", "indexer", "predicate", "handler", "workqueue", "reconcile", "shard"} {
+		doc := code[stage+"/doc.go"]
+		if lines := strings.Count(doc, "\n"); lines > 80 {
+			t.Errorf("%s/doc.go has %d lines; the limit is 80", stage, lines)
+		}
+		documented, tested := map[string]bool{}, map[string]bool{}
+		for _, match := range guaranteeInDoc.FindAllStringSubmatch(doc, -1) {
+			documented[match[1]] = true
+		}
+		for name, text := range code {
+			inStage := strings.HasPrefix(name, stage+"/") || stage == "shard" && strings.HasPrefix(name, "internal/leader/")
+			if !inStage || !strings.HasSuffix(name, "_test.go") || stage == "reconcile" && strings.Count(name, "/") > 1 {
+				continue
+			}
+			for _, match := range guaranteeInTest.FindAllStringSubmatch(text, -1) {
+				for _, n := range number.FindAllString(match[1], -1) {
+					tested[n] = true
+				}
+			}
+		}
+		if len(documented) == 0 || !maps.Equal(documented, tested) {
+			t.Errorf("%s documents the guarantees %v, and its tests name %v", stage, slices.Sorted(maps.Keys(documented)), slices.Sorted(maps.Keys(tested)))
+		}
+	}
+}
