@@ -36,12 +36,12 @@ kubectl wait --for=condition=Ready foo/hello --timeout=120s
 kubectl get foo,deployment,service -l '!component'
 kubectl get foo hello -o jsonpath='{range .status.conditions[*]}{.type} is {.status}: {.reason} ({.message}){"\n"}{end}'
 
-title "Somebody scales its Deployment, and the Foo has it its way again"
+title "Scale its Deployment by hand; the controller reverts the change"
 kubectl scale deployment hello --replicas=5
 kubectl wait --for=jsonpath='{.spec.replicas}'=2 deployment/hello --timeout=30s
 
-title "The Foo goes, and takes the Service and then the Deployment with it"
+title "Delete the Foo; the controller deletes the Service and then the Deployment"
 kubectl delete foo hello --timeout=60s
 left=$(kubectl get deployment,service -o name | grep /hello || :)
 [ -z "$left" ] || die "left: $left"
-say "nothing is left of it"
+say "everything is deleted"

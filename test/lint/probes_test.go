@@ -17,7 +17,7 @@ func TestReadyzMessagesInDocsExist(t *testing.T) {
 	_, chapter, _ := strings.Cut(string(text), "\n## Probes\n")
 	chapter, _, _ = strings.Cut(chapter, "\n## ")
 	var said strings.Builder
-	for _, file := range []string{"internal/manager/serve.go", "internal/manager/settings.go", "internal/manager/start.go", "internal/manager/webhook.go", "internal/manager/sharding.go", "shard/leader.go", "shard/member.go", "webhook/certificate/keeper.go"} {
+	for _, file := range []string{"internal/manager/serve.go", "internal/manager/settings.go", "internal/manager/startup.go", "internal/manager/webhook.go", "internal/manager/sharding.go", "shard/leader.go", "shard/shard.go", "shard/status.go", "webhook/certificate/keeper.go"} {
 		source, err := os.ReadFile("../../" + file)
 		if err != nil {
 			t.Fatal(err)

@@ -18,21 +18,21 @@ spec:
     schema:
       openAPIV3Schema:
         type: object
-        description: Foo asks for an image to be run and to be reached under the Foo's name.
+        description: A Foo runs an image and exposes it through a Service of the same name.
         required: [spec]
         properties:
           spec:
             type: object
             required: [image]
             properties:
-              image: {type: string, minLength: 1, description: What is run.}
-              command: {type: array, items: {type: string}, description: The command. The default is the image's own.}
-              replicas: {type: integer, format: int32, minimum: 1, default: 1, description: How many pods run it.}
-              port: {type: integer, format: int32, minimum: 1, maximum: 65535, default: 8080, description: The port on which the image listens. The Service has port 80.}
+              image: {type: string, minLength: 1, description: The image is the container image to run.}
+              command: {type: array, items: {type: string}, description: The command replaces the entrypoint of the image.}
+              replicas: {type: integer, format: int32, minimum: 1, default: 1, description: Replicas is the number of pods.}
+              port: {type: integer, format: int32, minimum: 1, maximum: 65535, default: 8080, description: The container listens on this port. The Service uses port 80.}
           status:
             type: object
             properties:
-              observedGeneration: {type: integer, format: int64, description: The generation of the spec that the conditions speak of.}
+              observedGeneration: {type: integer, format: int64, description: The conditions describe this generation of the spec.}
               conditions:
                 type: array
                 x-kubernetes-list-type: map
