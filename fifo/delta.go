@@ -87,3 +87,21 @@ type Entry struct {
 	// first list is not complete.
 	ResourceVersion string
 }
+
+// news is one change that comes in.
+type news struct {
+	object   *wire.Object // nil when nobody saw the change happen
+	initial  bool         // it came with the first list
+	received time.Time
+}
+
+func (f *FIFO) newsLocked(o *wire.Object) news {
+	return news{object: o, initial: f.initial && f.unseen != nil, received: time.Now()}
+}
+
+func earlier(a, b time.Time) time.Time {
+	if b.Before(a) {
+		return b
+	}
+	return a
+}

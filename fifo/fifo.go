@@ -1,10 +1,14 @@
 package fifo
 
 import (
+	"cmp"
+	"context"
 	"errors"
+	"fmt"
 	"iter"
+	"maps"
+	"slices"
 	"sync"
-	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 
@@ -26,33 +30,6 @@ type Known interface {
 	Known(key types.NamespacedName) (uid types.UID, resourceVersion string, ok bool)
 	// Keys runs over all of them, in any order.
 	Keys() iter.Seq[types.NamespacedName]
-}
-
-// Config is what may be chosen. The zero value works.
-type Config struct {
-	// Transform makes the object that is kept of the one that came in; default:
-	// the same. It is called by the producer, without a lock, before anybody
-	// else can see the object: once for each state that is news, and for the
-	// last state of a deleted one. It must not change key, UID or
-	// resourceVersion, and the same object must give the same result. The object
-	// is lent (see wire.Event); so may the result be.
-	Transform func(*wire.Object) (*wire.Object, error)
-
-	// Crowd is how many entries of the first list may wait before Room waits. Default
-	// 512: a few megabytes, and work for the consumer until the next piece comes from
-	// the network.
-	Crowd int
-
-	// Trace is told what happens; default: nobody is.
-	Trace Trace
-}
-
-// Trace is a set of hooks, each of them optional.
-type Trace struct {
-	// Done follows each entry that was processed, in the consumer's goroutine,
-	// with the lock released. What waited longest in it waited since the first
-	// delta's Received.
-	Done func(Entry)
 }
 
 // FIFO is the queue between one producer (a reflector) and one consumer (an
@@ -103,15 +80,6 @@ type FIFO struct {
 	closed   bool
 }
 
-// entry is one object in the queue.
-type entry struct {
-	Entry
-	before   string // received when its first delta came: what is older than this entry ends there
-	sequence uint64
-	next     *entry
-	room     [1]Delta // most entries have one delta; this saves them an allocation
-}
-
 // New makes a FIFO. It starts nothing.
 func New(known Known, cfg Config) *FIFO {
 	if cfg.Crowd <= 0 {
@@ -128,28 +96,220 @@ func New(known Known, cfg Config) *FIFO {
 	}
 }
 
-// Len is how many objects wait.
-func (f *FIFO) Len() int {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	return len(f.items)
-}
+// Add takes the object of an ADDED event. What the event is called makes no
+// difference: the FIFO works out what is new.
+//
+// An error says that the transform refused the object, or ErrClosed. The object
+// is then as the consumer last knew it; a list that is on its way counts it as
+// there. Other objects are not concerned.
+// The object may be lent (see wire.Event): what is kept is its own. Of an object
+// that is known as it is, nothing is.
+func (f *FIFO) Add(o *wire.Object) error { return f.take(o, o.ResourceVersion()) }
 
-// Oldest is since when the entry waits that is next; false if none waits. Ends and
-// changes of an object wait together, from the first of them on.
-func (f *FIFO) Oldest() (since time.Time, ok bool) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if f.head == nil {
-		return time.Time{}, false
+// Update takes the object of a MODIFIED event. See Add.
+func (f *FIFO) Update(o *wire.Object) error { return f.take(o, o.ResourceVersion()) }
+
+// take takes an object in; reached is how far the stream has come with it, empty
+// if it says nothing about that.
+func (f *FIFO) take(o *wire.Object, reached string) error {
+	if f.unchanged(o, reached) {
+		return nil
 	}
-	return f.head.Deltas[0].Received, true
+	kept, err := f.transform(o)
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.closed {
+		return ErrClosed
+	}
+	if err == nil {
+		e := f.entryLocked(o.Key())
+		e.Deltas = upsert(e.Deltas, f.latestLocked(o.Key()), f.newsLocked(kept))
+	}
+	f.reachByLocked(reached)
+	return err
 }
 
-// Synced is closed once the first list that was committed has been popped and
-// processed: every object of it, and the news of the list's end. Events before
-// that list change nothing about it.
-func (f *FIFO) Synced() <-chan struct{} { return f.synced }
+// unchanged passes over an object that is known as it is, without transforming
+// it: most of a relist is that.
+func (f *FIFO) unchanged(o *wire.Object, reached string) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.showLocked(o.Key())
+	if f.closed || !f.latestLocked(o.Key()).shows(o) {
+		return false
+	}
+	f.reachByLocked(reached)
+	return true
+}
+
+// Delete takes the object of a DELETED event, in its last state. It is always
+// taken in: if the transform refuses that state, the deletion goes on without
+// it. An object that nobody knows was never there for the consumer, and is
+// passed over. The error is ErrClosed or nil.
+func (f *FIFO) Delete(o *wire.Object) error {
+	kept, err := f.transform(o)
+	if err != nil {
+		kept = nil
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.closed {
+		return ErrClosed
+	}
+	f.removeLocked(o.Key(), kept)
+	f.reachByLocked(o.ResourceVersion())
+	return nil
+}
+
+// removeLocked queues the end of an object, if it exists; o is its last state
+// or nil.
+func (f *FIFO) removeLocked(key types.NamespacedName, o *wire.Object) {
+	was := f.latestLocked(key)
+	if !was.exists {
+		return
+	}
+	e := f.entryLocked(key)
+	e.Deltas = remove(e.Deltas, was, f.newsLocked(o))
+}
+
+// What waits for one object is folded with each change that comes in. It always
+// has one of these shapes, whatever the number of changes:
+//
+//	Added              a new object
+//	Added, Updated     and what became of it
+//	Updated            news of a known one
+//	Deleted            the end of it
+//	Deleted, Added…    the end of one life, and another under the same name
+//	Sync               a reminder
+//
+// The consumer is told of every end that it can tell others about, and of an
+// end before the beginning that follows. Of lives that began and ended while
+// they waited, it is told of the first end only.
+
+// upsert folds in that the object is now like this. was is the state after
+// deltas.
+func upsert(deltas []Delta, was state, n news) []Delta {
+	d := Delta{Object: n.object, UID: n.object.UID(), Initial: n.initial, Received: n.received}
+	if was.exists && was.uid != d.UID {
+		deltas, was = remove(deltas, was, news{received: n.received}), state{}
+	}
+	if !was.exists {
+		d.Type = Added
+		return append(deltas, d)
+	}
+	d.Type = Updated
+	return update(deltas, d)
+}
+
+// update puts an Updated at the end: over an earlier one, and instead of a
+// Sync.
+func update(deltas []Delta, d Delta) []Delta {
+	if len(deltas) == 0 {
+		return append(deltas, d)
+	}
+	switch end := &deltas[len(deltas)-1]; end.Type {
+	case Updated:
+		d.Merged, d.Received, d.Initial = end.Merged+1, end.Received, end.Initial && d.Initial
+		*end = d
+		return deltas
+	case Sync:
+		*end = d
+		return deltas
+	default:
+		return append(deltas, d)
+	}
+}
+
+// remove folds in that the object is gone. was is the state after deltas; the
+// object must exist in it.
+func remove(deltas []Delta, was state, n news) []Delta {
+	d := Delta{Type: Deleted, Object: n.object, UID: was.uid, Received: n.received}
+	if n.object == nil || n.object.UID() != was.uid {
+		d.FinalStateUnknown = true // it is another life's end that was seen, or none
+		d.Object = newest(deltas)
+	}
+	first, rest := deltas[:0], deltas
+	if len(deltas) > 0 && deltas[0].Type == Deleted {
+		first, rest = deltas[:1], deltas[1:]
+	}
+	for _, r := range rest {
+		if r.Type != Sync {
+			d.Merged += 1 + r.Merged
+			d.Received = earlier(d.Received, r.Received)
+		}
+	}
+	clear(rest)
+	if len(first) > 0 {
+		first[0].Merged += 1 + d.Merged
+		return first
+	}
+	return append(first, d)
+}
+
+// Pop waits for an entry, gives it to process, and returns what process
+// returns. There is one consumer: a second Pop while one is processing panics.
+//
+// While process runs, no lock is held and the producer goes on; the entry stays
+// visible as the last known state of its object until process returns, because
+// only then the consumer has it. An error from process, or a panic, changes
+// nothing about that: the entry is done.
+//
+// Other errors: ErrClosed when the FIFO is closed and empty; the cause of ctx,
+// wrapped, when ctx ends, even if something waits.
+func (f *FIFO) Pop(ctx context.Context, process func(Entry) error) error {
+	e, err := f.next(ctx)
+	if err != nil {
+		return err
+	}
+	defer f.done(e)
+	return process(e.Entry)
+}
+
+// next takes the oldest entry into work, once there is one.
+func (f *FIFO) next(ctx context.Context) (*entry, error) {
+	for {
+		e, err := f.shift(ctx)
+		if e != nil || err != nil {
+			return e, err
+		}
+		select {
+		case <-f.wake:
+		case <-ctx.Done():
+		}
+	}
+}
+
+// shift is nil and no error if there is nothing to do yet.
+func (f *FIFO) shift(ctx context.Context) (*entry, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	switch {
+	case ctx.Err() != nil:
+		return nil, fmt.Errorf("pop: %w", context.Cause(ctx))
+	case f.head != nil && f.working != nil:
+		panic("fifo: Pop while another Pop is processing")
+	case f.head != nil:
+		return f.shiftLocked(), nil
+	case f.closed:
+		return nil, ErrClosed
+	}
+	return nil, nil //nolint:nilnil // Nothing yet, as it says.
+}
+
+// done lets go of an entry that was processed.
+func (f *FIFO) done(e *entry) {
+	f.release(e)
+	if f.cfg.Trace.Done != nil {
+		f.cfg.Trace.Done(e.Entry)
+	}
+}
+
+func (f *FIFO) release(e *entry) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.working = nil
+	f.signalSyncedLocked(e)
+}
 
 // Close lets the consumer take what waits and then sends it home with
 // ErrClosed. What the producer says after it is not heard. It may be called
@@ -162,73 +322,63 @@ func (f *FIFO) Close() {
 	offer(f.room)
 }
 
-// latestLocked is how an object was last known on its way: as it waits, as it
-// is being processed, or as the consumer has it.
-func (f *FIFO) latestLocked(key types.NamespacedName) state {
-	if e := f.items[key]; e != nil {
-		if s, ok := last(e.Deltas); ok {
-			return s
-		}
+// Begin starts a list: what exists now it has to show, or it is gone.
+func (f *FIFO) Begin() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.unseen = make(map[types.NamespacedName]struct{}, f.shown)
+	f.shown = 0
+	for key := range f.known.Keys() {
+		f.unseen[key] = struct{}{}
 	}
-	if f.working != nil && f.working.Key == key {
-		if s, ok := last(f.working.Deltas); ok {
-			return s
-		}
+	for key := range f.items {
+		f.unseen[key] = struct{}{}
 	}
-	uid, version, ok := f.known.Known(key)
-	return state{exists: ok, uid: uid, version: version}
-}
-
-// entryLocked is the entry of an object, a new one at the end of the queue if
-// none waits.
-func (f *FIFO) entryLocked(key types.NamespacedName) *entry {
-	e := f.items[key]
-	if e == nil {
-		e = f.pushLocked(key)
-		f.items[key] = e
-	}
-	return e
-}
-
-// pushLocked puts a new entry at the end of the queue.
-func (f *FIFO) pushLocked(key types.NamespacedName) *entry {
-	f.sequence++
-	e := &entry{before: f.received, sequence: f.sequence}
-	e.Key = key
-	e.Deltas = e.room[:0]
-	if f.tail == nil {
-		f.head = e
-	} else {
-		f.tail.next = e
-	}
-	f.tail = e
-	f.notify()
-	return e
-}
-
-// notify wakes the consumer, if it waits.
-func (f *FIFO) notify() { offer(f.wake) }
-
-func offer(token chan struct{}) {
-	select {
-	case token <- struct{}{}:
-	default: // it has one already
+	if f.working != nil {
+		f.unseen[f.working.Key] = struct{}{}
 	}
 }
 
-// reachLocked notes how far the stream has come. The consumer learns it with
-// the entry that it pops last; if none waits and it does not know yet, a
-// bookmark is queued to tell it.
-func (f *FIFO) reachLocked(resourceVersion string) {
-	if resourceVersion != "" {
-		f.received = resourceVersion
-	}
-	if f.head == nil && f.received != f.told {
-		f.markLocked()
+// Item takes one object of a list. See Add.
+func (f *FIFO) Item(o *wire.Object) error { return f.take(o, o.ResourceVersion()) }
+
+// showLocked notes that the list on its way, if there is one, has this key.
+func (f *FIFO) showLocked(key types.NamespacedName) {
+	if f.unseen != nil {
+		delete(f.unseen, key)
+		f.shown++
 	}
 }
 
-func (f *FIFO) markLocked() {
-	e := f.pushLocked(types.NamespacedName{})
-	e.Deltas = append(e.Deltas, Delta{Type: Bookmark, Received: time.Now()})
+// Commit ends a list that was complete as of resourceVersion: what it has not
+// shown is gone. These come last, in the order of their keys.
+func (f *FIFO) Commit(resourceVersion string) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.closed {
+		return
+	}
+	for _, key := range sorted(maps.Keys(f.unseen)) {
+		f.removeLocked(key, nil)
+	}
+	f.unseen = nil
+	f.reachLocked(resourceVersion)
+	if f.initial {
+		f.endInitialLocked()
+	}
+}
+
+// Abort ends a list that was not read to its end. What it has shown is true;
+// what it has not shown may well be there, so nothing is deleted.
+func (f *FIFO) Abort() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.unseen = nil
+}
+
+// sorted orders keys by namespace and name.
+func sorted(keys iter.Seq[types.NamespacedName]) []types.NamespacedName {
+	return slices.SortedFunc(keys, func(a, b types.NamespacedName) int {
+		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
+	})
 }
