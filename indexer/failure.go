@@ -54,3 +54,6 @@ func (x *Indexer) logFailures(ctx context.Context, seen int64) int64 {
 	}
 	return now
 }
+
+// indexState is what the store remembers of an index by its name.
+type indexState struct{ failed bool }

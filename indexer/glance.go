@@ -87,3 +87,7 @@ func (i *Index[V]) Glances(v V) []Glance {
 	}
 	return glances
 }
+
+// Peek returns the whole object, decompressing it if necessary. It does not count as a
+// read, so a periodic scan leaves compressed objects compressed in the store.
+func (g Glance) Peek() *wire.Object { return open(g.of) }

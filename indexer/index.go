@@ -237,12 +237,6 @@ func (i *Index[V]) take(v V, p place) {
 	}
 }
 
-// farBelow says whether something that has shrunk should be made anew, because
-// it keeps the size of its best day: it would be a quarter of it, and is not
-// small anyway. Between two such days the size has to change by three quarters,
-// so what that costs is divided among many.
-func farBelow(now, most int) bool { return most > 4096 && now < most/4 }
-
 func (i *Index[V]) renumber(to []place) {
 	for v, set := range i.sets {
 		i.sets[v] = set.renumber(to, i.x.cells.moments)

@@ -117,3 +117,18 @@ func (m *moment) objects(x *Indexer) []*wire.Object {
 	}
 	return objects
 }
+
+func (x *Indexer) moment(namespace string) moment {
+	m := x.momentOfAll()
+	if namespace != "" {
+		from := types.NamespacedName{Namespace: namespace}
+		m.narrow(from, types.NamespacedName{Namespace: namespace + "\x00"}) // the first that could follow
+	}
+	return m
+}
+
+func (x *Indexer) momentOfAll() moment {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	return x.cells.momentLocked(&x.order)
+}
