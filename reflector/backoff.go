@@ -1,8 +1,11 @@
 package reflector
 
 import (
+	"context"
 	"math/rand/v2"
 	"time"
+
+	"k8s.io/klog/v2"
 )
 
 // Backoff is how the pauses between failed exchanges grow: after the n-th
@@ -54,4 +57,14 @@ func (b Backoff) step(failures int) time.Duration {
 		step *= 2
 	}
 	return min(step, limit)
+}
+
+// wait is the pause of BackingOff and Suspended.
+func (r *Reflector) wait(ctx context.Context, p position) outcome {
+	delay := r.cfg.Backoff.delay(p.failures, p.retryAfter, r.random)
+	r.cfg.Trace.failed(Failure{In: p.failedIn, Err: p.err, Failures: p.failures, Wait: delay})
+	klog.FromContext(ctx).Info("List or watch failed; retrying",
+		"resource", r.resource, "state", p.failedIn, "failures", p.failures, "wait", delay, "err", p.err)
+
+	return r.pause(ctx, p, delay)
 }

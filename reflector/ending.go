@@ -1,13 +1,18 @@
 package reflector
 
 import (
+	"context"
 	"errors"
+	"fmt"
+	"io"
 	"net/http"
 	"strings"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/wire"
 )
 
 // ending is how an exchange with the server ended, as far as the machine
@@ -151,3 +156,60 @@ func retryAfter(err error) time.Duration {
 	asked := time.Duration(status.Status().Details.RetryAfterSeconds) * time.Second
 	return min(max(asked, 0), longestRetryAfter)
 }
+
+// outcomeOf sorts the error that ended an exchange, if it was one. The error of a
+// request that we stopped ourselves is not the server's.
+func (r *Reflector) outcomeOf(ctx context.Context, o outcome, doing string, err error) outcome {
+	o.now = time.Now()
+	if ctx.Err() != nil {
+		o.end = stopped
+		return o
+	}
+	if err == nil {
+		o.end = complete
+		return o
+	}
+	o.end = classify(err)
+	o.err = fmt.Errorf("%s %s: %w", doing, r.resource, err)
+	o.retryAfter = retryAfter(err)
+	return o
+}
+
+// streamEnded sorts what ended a stream that had been accepted; tooSoon is what
+// to say of a close that turns out to be one.
+func (r *Reflector) streamEnded(ctx context.Context, s *stream, o outcome, doing string, err, tooSoon error) outcome {
+	err = s.explain(err)
+	if isEOF(err) {
+		o = r.outcomeOf(ctx, o, doing, tooSoon)
+	} else {
+		o = r.outcomeOf(ctx, o, doing, err)
+	}
+	switch {
+	case o.end != unreachable:
+	case isEOF(err):
+		o.end = closed
+	case !s.broken():
+		o.end = malformed
+	}
+	return o
+}
+
+func statusError(event wire.Event) error {
+	return &apierrors.StatusError{ErrStatus: *event.Status}
+}
+
+// isUnreadable tells one object that could not be read from a stream that cannot.
+func isUnreadable(err error) bool {
+	_, ok := errors.AsType[*wire.ScanError](err)
+	return ok
+}
+
+// behind says that a resourceVersion is older than one of the same watch,
+// where they only grow. What cannot be compared is not behind.
+func behind(resourceVersion, last string) bool {
+	order, err := wire.CompareResourceVersions(resourceVersion, last)
+	return err == nil && order < 0
+}
+
+// isEOF is true for the end of a stream between two events.
+func isEOF(err error) bool { return errors.Is(err, io.EOF) }

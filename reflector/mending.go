@@ -26,6 +26,15 @@ type mending struct {
 	timer  *time.Timer // nil before a gap
 }
 
+// newRelistTimer returns the timer for a watch, already started if p needs a relist.
+func newRelistTimer(p position, s *stream) *mending {
+	m := &mending{cancel: s.cancel, after: p.patience()}
+	if p.gap {
+		m.begin()
+	}
+	return m
+}
+
 func (m *mending) begin() {
 	if m.timer == nil {
 		m.timer = time.AfterFunc(m.after, func() { m.cancel(errGap) })

@@ -38,13 +38,3 @@ func (r *Reflector) stopIfMisconfigured(err error) {
 		r.stop()
 	}
 }
-
-// chooseFormat falls back to JSON if a facet cannot be extracted from protobuf.
-func (r *Reflector) chooseFormat() {
-	for _, facet := range r.cfg.Facets {
-		if !facet.Supports(r.cfg.Format) {
-			r.log.Info("Facet is not available in protobuf; requesting JSON. Declare it with wire.NewFacetOf to use protobuf", "resource", r.resource, "facet", facet)
-			r.cfg.Format = wire.JSON
-		}
-	}
-}

@@ -3,6 +3,7 @@ package reflector
 import (
 	"context"
 	"errors"
+	"sync"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -15,6 +16,24 @@ import (
 // refetchPace is the least time between two requests for objects in quarantine,
 // however many there are.
 const refetchPace = time.Second
+
+// refetcher is the goroutine that runs refetchLoop during one watch.
+type refetcher struct {
+	cancel  context.CancelFunc
+	running sync.WaitGroup
+}
+
+func (r *Reflector) startRefetcher(ctx context.Context, p position) *refetcher {
+	loopCtx, cancel := context.WithCancel(ctx)
+	f := &refetcher{cancel: cancel}
+	f.running.Go(func() { r.refetches(loopCtx, p) })
+	return f
+}
+
+func (f *refetcher) stop() {
+	f.cancel()
+	f.running.Wait()
+}
 
 // refetches asks again for what is in quarantine, one object after the other,
 // while a watch is on. The stream does not wait for it: the two take turns with

@@ -95,16 +95,7 @@ func (r *Reflector) Run(ctx context.Context) error {
 		r.enter(p)
 		p = r.step(ctx, p)
 	}
-	if p.stream != nil {
-		p.stream.close()
-	}
-	var err error
-	if cause := r.misconfigured.Load(); cause != nil {
-		err = fmt.Errorf("reflect %s: %w", r.resource, *cause)
-		p.err = err
-	}
-	r.enter(position{state: Stopped, rv: p.rv, err: p.err})
-	return err
+	return r.finish(p)
 }
 
 // step does the one exchange that a position calls for.
@@ -125,30 +116,165 @@ func (r *Reflector) step(ctx context.Context, p position) position {
 	}
 }
 
-// wait is the pause of BackingOff and Suspended.
-func (r *Reflector) wait(ctx context.Context, p position) outcome {
-	delay := r.cfg.Backoff.delay(p.failures, p.retryAfter, r.random)
-	r.cfg.Trace.failed(Failure{In: p.failedIn, Err: p.err, Failures: p.failures, Wait: delay})
-	klog.FromContext(ctx).Info("List or watch failed; retrying",
-		"resource", r.resource, "state", p.failedIn, "failures", p.failures, "wait", delay, "err", p.err)
-
-	return r.pause(ctx, p, delay)
+// list reads the resource page by page and gives each object to the sink as it
+// arrives: neither the list nor a page is ever held.
+func (r *Reflector) list(ctx context.Context, p position) outcome {
+	l := listing{r: r, began: time.Now()}
+	opts := r.listOptions(p)
+	for pages := 1; ; pages++ {
+		meta, err := l.page(ctx, r.requestFrom(p), opts)
+		if err == nil && meta.ResourceVersion == "" {
+			err = errNoRV
+		}
+		if err != nil {
+			l.abort()
+			return r.outcomeOf(ctx, outcome{pages: pages - 1}, "list", err)
+		}
+		if meta.Continue == "" {
+			l.commit(meta.ResourceVersion, List{Cause: p.cause, Pages: pages})
+			return outcome{end: complete, now: time.Now(), rv: meta.ResourceVersion, gap: l.gap}
+		}
+		opts = r.nextPageOptions(p, meta.Continue)
+	}
 }
 
-// outcomeOf sorts the error that ended an exchange, if it was one. The error of a
-// request that we stopped ourselves is not the server's.
-func (r *Reflector) outcomeOf(ctx context.Context, o outcome, doing string, err error) outcome {
-	o.now = time.Now()
-	if ctx.Err() != nil {
-		o.end = stopped
-		return o
+// watch follows the changes after p.rv, on the stream that a watch-list left or
+// on one of its own.
+func (r *Reflector) watch(ctx context.Context, p position) outcome {
+	o := outcome{rv: p.rv}
+	s := p.stream
+	if s == nil {
+		var err error
+		if s, err = r.open(ctx, r.requestFrom(p), r.watchOptions(p, p.rv)); err != nil {
+			return r.outcomeOf(ctx, o, "watch", err)
+		}
 	}
-	if err == nil {
-		o.end = complete
-		return o
+	defer s.close()
+	r.opened()
+	o.opened = true
+	mend := newRelistTimer(p, s)
+	defer mend.stop()
+	err := r.attend(ctx, p, s, &o, mend)
+	o.gap = o.gap || r.lacks()
+	o.healthy = time.Since(s.opened) >= r.cfg.HealthyAfter
+	return r.streamEnded(ctx, s, o, "watch", err, errHasty)
+}
+
+// attend follows a stream, and asks meanwhile for what is in quarantine.
+func (r *Reflector) attend(ctx context.Context, p position, s *stream, o *outcome, mend *mending) error {
+	refetcher := r.startRefetcher(ctx, p)
+	defer refetcher.stop()
+	if err := r.beginEvents(s); err != nil {
+		return err
 	}
-	o.end = classify(err)
-	o.err = fmt.Errorf("%s %s: %w", doing, r.resource, err)
-	o.retryAfter = retryAfter(err)
-	return o
+	return r.follow(s.events, o, mend)
+}
+
+// follow gives events to the sink until the stream ends, and says how it did.
+func (r *Reflector) follow(events *wire.EventReader, o *outcome, mend *mending) error {
+	for {
+		event, err := events.Next()
+		switch {
+		case isUnreadable(err):
+			if r.passOver(unreadable(err), o) {
+				mend.begin()
+			}
+		case err != nil:
+			return err
+		case event.Type == wire.Error:
+			o.heard = true
+			return statusError(event)
+		case behind(event.Object.ResourceVersion(), o.rv):
+			o.heard = true
+			return errBehind
+		default:
+			r.pass(event, o)
+			r.cfg.Trace.event(event.Type)
+		}
+	}
+}
+
+// pass gives one event to the sink.
+func (r *Reflector) pass(event wire.Event, o *outcome) {
+	r.turn.Lock()
+	defer r.turn.Unlock()
+	o.heard = true
+	r.take(event, o)
+	if resourceVersion := event.Object.ResourceVersion(); resourceVersion != "" {
+		o.rv = resourceVersion
+	}
+	r.reached(o.rv)
+}
+
+func (r *Reflector) take(event wire.Event, o *outcome) {
+	var err error
+	switch event.Type {
+	case wire.Added:
+		err = r.sink.Add(event.Object)
+	case wire.Modified:
+		err = r.sink.Update(event.Object)
+	case wire.Deleted:
+		err = r.sink.Delete(event.Object)
+	case wire.Bookmark:
+		o.bookmarked = true
+		r.sink.Bookmark(event.Object.ResourceVersion())
+		return
+	case wire.Error: // Unreachable: an ERROR event ends the watch.
+	}
+	o.gap = r.updateQuarantine(event.Type, event.Object, err) || o.gap
+	o.progress = o.progress || event.Object.ResourceVersion() != o.rv
+}
+
+// afterWatch takes in how a watch ended.
+func (p position) afterWatch(o outcome) position {
+	p = p.recordWatch(o)
+	switch o.end {
+	case stopped:
+		return p
+	case closed, unreachable:
+		return p.afterCut(o)
+	case silent:
+		return p.afterSilence(o)
+	case expired:
+		return p.afterExpiry(o)
+	case tooLarge, rewound:
+		return p.relist(CauseRewound, "", o)
+	case missing:
+		p.cause, p.floor = CauseMissing, ""
+		return p.suspend(o)
+	case rejected:
+		return p.relist(CauseRejected, p.rv, o)
+	case malformed, unavailable:
+		return p.afterFault(o)
+	default:
+		return p.backOff(Watching, o)
+	}
+}
+
+// afterExpiry lists again. If the list's own resourceVersion was forgotten
+// before a watch could begin there, the list was too slow for the server's
+// memory: the next one asks for the newest state in one piece (issue 102718 of
+// kubernetes).
+func (p position) afterExpiry(o outcome) position {
+	floor := p.rv
+	if p.fresh && !o.opened {
+		p.whole, floor = true, ""
+	}
+	return p.relist(CauseExpired, floor, o)
+}
+
+// relist lists again; at once, if a watch has been well since the last list, so
+// that no two lists follow each other without a pause. One event is no proof of
+// health here: a server that gives one and then fails would be listed as fast as
+// it can answer. And a server in trouble is left in peace first, unless it has
+// said itself that only a list will do: after a long outage it has forgotten
+// where everybody was, and another pause would help nobody.
+func (p position) relist(cause RelistCause, floor string, o outcome) position {
+	p.cause, p.floor, p.stuck, p.mute = cause, floor, 0, 0
+	saidSo := o.end == expired || o.end == tooLarge || o.end == rewound
+	if !p.fresh && (p.failures == 0 || saidSo) {
+		p.err = o.err
+		return p.to(p.lister(o.now))
+	}
+	return p.backOff(p.lister(o.now), o)
 }

@@ -67,28 +67,6 @@ func (r *Reflector) open(ctx context.Context, request *rest.Request, opts metav1
 	return s, nil
 }
 
-// request is what all requests have in common.
-func (r *Reflector) request(namespace, accept string) *rest.Request {
-	return r.client.Get().
-		NamespaceIfScoped(namespace, namespace != "").
-		Resource(r.resource).
-		SetHeader("Accept", accept).
-		MaxRetries(0)
-}
-
-// requestFrom is a request for the resource, as a position asks for it.
-//
-// Over HTTP/2 a request that was cut leaves its connection in use, and the next
-// one would go the same way for ever. One that bids the connection to close goes
-// the same way too, but nobody goes after it: what follows has a new one.
-func (r *Reflector) requestFrom(p position) *rest.Request {
-	request := r.request(r.cfg.Namespace, r.accept(p))
-	if p.suspect {
-		request.SetHeader("Connection", "close")
-	}
-	return request
-}
-
 // Read waits for the next piece, though not for ever.
 func (s *stream) Read(p []byte) (int, error) {
 	if len(s.head) > 0 {
@@ -125,4 +103,38 @@ func (s *stream) close() {
 	s.cancel(nil)
 	// The error would be about a connection that nobody wants any more.
 	_ = s.body.Close()
+}
+
+// beginEvents waits for the first bytes of a stream, which say how it is spelled;
+// a stream that a watch-list left is past them.
+func (r *Reflector) beginEvents(s *stream) error {
+	if s.events != nil {
+		return nil
+	}
+	format, err := s.format()
+	if err != nil {
+		return err
+	}
+	s.events = r.scanner.Events(format, s)
+	return nil
+}
+
+// readList reads an answer that is a list, in whatever format it is.
+func (r *Reflector) readList(s *stream, item func(*wire.Object, error) error) (wire.ListMeta, error) {
+	format, err := s.format()
+	if err != nil {
+		return wire.ListMeta{}, s.explain(err)
+	}
+	meta, err := r.scanner.List(format, s, item)
+	if err != nil {
+		return meta, s.explain(err)
+	}
+	s.drain()
+	return meta, nil
+}
+
+// drain reads what may follow the list, a line end and the mark of the body's
+// end, so that the connection can serve the next request.
+func (s *stream) drain() {
+	_, _ = io.CopyN(io.Discard, s, 512)
 }
