@@ -8,25 +8,23 @@ import (
 	"millrace/wire"
 )
 
-// DeltaType says what happened to an object.
+// DeltaType is the kind of change that a Delta describes.
 type DeltaType uint8
 
 const (
-	// Added is an object under a key where none was, or where one with another
-	// UID was: a Deleted stands before it then.
+	// Added is a new object. If it reuses the key of a known object, a Deleted precedes it.
 	Added DeltaType = iota + 1
-	// Updated is a new state of an object that is known.
+	// Updated is a new version of a known object.
 	Updated
-	// Deleted is the end of the object with Delta.UID.
+	// Deleted is the deletion of the object with Delta.UID.
 	Deleted
-	// Sync is a resync's reminder of an object that is known and has no news.
+	// Sync replays a cached object during a resync.
 	Sync
-	// Bookmark is no object at all: the stream has come further, which
-	// Entry.ResourceVersion tells.
+	// Bookmark has no object. It only advances Entry.ResourceVersion.
 	Bookmark
 )
 
-// String is the type's name for logs and messages.
+// String returns the name of the type, for logs.
 func (t DeltaType) String() string {
 	switch t {
 	case Added:
@@ -44,59 +42,51 @@ func (t DeltaType) String() string {
 	}
 }
 
-// Delta is one step from what the consumer knows of an object to how it is now.
+// Delta is one change to an object that the consumer has not applied yet.
 type Delta struct {
 	Type DeltaType
 
-	// Object is the new state of Added and Updated, and the last state of
-	// Deleted if anybody saw one. It is nil on a Deleted that was worked out
-	// (see FinalStateUnknown) of an object that was not waiting here, and on
-	// Sync and Bookmark: the consumer has the object.
+	// Object is the new version for Added and Updated, and the last version for Deleted. It is nil
+	// for Sync and Bookmark, and for a tombstone if no version was queued.
 	Object *wire.Object
 
-	// UID is the life that this is about. On Deleted it is the last one that
-	// the consumer knew, or could have known.
+	// UID identifies the object. For Deleted, it is the last known UID under the key.
 	UID types.UID
 
-	// FinalStateUnknown marks a Deleted that nobody saw happen: a list lacked
-	// the object, or showed another UID under its name. Object is then an older
-	// state, or nil.
+	// FinalStateUnknown marks a tombstone: a deletion inferred from a missing key or a changed UID.
+	// Object is then an older version, or nil.
 	FinalStateUnknown bool
 
-	// Initial marks an Added or Updated that came with the first list. An end
-	// is never initial: it is news.
+	// Initial marks an Added or Updated from the initial list. It is never set for Deleted.
 	Initial bool
 
-	// Merged is how many further changes this delta stands for: later ones that
-	// it replaced or took up.
+	// Merged counts the additional changes that were merged into this delta.
 	Merged int
 
 	// Received is when the first change in this delta arrived.
 	Received time.Time
 }
 
-// Entry is everything that waited for one object when it was its turn: at most
-// Deleted, Added and Updated, in this order, or one Sync, or one Bookmark
-// (whose key is empty).
+// Entry holds the pending deltas of one key: at most a Deleted, an Added and an Updated, in that
+// order, or a single Sync or Bookmark. A Bookmark has an empty key.
 type Entry struct {
 	Key    types.NamespacedName
 	Deltas []Delta
 
-	// ResourceVersion is how far the consumer is once it has taken this entry
-	// in: everything that the stream said up to there. It is empty while the
-	// first list is not complete.
+	// ResourceVersion is the version that the consumer is up to date with once it has applied this
+	// entry. It is empty until the initial list is complete.
 	ResourceVersion string
 }
 
-// news is one change that comes in.
-type news struct {
-	object   *wire.Object // nil when nobody saw the change happen
-	initial  bool         // it came with the first list
+// incomingChange is a change that has not been merged into an entry yet.
+type incomingChange struct {
+	object   *wire.Object // nil if the deletion was inferred
+	initial  bool         // part of the initial list
 	received time.Time
 }
 
-func (f *FIFO) newsLocked(o *wire.Object) news {
-	return news{object: o, initial: f.initial && f.unseen != nil, received: time.Now()}
+func (f *FIFO) newChangeLocked(o *wire.Object) incomingChange {
+	return incomingChange{object: o, initial: f.initialListPending && f.unlisted != nil, received: time.Now()}
 }
 
 func earlier(a, b time.Time) time.Time {

@@ -1,117 +1,70 @@
-// Package fifo is the DeltaFIFO: it stands between the network and the store,
-// and holds what the store does not know yet, merged by object.
+// Package fifo is the informer's DeltaFIFO: the queue between the reflector, which
+// reads from the API server, and the indexer, which updates the cache.
 //
-//	reflector                       fifo                            indexer
-//	Add, Update, Delete ──▶ transform ──▶ ┌─────────────────┐
-//	Begin Item… Commit  ──▶   (once)      │ n/a  Added      │──Pop──▶ Apply
-//	Found, Gone         ──▶               │ n/b  Updated +3 │          │
-//	Bookmark, Resync    ──▶               │ n/c  Deleted    │          │
-//	                          ▲           └─────────────────┘          │
-//	                          └───────────── Known ◀───────────────────┘
-//	                              the one backward glance: key → UID, version
+// # The problem
 //
-// A store that is busy must not stop the stream: a server ends watches that are
-// not read. (Only the first list can wait: see Room.) So something has to hold
-// what has come and was not taken in. It could hold every event; this holds one
-// entry for each object, which is bounded by the number of objects however long
-// the store takes.
+// The API server closes a watch that is not read, so a busy cache must not block the
+// reflector. A queue of every event could grow without bound. But a controller needs
+// only the latest version of an object, so this queue merges the changes of each key.
 //
-// It is also where a list becomes changes. A list says what there is; what is
-// new, what has changed and what is gone shows only against what was there.
-// That is what Known is for.
+// Also, a list contains only the objects that exist. To find out what was added,
+// updated or deleted, the FIFO compares the list with the cache, through [Known].
 //
-// # What waits
+//	reflector                             fifo                    indexer
+//	Add, Update, Delete ─┐                ┌──────────────┐
+//	                     ├─▶ transform ──▶│ ns/a Added   │──Pop──▶ Apply
+//	Begin, Item, Commit ─┘                │ ns/b Updated │           │
+//	                                      │ ns/c Deleted │◀──Known───┘
+//	                                      └──────────────┘  key → UID, resourceVersion
 //
-// An entry is a key and at most three deltas: Deleted, then Added, then
-// Updated; or one Sync. Further changes are folded in and counted:
+// Start reading at fifo.go, which adds, merges, pops and relists.
 //
-//	nothing waits, u1 is known    ~u1      Updated u1
-//	Updated u1                    ~u1      Updated u1, merged 1
-//	Updated u1                    -u1      Deleted u1, merged 1
-//	Deleted u1                    +u2      Deleted u1, Added u2
-//	Deleted u1, Added u2          ~u2 ~u2  Deleted u1, Added u2, Updated u2 merged 1
-//	Deleted u1, Added u2          -u2      Deleted u1, merged 2
-//	nothing waits, nothing known  +u1 -u1  Deleted u1, merged 1
+// # Merging
 //
-// The last line: nobody has seen u1, and its end is told all the same. Whoever
-// has made u1 and waits to see it would wait for ever.
+// A key has at most three pending deltas. Here u1 and u2 are UIDs under one key:
 //
-// # What it promises
+//	pending                 event      result
+//	none, u1 is cached      update u1  Updated u1
+//	Updated u1              update u1  Updated u1 (merged)
+//	Updated u1              delete u1  Deleted u1
+//	Deleted u1              add u2     Deleted u1, Added u2
+//	Deleted u1, Added u2    update u2  Deleted u1, Added u2, Updated u2
+//	Deleted u1, Added u2    delete u2  Deleted u1
+//	Added u1                delete u1  Deleted u1
 //
-//  1. Entries come out in the order in which they came in; an object that
-//     changes while it waits keeps its place. What a list has shown to be gone
-//     comes last, in the order of keys. (TestAnObjectKeepsItsPlaceWhenItChanges,
-//     TestARelistFindsWhatIsNewWhatHasChangedAndWhatIsGone)
-//  2. An object that is known as it is, by UID and resourceVersion, makes no
-//     entry, and is not copied: a relist of nothing new is silent, and takes the
-//     room of a table of what it has not shown yet.
-//     (TestARelistOfNothingNewSaysNothing,
-//     TestARelistOfNothingNewCopiesNothing)
-//  3. Another UID under a name is an end and a beginning, never an update.
-//     (TestAnotherUIDUnderTheNameIsAnEndAndABeginning)
-//  4. A list that was not committed deletes nothing.
-//     (TestAnAbortedListDeletesNothing)
-//  5. An entry counts as the last known state of its object until process has
-//     returned. (TestAnEntryIsVisibleUntilItIsProcessed,
-//     TestADeletionInProcessIsVisibleToo)
-//  6. Entry.ResourceVersion is the last one that was received before the oldest
-//     entry that still waits. Whoever has taken that entry in has all that the
-//     stream had said up to there; single objects may be newer.
-//     (TestWhateverHappensTheConsumerEndsWithWhatTheServerHas)
-//  7. Synced is closed when the first committed list has been popped and
-//     processed, whatever came of it: errors, panics, deletions meanwhile.
-//     (TestSyncedIsTheFirstListPoppedAndProcessed, and the five behind it)
-//  8. The transform runs once for each state that is news, and never for an end
-//     that nobody saw. One object that it refuses is an error for that object
-//     alone; the others flow.
-//     (TestTheTransformRunsOnceForEachStateThatIsNews,
-//     TestAnObjectThatTheTransformRefusesIsReportedAndTheOthersFlow)
-//  9. A resync reminds of what is known and has no news. It repairs nothing.
-//     (TestAResyncRemindsOfWhatIsKnownAndHasNoNews)
-//  10. What waits when it is closed is popped first.
-//     (TestWhatWaitsWhenItIsClosedIsPoppedFirst)
-//  11. An object that a list shows but that cannot be read is not deleted by
-//     that list. (TestAnObjectThatAListShowsButThatCannotBeReadIsNotDeletedByIt)
-//  12. An object that was asked for by its key, and one that was found missing so,
-//     move no published resourceVersion.
-//     (TestWhatWasAskedForByItsKeyMovesNoPublishedVersion)
-//  13. What comes in may be lent (see package wire); what waits here, and what
-//     comes out, is its own. (TestWhatWaitsIsNotWhatIsReadNext)
-//  14. However slow the consumer is, the producer of a watch never waits for it, and
-//     what waits is bounded by the number of objects. That of the first list may ask for
-//     Room, and then Config.Crowd is the bound.
-//     (TestTheProducerGoesOnWhileTheConsumerWorks,
-//     TestWhatWaitsIsBoundedByTheObjects,
-//     TestAFirstListWaitsForTheConsumerAndAWatchDoesNot)
+// The last row reports the deletion of an object that was never cached. Otherwise
+// the controller that created the object could wait for it forever.
 //
-// It does not promise that every state is seen: states that follow each other
-// faster than the store takes them in are merged. And a published
-// resourceVersion goes on past an object that could not be read or that the
-// transform has refused, since one bad object must not stop read-your-own-writes
-// for all; the error says so.
+// # Guarantees
 //
-// # Goroutines and locks
+//  1. Entries are popped in arrival order. A key that changes again keeps its position.
+//  2. An object whose UID and resourceVersion are known is not queued or copied.
+//  3. A new UID under a known key is a deletion and an addition, never an update.
+//  4. A list deletes nothing until it is committed.
+//  5. An entry counts as its key's latest state until the consumer has processed it.
+//  6. After applying an entry, the consumer has every change up to
+//     Entry.ResourceVersion. Objects that failed to parse or transform are the
+//     exception, so that one bad object cannot stall read-your-writes for all others.
+//  7. Synced is closed once the initial list is processed, even if the consumer failed.
+//  8. The transform runs once per new version. An error affects only that object.
+//  9. A resync queues a Sync delta for each cached object without a pending delta.
+//  10. After Close, Pop drains the queue before it returns ErrClosed.
+//  11. A list does not delete an object that it contains but that could not be parsed.
+//  12. Refetching a single object does not advance Entry.ResourceVersion.
+//  13. Incoming objects may be borrowed. Queued objects own their memory.
+//  14. A slow consumer never blocks a watch, and the queue holds one entry per key.
+//     Only the initial list can be made to wait, through [FIFO.Room].
 //
-// None is started here. The producer is one goroutine (Resync may be called by
-// another), the consumer is one. The lock is not held while the transform or
-// process runs. It is held while Known is asked: locks go downstream, from here
-// to the indexer, and the indexer never calls back.
+// Because of merging, the consumer may not see every version of an object.
 //
-// # What goes wrong
+// # Concurrency
 //
-// A transform that refuses an object, or panics over it: its producer is told, and
-// asks for the object again (see package reflector). A consumer that fails or
-// panics: the entry is done all the same, and Pop says so; what that does to its store is
-// the consumer's affair. A consumer that stands still: memory for one entry of
-// each object, and a published resourceVersion that does not move.
+// The package starts no goroutines. There is one producer and one consumer. One mutex
+// guards the queue, and it is not held while the transform or the consumer runs. It is
+// held during calls to Known, so the lock order is FIFO, then indexer.
 //
-// # How client-go does it
+// # Compared with client-go
 //
-// Its DeltaFIFO keeps every delta of an object and merges two deletions only;
-// its RealFIFO, which every informer has since 1.36, keeps every event and merges
-// nothing; when 2000 wait, it holds back the stream while the store is written. A
-// relist there makes an update for every object of the cache, through a slice and a
-// table of all of them: twice the memory, for as long as it takes (issue 73497 of
-// kubernetes). A new UID is an update of the old object (issue 141255 of kubernetes).
-// A transform that fails loses the event of a watch, and the whole of a list.
+// client-go's DeltaFIFO and RealFIFO keep every event. They hold a whole relist in
+// memory, report each listed object as an update, and treat a new UID as an update.
 package fifo

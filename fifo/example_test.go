@@ -8,21 +8,21 @@ import (
 	"millrace/wire"
 )
 
-// A relist while the store is busy. It finds what is new, what has changed and
-// what is gone; and it says nothing of what is as it was.
+// A relist queues deltas for added, updated and deleted objects, and none for
+// unchanged objects.
 func Example() {
 	object := func(name, uid, version string) *wire.Object {
 		o, _ := wire.Scan(wire.JSON, fmt.Appendf(nil, `{"metadata":{"name":%q,"uid":%q,"resourceVersion":%q}}`, name, uid, version))
 		return o
 	}
-	cache := store{} // stands for the indexer
+	cache := store{} // stands in for the indexer
 	queue := fifo.New(cache, fifo.Config{})
 
 	list := func(version string, objects ...*wire.Object) {
 		queue.Begin()
 		for _, o := range objects {
 			if err := queue.Item(o); err != nil {
-				fmt.Println(err) // this one was refused; the list goes on
+				fmt.Println(err) // The object was rejected, and the list continues.
 			}
 		}
 		queue.Commit(version)

@@ -15,369 +15,328 @@ import (
 	"millrace/wire"
 )
 
-// ErrClosed is what Pop returns when the FIFO is closed and nothing waits any
-// more, and what the producer gets from then on.
+// ErrClosed is returned to the producer after Close, and by Pop once the queue has drained.
 var ErrClosed = errors.New("fifo: closed")
 
-// Known is the one backward glance of the chain: what the consumer has. Without
-// it a list could not tell what has vanished since, nor that an object has not
-// changed. The indexer is one.
-//
-// Its methods are called with the FIFO's lock held; they must not call the
-// FIFO.
+// Known is a read-only view of the consumer's cache, like client-go's KnownObjects. The FIFO uses
+// it to skip unchanged objects and to detect deletions during a relist. Its methods are called with
+// the FIFO's lock held, so they must not call the FIFO.
 type Known interface {
-	// Known is the UID and resourceVersion of an object that the consumer has.
+	// Known returns the UID and resourceVersion of a cached object.
 	Known(key types.NamespacedName) (uid types.UID, resourceVersion string, ok bool)
-	// Keys runs over all of them, in any order.
+	// Keys iterates over the keys of all cached objects, in any order.
 	Keys() iter.Seq[types.NamespacedName]
 }
 
-// FIFO is the queue between one producer (a reflector) and one consumer (an
-// indexer). See the package's doc for what it promises. Make it with New.
+// FIFO is a queue of deltas, merged by key, for one producer and one consumer. Create it with New.
 type FIFO struct {
 	known Known
 	cfg   Config
 
-	// wake has a token when an entry has come, or closed was set, since the
-	// consumer looked last. It is a channel and not a condition, so that the
-	// consumer can wait for the end of its context beside it at no cost.
-	wake chan struct{}
-	// room has a token when the consumer has taken an entry since the producer looked
-	// last, or closed was set.
-	room chan struct{}
+	// wakeConsumer is signaled by a new entry and by Close. It is a channel rather than a sync.Cond
+	// so that Pop can also select on its context.
+	wakeConsumer chan struct{}
+	// wakeProducer is signaled by Pop and by Close. It wakes Room.
+	wakeProducer chan struct{}
 
 	mu sync.Mutex
 
-	// items is what waits, by key: an object is here if and only if its entry
-	// is in the queue.
-	items map[types.NamespacedName]*entry
-	most  int // the largest items has been
-	// head and tail are the ends of the queue, in order of arrival. Both nil:
-	// it is empty.
+	// items indexes the queued entries by key. Bookmarks have no key and are not included.
+	items     map[types.NamespacedName]*entry
+	peakItems int
+	// head and tail are the oldest and newest entries of the queue, or nil if it is empty.
 	head, tail *entry
-	// working is the entry that the consumer has in hand. It is neither in
-	// items nor in the queue, and still visible to whoever asks how an object
-	// was last known: the consumer may not have taken it in yet.
-	working *entry
+	// processing is the entry that the consumer is applying. It has left the queue but may not be
+	// in the cache yet, so lookups must check it too.
+	processing *entry
 
-	// unseen is what existed when the list on its way began, and what that list
-	// has not shown so far; nil while there is none. What has come into being
-	// since then cannot be missing from it. So a first list holds nothing here,
-	// and a relist only gets smaller, and holds none of the strings that it
-	// brings.
-	unseen map[types.NamespacedName]struct{}
-	shown  int // how many objects the list on its way, or the last one, has shown
+	// unlisted holds the keys that were known at Begin and that the current list has not returned
+	// yet. It is nil between lists. Tracking these keys, rather than the listed ones, costs no
+	// memory during the initial list.
+	unlisted    map[types.NamespacedName]struct{}
+	listedCount int // objects in the current or last list; a size hint for unlisted
 
-	// received is the last resourceVersion that the stream has reached: of an
-	// event, a bookmark, a committed list.
-	received string
-	told     string // what the entry that was popped last says
-	sequence uint64 // of the last entry that was queued
+	// receivedRV is the resourceVersion of the latest event, bookmark or committed list.
+	receivedRV  string
+	publishedRV string // ResourceVersion of the last popped entry
+	lastSeq     uint64 // sequence number of the last queued entry
 
-	initial  bool          // the first list has not been committed
-	lastSeen uint64        // the last entry that the first list is done with; valid once initial is false
-	synced   chan struct{} // closed when that entry has been processed
-	closed   bool
+	initialListPending bool          // true until the initial list is committed
+	initialListEndSeq  uint64        // sequence number of the last entry of the initial list
+	synced             chan struct{} // closed once the initial list has been processed
+	closed             bool
 }
 
-// New makes a FIFO. It starts nothing.
+// New returns an empty FIFO. It starts no goroutines.
 func New(known Known, cfg Config) *FIFO {
 	if cfg.Crowd <= 0 {
 		cfg.Crowd = 512
 	}
 	return &FIFO{
-		known:   known,
-		cfg:     cfg,
-		items:   map[types.NamespacedName]*entry{},
-		initial: true,
-		synced:  make(chan struct{}),
-		wake:    make(chan struct{}, 1),
-		room:    make(chan struct{}, 1),
+		known:              known,
+		cfg:                cfg,
+		items:              map[types.NamespacedName]*entry{},
+		initialListPending: true,
+		synced:             make(chan struct{}),
+		wakeConsumer:       make(chan struct{}, 1),
+		wakeProducer:       make(chan struct{}, 1),
 	}
 }
 
-// Add takes the object of an ADDED event. What the event is called makes no
-// difference: the FIFO works out what is new.
+// Add queues the object of an ADDED event. The FIFO derives the delta type from the object's known
+// state, not from the event type. The object may be borrowed (see wire.Event); the FIFO copies what
+// it keeps.
 //
-// An error says that the transform refused the object, or ErrClosed. The object
-// is then as the consumer last knew it; a list that is on its way counts it as
-// there. Other objects are not concerned.
-// The object may be lent (see wire.Event): what is kept is its own. Of an object
-// that is known as it is, nothing is.
-func (f *FIFO) Add(o *wire.Object) error { return f.take(o, o.ResourceVersion()) }
+// Add returns ErrClosed or the transform's error. After a transform error, the consumer keeps its
+// previous version, and a list in progress does not delete the object.
+func (f *FIFO) Add(o *wire.Object) error { return f.put(o, o.ResourceVersion()) }
 
-// Update takes the object of a MODIFIED event. See Add.
-func (f *FIFO) Update(o *wire.Object) error { return f.take(o, o.ResourceVersion()) }
+// Update queues the object of a MODIFIED event. See Add.
+func (f *FIFO) Update(o *wire.Object) error { return f.put(o, o.ResourceVersion()) }
 
-// take takes an object in; reached is how far the stream has come with it, empty
-// if it says nothing about that.
-func (f *FIFO) take(o *wire.Object, reached string) error {
-	if f.unchanged(o, reached) {
+// put transforms an object and merges it into the entry for its key. streamRV is the
+// resourceVersion that the stream has reached with this object, or empty.
+func (f *FIFO) put(o *wire.Object, streamRV string) error {
+	if f.skipIfUnchanged(o, streamRV) {
 		return nil
 	}
-	kept, err := f.transform(o)
+	transformed, err := f.transform(o)
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.closed {
 		return ErrClosed
 	}
 	if err == nil {
-		e := f.entryLocked(o.Key())
-		e.Deltas = upsert(e.Deltas, f.latestLocked(o.Key()), f.newsLocked(kept))
+		e := f.entryForLocked(o.Key())
+		e.Deltas = mergeUpsert(e.Deltas, f.latestStateLocked(o.Key()), f.newChangeLocked(transformed))
 	}
-	f.reachByLocked(reached)
+	f.advanceUnlessListingLocked(streamRV)
 	return err
 }
 
-// unchanged passes over an object that is known as it is, without transforming
-// it: most of a relist is that.
-func (f *FIFO) unchanged(o *wire.Object, reached string) bool {
+// skipIfUnchanged reports whether this version of o is already known, as most of a relist is. Such
+// an object is not transformed, copied or queued.
+func (f *FIFO) skipIfUnchanged(o *wire.Object, streamRV string) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.showLocked(o.Key())
-	if f.closed || !f.latestLocked(o.Key()).shows(o) {
+	f.markListedLocked(o.Key())
+	if f.closed || !f.latestStateLocked(o.Key()).matches(o) {
 		return false
 	}
-	f.reachByLocked(reached)
+	f.advanceUnlessListingLocked(streamRV)
 	return true
 }
 
-// Delete takes the object of a DELETED event, in its last state. It is always
-// taken in: if the transform refuses that state, the deletion goes on without
-// it. An object that nobody knows was never there for the consumer, and is
-// passed over. The error is ErrClosed or nil.
+// Delete queues the deletion of an object, and ignores an unknown object. If the transform rejects
+// the last version, Delete queues a tombstone instead. The only error is ErrClosed.
 func (f *FIFO) Delete(o *wire.Object) error {
-	kept, err := f.transform(o)
+	transformed, err := f.transform(o)
 	if err != nil {
-		kept = nil
+		transformed = nil
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.closed {
 		return ErrClosed
 	}
-	f.removeLocked(o.Key(), kept)
-	f.reachByLocked(o.ResourceVersion())
+	f.queueDeletionLocked(o.Key(), transformed)
+	f.advanceUnlessListingLocked(o.ResourceVersion())
 	return nil
 }
 
-// removeLocked queues the end of an object, if it exists; o is its last state
-// or nil.
-func (f *FIFO) removeLocked(key types.NamespacedName, o *wire.Object) {
-	was := f.latestLocked(key)
-	if !was.exists {
+// queueDeletionLocked queues a Deleted delta if the object exists. o is its last version, or nil.
+func (f *FIFO) queueDeletionLocked(key types.NamespacedName, o *wire.Object) {
+	prev := f.latestStateLocked(key)
+	if !prev.exists {
 		return
 	}
-	e := f.entryLocked(key)
-	e.Deltas = remove(e.Deltas, was, f.newsLocked(o))
+	e := f.entryForLocked(key)
+	e.Deltas = mergeDelete(e.Deltas, prev, f.newChangeLocked(o))
 }
 
-// What waits for one object is folded with each change that comes in. It always
-// has one of these shapes, whatever the number of changes:
-//
-//	Added              a new object
-//	Added, Updated     and what became of it
-//	Updated            news of a known one
-//	Deleted            the end of it
-//	Deleted, Added…    the end of one life, and another under the same name
-//	Sync               a reminder
-//
-// The consumer is told of every end that it can tell others about, and of an
-// end before the beginning that follows. Of lives that began and ended while
-// they waited, it is told of the first end only.
-
-// upsert folds in that the object is now like this. was is the state after
-// deltas.
-func upsert(deltas []Delta, was state, n news) []Delta {
-	d := Delta{Object: n.object, UID: n.object.UID(), Initial: n.initial, Received: n.received}
-	if was.exists && was.uid != d.UID {
-		deltas, was = remove(deltas, was, news{received: n.received}), state{}
+// mergeUpsert merges a new version of an object into its pending deltas. prev is the object's state
+// after those deltas. A changed UID becomes a Deleted followed by an Added.
+func mergeUpsert(deltas []Delta, prev objectState, change incomingChange) []Delta {
+	d := Delta{Object: change.object, UID: change.object.UID(), Initial: change.initial, Received: change.received}
+	if prev.exists && prev.uid != d.UID {
+		deltas, prev = mergeDelete(deltas, prev, incomingChange{received: change.received}), objectState{}
 	}
-	if !was.exists {
+	if !prev.exists {
 		d.Type = Added
 		return append(deltas, d)
 	}
 	d.Type = Updated
-	return update(deltas, d)
+	return mergeUpdate(deltas, d)
 }
 
-// update puts an Updated at the end: over an earlier one, and instead of a
-// Sync.
-func update(deltas []Delta, d Delta) []Delta {
+// mergeUpdate appends an Updated delta, or overwrites a trailing Updated or Sync.
+func mergeUpdate(deltas []Delta, d Delta) []Delta {
 	if len(deltas) == 0 {
 		return append(deltas, d)
 	}
-	switch end := &deltas[len(deltas)-1]; end.Type {
+	switch last := &deltas[len(deltas)-1]; last.Type {
 	case Updated:
-		d.Merged, d.Received, d.Initial = end.Merged+1, end.Received, end.Initial && d.Initial
-		*end = d
+		d.Merged, d.Received, d.Initial = last.Merged+1, last.Received, last.Initial && d.Initial
+		*last = d
 		return deltas
 	case Sync:
-		*end = d
+		*last = d
 		return deltas
 	default:
 		return append(deltas, d)
 	}
 }
 
-// remove folds in that the object is gone. was is the state after deltas; the
-// object must exist in it.
-func remove(deltas []Delta, was state, n news) []Delta {
-	d := Delta{Type: Deleted, Object: n.object, UID: was.uid, Received: n.received}
-	if n.object == nil || n.object.UID() != was.uid {
-		d.FinalStateUnknown = true // it is another life's end that was seen, or none
-		d.Object = newest(deltas)
+// mergeDelete collapses the pending deltas of an existing object into a single Deleted. If they
+// already start with a Deleted, that delta is kept, because it names the UID that the consumer
+// knows.
+func mergeDelete(deltas []Delta, prev objectState, change incomingChange) []Delta {
+	d := Delta{Type: Deleted, Object: change.object, UID: prev.uid, Received: change.received}
+	if change.object == nil || change.object.UID() != prev.uid {
+		d.FinalStateUnknown = true // This UID's deletion was not observed.
+		d.Object = newestObject(deltas)
 	}
-	first, rest := deltas[:0], deltas
+	priorDelete, superseded := deltas[:0], deltas
 	if len(deltas) > 0 && deltas[0].Type == Deleted {
-		first, rest = deltas[:1], deltas[1:]
+		priorDelete, superseded = deltas[:1], deltas[1:]
 	}
-	for _, r := range rest {
+	for _, r := range superseded {
 		if r.Type != Sync {
 			d.Merged += 1 + r.Merged
 			d.Received = earlier(d.Received, r.Received)
 		}
 	}
-	clear(rest)
-	if len(first) > 0 {
-		first[0].Merged += 1 + d.Merged
-		return first
+	clear(superseded)
+	if len(priorDelete) > 0 {
+		priorDelete[0].Merged += 1 + d.Merged
+		return priorDelete
 	}
-	return append(first, d)
+	return append(priorDelete, d)
 }
 
-// Pop waits for an entry, gives it to process, and returns what process
-// returns. There is one consumer: a second Pop while one is processing panics.
+// Pop blocks until an entry is queued, passes it to process, and returns the result. No lock is
+// held while process runs. The entry is not requeued if process fails or panics. There is only one
+// consumer: a Pop panics if it finds an entry while another Pop is processing.
 //
-// While process runs, no lock is held and the producer goes on; the entry stays
-// visible as the last known state of its object until process returns, because
-// only then the consumer has it. An error from process, or a panic, changes
-// nothing about that: the entry is done.
-//
-// Other errors: ErrClosed when the FIFO is closed and empty; the cause of ctx,
-// wrapped, when ctx ends, even if something waits.
+// Pop returns ErrClosed once the FIFO is closed and empty. If ctx is done, Pop returns the wrapped
+// cause, even if entries are queued.
 func (f *FIFO) Pop(ctx context.Context, process func(Entry) error) error {
-	e, err := f.next(ctx)
+	e, err := f.waitForEntry(ctx)
 	if err != nil {
 		return err
 	}
-	defer f.done(e)
+	defer f.finishEntry(e)
 	return process(e.Entry)
 }
 
-// next takes the oldest entry into work, once there is one.
-func (f *FIFO) next(ctx context.Context) (*entry, error) {
+func (f *FIFO) waitForEntry(ctx context.Context) (*entry, error) {
 	for {
-		e, err := f.shift(ctx)
+		e, err := f.tryDequeue(ctx)
 		if e != nil || err != nil {
 			return e, err
 		}
 		select {
-		case <-f.wake:
+		case <-f.wakeConsumer:
 		case <-ctx.Done():
 		}
 	}
 }
 
-// shift is nil and no error if there is nothing to do yet.
-func (f *FIFO) shift(ctx context.Context) (*entry, error) {
+// tryDequeue removes and returns the oldest entry, or returns nil if the caller must wait.
+func (f *FIFO) tryDequeue(ctx context.Context) (*entry, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	switch {
 	case ctx.Err() != nil:
 		return nil, fmt.Errorf("pop: %w", context.Cause(ctx))
-	case f.head != nil && f.working != nil:
+	case f.head != nil && f.processing != nil:
 		panic("fifo: Pop while another Pop is processing")
 	case f.head != nil:
-		return f.shiftLocked(), nil
+		return f.dequeueLocked(), nil
 	case f.closed:
 		return nil, ErrClosed
 	}
-	return nil, nil //nolint:nilnil // Nothing yet, as it says.
+	return nil, nil //nolint:nilnil // The queue is empty, which is not an error.
 }
 
-// done lets go of an entry that was processed.
-func (f *FIFO) done(e *entry) {
-	f.release(e)
+func (f *FIFO) finishEntry(e *entry) {
+	f.clearProcessing(e)
 	if f.cfg.Trace.Done != nil {
 		f.cfg.Trace.Done(e.Entry)
 	}
 }
 
-func (f *FIFO) release(e *entry) {
+func (f *FIFO) clearProcessing(e *entry) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.working = nil
+	f.processing = nil
 	f.signalSyncedLocked(e)
 }
 
-// Close lets the consumer take what waits and then sends it home with
-// ErrClosed. What the producer says after it is not heard. It may be called
-// more than once.
+// Close stops accepting changes. Pop drains the queue and then returns ErrClosed. Close is
+// idempotent.
 func (f *FIFO) Close() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.closed = true
-	f.notify()
-	offer(f.room)
+	f.notifyConsumer()
+	signal(f.wakeProducer)
 }
 
-// Begin starts a list: what exists now it has to show, or it is gone.
+// Begin starts a list. Begin, Item and Commit together are client-go's Replace, but the list is
+// never held in memory.
 func (f *FIFO) Begin() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.unseen = make(map[types.NamespacedName]struct{}, f.shown)
-	f.shown = 0
+	f.unlisted = make(map[types.NamespacedName]struct{}, f.listedCount)
+	f.listedCount = 0
 	for key := range f.known.Keys() {
-		f.unseen[key] = struct{}{}
+		f.unlisted[key] = struct{}{}
 	}
 	for key := range f.items {
-		f.unseen[key] = struct{}{}
+		f.unlisted[key] = struct{}{}
 	}
-	if f.working != nil {
-		f.unseen[f.working.Key] = struct{}{}
-	}
-}
-
-// Item takes one object of a list. See Add.
-func (f *FIFO) Item(o *wire.Object) error { return f.take(o, o.ResourceVersion()) }
-
-// showLocked notes that the list on its way, if there is one, has this key.
-func (f *FIFO) showLocked(key types.NamespacedName) {
-	if f.unseen != nil {
-		delete(f.unseen, key)
-		f.shown++
+	if f.processing != nil {
+		f.unlisted[f.processing.Key] = struct{}{}
 	}
 }
 
-// Commit ends a list that was complete as of resourceVersion: what it has not
-// shown is gone. These come last, in the order of their keys.
+// Item queues one object of a list. See Add.
+func (f *FIFO) Item(o *wire.Object) error { return f.put(o, o.ResourceVersion()) }
+
+func (f *FIFO) markListedLocked(key types.NamespacedName) {
+	if f.unlisted != nil {
+		delete(f.unlisted, key)
+		f.listedCount++
+	}
+}
+
+// Commit ends a list that is complete as of resourceVersion. It queues a tombstone, in key order,
+// for each known object that the list did not contain.
 func (f *FIFO) Commit(resourceVersion string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.closed {
 		return
 	}
-	for _, key := range sorted(maps.Keys(f.unseen)) {
-		f.removeLocked(key, nil)
+	for _, key := range sortedKeys(maps.Keys(f.unlisted)) {
+		f.queueDeletionLocked(key, nil)
 	}
-	f.unseen = nil
-	f.reachLocked(resourceVersion)
-	if f.initial {
-		f.endInitialLocked()
+	f.unlisted = nil
+	f.advanceLocked(resourceVersion)
+	if f.initialListPending {
+		f.endInitialListLocked()
 	}
 }
 
-// Abort ends a list that was not read to its end. What it has shown is true;
-// what it has not shown may well be there, so nothing is deleted.
+// Abort ends an incomplete list. Its items stay queued, and nothing is deleted.
 func (f *FIFO) Abort() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.unseen = nil
+	f.unlisted = nil
 }
 
-// sorted orders keys by namespace and name.
-func sorted(keys iter.Seq[types.NamespacedName]) []types.NamespacedName {
+func sortedKeys(keys iter.Seq[types.NamespacedName]) []types.NamespacedName {
 	return slices.SortedFunc(keys, func(a, b types.NamespacedName) int {
 		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
 	})

@@ -5,15 +5,14 @@ import (
 	"time"
 )
 
-// Len is how many objects wait.
+// Len returns the number of keys with pending deltas.
 func (f *FIFO) Len() int {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return len(f.items)
 }
 
-// Oldest is since when the entry waits that is next; false if none waits. Ends and
-// changes of an object wait together, from the first of them on.
+// Oldest returns when the first delta of the next entry arrived, or false if the queue is empty.
 func (f *FIFO) Oldest() (since time.Time, ok bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -23,10 +22,9 @@ func (f *FIFO) Oldest() (since time.Time, ok bool) {
 	return f.head.Deltas[0].Received, true
 }
 
-// Waiting is what waits, in the order in which it comes out: at most n entries, for
-// whoever wants to look at it. They are copies; their objects are shared, and are not
-// to be changed. How far each of them brings the consumer shows when it is popped, so
-// ResourceVersion is empty. Any goroutine may call it.
+// Waiting returns copies of the first n queued entries, for debugging. Their objects are shared and
+// must not be modified. ResourceVersion is empty, because Pop sets it. Any goroutine may call
+// Waiting.
 func (f *FIFO) Waiting(n int) []Entry {
 	f.mu.Lock()
 	defer f.mu.Unlock()

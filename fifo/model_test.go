@@ -247,7 +247,8 @@ func (s *stream) asFarAs(resourceVersion string) error {
 	return nil
 }
 
-func TestWhateverHappensTheConsumerEndsWithWhatTheServerHas(t *testing.T) {
+// Guarantee 6: Entry.ResourceVersion covers every earlier change.
+func TestConsumerConvergesUnderRandomOperations(t *testing.T) {
 	for seed := range uint64(150) {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			s := &stream{

@@ -10,7 +10,7 @@ import (
 	"millrace/fifo"
 )
 
-func TestPopWaitsForSomethingToDo(t *testing.T) {
+func TestPopBlocksUntilEntryIsQueued(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t, fifo.Config{})
 		got := make(chan string)
@@ -30,7 +30,8 @@ func TestPopWaitsForSomethingToDo(t *testing.T) {
 	})
 }
 
-func TestTheProducerGoesOnWhileTheConsumerWorks(t *testing.T) {
+// Guarantee 14: the queue is bounded and never blocks a watch.
+func TestSlowConsumerDoesNotBlockProducer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t, fifo.Config{})
 		r.do("+a/u1@1")
@@ -51,7 +52,7 @@ func TestTheProducerGoesOnWhileTheConsumerWorks(t *testing.T) {
 	})
 }
 
-func TestTheEndOfTheContextEndsPop(t *testing.T) {
+func TestPopReturnsWhenContextIsDone(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t, fifo.Config{})
 		why := errors.New("shut down")
@@ -86,7 +87,8 @@ func TestCloseWakesTheConsumer(t *testing.T) {
 	})
 }
 
-func TestWhatWaitsWhenItIsClosedIsPoppedFirst(t *testing.T) {
+// Guarantee 10: Pop drains a closed queue.
+func TestPopDrainsQueueAfterClose(t *testing.T) {
 	r := newRig(t, fifo.Config{})
 	r.do("begin =a/u1@1 =b/u2@2 commit@3")
 	r.Close()
@@ -107,7 +109,7 @@ func TestWhatWaitsWhenItIsClosedIsPoppedFirst(t *testing.T) {
 	}
 }
 
-func TestTheOldestEntryTellsSinceWhenItWaits(t *testing.T) {
+func TestOldestReturnsArrivalTimeOfNextEntry(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t, fifo.Config{})
 		if since, ok := r.Oldest(); ok {

@@ -2,73 +2,69 @@ package fifo
 
 import "k8s.io/apimachinery/pkg/types"
 
-// entry is one object in the queue.
+// entry is a node of the queue's linked list.
 type entry struct {
 	Entry
-	before   string // received when its first delta came: what is older than this entry ends there
-	sequence uint64
-	next     *entry
-	room     [1]Delta // most entries have one delta; this saves them an allocation
+	precedingRV  string // FIFO.receivedRV just before this entry was queued
+	seq          uint64
+	next         *entry
+	inlineDeltas [1]Delta // backs Deltas, which saves an allocation if there is only one delta
 }
 
-// entryLocked is the entry of an object, a new one at the end of the queue if
-// none waits.
-func (f *FIFO) entryLocked(key types.NamespacedName) *entry {
+// entryForLocked returns the queued entry for a key, and appends one if there is none.
+func (f *FIFO) entryForLocked(key types.NamespacedName) *entry {
 	e := f.items[key]
 	if e == nil {
-		e = f.pushLocked(key)
+		e = f.enqueueLocked(key)
 		f.items[key] = e
 	}
 	return e
 }
 
-// pushLocked puts a new entry at the end of the queue.
-func (f *FIFO) pushLocked(key types.NamespacedName) *entry {
-	f.sequence++
-	e := &entry{before: f.received, sequence: f.sequence}
+func (f *FIFO) enqueueLocked(key types.NamespacedName) *entry {
+	f.lastSeq++
+	e := &entry{precedingRV: f.receivedRV, seq: f.lastSeq}
 	e.Key = key
-	e.Deltas = e.room[:0]
+	e.Deltas = e.inlineDeltas[:0]
 	if f.tail == nil {
 		f.head = e
 	} else {
 		f.tail.next = e
 	}
 	f.tail = e
-	f.notify()
+	f.notifyConsumer()
 	return e
 }
 
-func (f *FIFO) shiftLocked() *entry {
+func (f *FIFO) dequeueLocked() *entry {
 	e := f.head
 	if f.head = e.next; f.head == nil {
 		f.tail = nil
 	}
-	e.next, f.working = nil, e
-	e.ResourceVersion = f.publishLocked()
-	f.forgetLocked(e.Key)
-	offer(f.room)
+	e.next, f.processing = nil, e
+	e.ResourceVersion = f.publishVersionLocked()
+	f.deleteItemLocked(e.Key)
+	signal(f.wakeProducer)
 	return e
 }
 
-// manyItems is from where on the table of what waits is made anew once it is
-// empty: a map keeps the size of its best day, and the first list is such a
-// day.
-const manyItems = 1024
+// shrinkThreshold is the peak size above which the items map is reallocated once it is empty. Go
+// maps never shrink, and the initial list can be large.
+const shrinkThreshold = 1024
 
-func (f *FIFO) forgetLocked(key types.NamespacedName) {
-	f.most = max(f.most, len(f.items))
+func (f *FIFO) deleteItemLocked(key types.NamespacedName) {
+	f.peakItems = max(f.peakItems, len(f.items))
 	delete(f.items, key)
-	if len(f.items) == 0 && f.most > manyItems {
-		f.items, f.most = map[types.NamespacedName]*entry{}, 0
+	if len(f.items) == 0 && f.peakItems > shrinkThreshold {
+		f.items, f.peakItems = map[types.NamespacedName]*entry{}, 0
 	}
 }
 
-// notify wakes the consumer, if it waits.
-func (f *FIFO) notify() { offer(f.wake) }
+func (f *FIFO) notifyConsumer() { signal(f.wakeConsumer) }
 
-func offer(token chan struct{}) {
+func signal(ch chan struct{}) {
 	select {
-	case token <- struct{}{}:
-	default: // it has one already
+	case ch <- struct{}{}:
+	default: // A signal is already pending.
 	}
 }

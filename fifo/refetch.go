@@ -6,25 +6,23 @@ import (
 	"millrace/wire"
 )
 
-// Found takes an object that was asked for by its key, as it is where the stream
-// stands: its own resourceVersion may be long past, so it does not say how far
-// the stream has come. Never between Begin and the end of a list. See Add.
-func (f *FIFO) Found(o *wire.Object) error { return f.take(o, "") }
+// Found queues an object that the reflector refetched by key. The object's resourceVersion may be
+// old, so it does not advance the stream's version. Do not call Found during a list. See Add.
+func (f *FIFO) Found(o *wire.Object) error { return f.put(o, "") }
 
-// Gone takes the answer that there is no such object where the stream stands.
+// Gone queues a tombstone for a key that the reflector refetched and did not find.
 func (f *FIFO) Gone(key types.NamespacedName) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if !f.closed {
-		f.removeLocked(key, nil)
+		f.queueDeletionLocked(key, nil)
 	}
 }
 
-// Keep takes one object of a list that could not be read, by its key. It is
-// there, so the list does not delete it; that is all there is to know of it,
-// and the consumer has it as it was. Between lists it says nothing.
+// Keep marks a key as listed although its object could not be parsed, so that Commit does not
+// delete the cached version. Keep has no effect between lists.
 func (f *FIFO) Keep(key types.NamespacedName) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.showLocked(key)
+	f.markListedLocked(key)
 }

@@ -6,14 +6,16 @@ import (
 	"millrace/fifo"
 )
 
-func TestARelistOfNothingNewSaysNothing(t *testing.T) {
+// Guarantee 2: a known version is not queued or copied.
+func TestUnchangedRelistQueuesNoDeltas(t *testing.T) {
 	r := newRig(t, fifo.Config{}).has(obj(t, "a", "u1", "1"), obj(t, "b", "u2", "2"))
 	r.do("begin =a/u1@1 =b/u2@2 commit@9")
 	r.expect("Bookmark →9")
 }
 
+// Guarantee 1: entries keep their arrival order.
 // Upstream: TestDeltaFIFO_ReplaceMakesDeletions, …Replaced.
-func TestARelistFindsWhatIsNewWhatHasChangedAndWhatIsGone(t *testing.T) {
+func TestRelistDetectsAddsUpdatesAndDeletions(t *testing.T) {
 	r := newRig(t, fifo.Config{}).has(obj(t, "a", "u1", "1"), obj(t, "b", "u2", "2"), obj(t, "d", "u4", "2"), obj(t, "c", "u3", "2"))
 	r.do("begin =new/u9@8 =b/u2@7 =a/u1@1 commit@9")
 	r.expect("new Added u9@8 →1", "b Updated u2@7 →1", "c Deleted u3 unseen →1", "d Deleted u4 unseen →9")
@@ -21,27 +23,29 @@ func TestARelistFindsWhatIsNewWhatHasChangedAndWhatIsGone(t *testing.T) {
 
 // Upstream: TestDeltaFIFOW_ReplaceMakesDeletionsForObjectsOnlyInQueue, issue
 // 115658 of kubernetes.
-func TestWhatOnlyWaitsAndIsGoneIsToldToo(t *testing.T) {
+func TestRelistDeletesObjectThatIsOnlyQueued(t *testing.T) {
 	r := newRig(t, fifo.Config{})
 	r.do("+a/u1@1 ~a/u1@2 begin commit@3")
 	r.expect("a Deleted u1@2+2 unseen →3")
 }
 
 // Upstream: TestDeltaFIFO_replaceWithDeleteDeltaIn.
-func TestAListThatLacksWhatIsDeletedAlreadyAddsNothing(t *testing.T) {
+func TestRelistDoesNotRepeatQueuedDeletion(t *testing.T) {
 	r := newRig(t, fifo.Config{}).has(obj(t, "a", "u1", "1"))
 	r.do("-a/u1@2 begin commit@3")
 	r.expect("a Deleted u1@2 →3")
 }
 
+// Guarantee 3: a new UID is never an update.
 // Issue 141255 of kubernetes: the old life's end was folded into an update.
-func TestAnotherUIDUnderTheNameIsAnEndAndABeginning(t *testing.T) {
+func TestRecreatedObjectIsDeletedThenAdded(t *testing.T) {
 	r := newRig(t, fifo.Config{}).has(obj(t, "a", "u1", "1"))
 	r.do("begin =a/u2@5 commit@6")
 	r.expect("a Deleted u1 unseen Added u2@5 →6")
 }
 
-func TestAnAbortedListDeletesNothing(t *testing.T) {
+// Guarantee 4: only a committed list deletes.
+func TestAbortedListDeletesNothing(t *testing.T) {
 	r := newRig(t, fifo.Config{}).has(obj(t, "a", "u1", "1"), obj(t, "b", "u2", "2"))
 	r.do("begin =a/u1@7 abort")
 	r.expect("a Updated u1@7 →1")
@@ -51,8 +55,8 @@ func TestAnAbortedListDeletesNothing(t *testing.T) {
 	r.expect("a Deleted u1 unseen →9")
 }
 
-// Claim 11.
-func TestAnObjectThatAListShowsButThatCannotBeReadIsNotDeletedByIt(t *testing.T) {
+// Guarantee 11: a list keeps an object that it cannot parse.
+func TestRelistKeepsUnparsableObject(t *testing.T) {
 	r := newRig(t, fifo.Config{}).has(obj(t, "a", "u1", "1"), obj(t, "b", "u2", "1"), obj(t, "c", "u3", "1"))
 	r.do("~b/u2@2 +w/u4@3") // b and w wait
 	r.do("begin ?a ?b ?w ?unheard-of commit@9")
@@ -65,8 +69,8 @@ func TestAnObjectThatAListShowsButThatCannotBeReadIsNotDeletedByIt(t *testing.T)
 	r.expect("b Deleted u2@11 →12")
 }
 
-// Claim 11, for one that the consumer has in hand and not in its store.
-func TestAnUnreadableObjectInProcessIsNotDeletedEither(t *testing.T) {
+// Guarantee 11: a list keeps an object that it cannot parse.
+func TestRelistKeepsUnparsableObjectBeingProcessed(t *testing.T) {
 	r := newRig(t, fifo.Config{})
 	r.do("+a/u1@1")
 	err := r.Pop(t.Context(), func(e fifo.Entry) error {
@@ -88,7 +92,8 @@ func TestChangesDuringAListCountAsPartOfIt(t *testing.T) {
 	r.expect("a Added u4@8 →7", "b Deleted u2@9 →9")
 }
 
-func TestSyncedIsTheFirstListPoppedAndProcessed(t *testing.T) {
+// Guarantee 7: Synced follows the initial list.
+func TestSyncedClosesAfterInitialListIsProcessed(t *testing.T) {
 	r := newRig(t, fifo.Config{})
 	step := func(do string, want bool) {
 		t.Helper()
@@ -115,7 +120,8 @@ func popOne(r *rig) {
 	}
 }
 
-func TestAnEmptyFirstListSyncsWhenItsEndIsPopped(t *testing.T) {
+// Guarantee 7: Synced follows the initial list.
+func TestEmptyInitialListSyncsAfterItsBookmark(t *testing.T) {
 	r := newRig(t, fifo.Config{})
 	r.do("begin commit@4")
 	if r.synced() {
@@ -127,6 +133,7 @@ func TestAnEmptyFirstListSyncsWhenItsEndIsPopped(t *testing.T) {
 	}
 }
 
+// Guarantee 7: Synced follows the initial list.
 func TestNeitherEventsNorAnAbortedListSync(t *testing.T) {
 	r := newRig(t, fifo.Config{})
 	r.do("+a/u1@1 begin =b/u2@2 abort bookmark@3")
@@ -141,8 +148,9 @@ func TestNeitherEventsNorAnAbortedListSync(t *testing.T) {
 	}
 }
 
+// Guarantee 7: Synced follows the initial list.
 // Upstream: TestDeltaFIFO_HasSyncedCorrectOnDeletion.
-func TestTheFirstListSyncsThoughItsObjectsVanishMeanwhile(t *testing.T) {
+func TestInitialListSyncsDespiteDeletions(t *testing.T) {
 	r := newRig(t, fifo.Config{})
 	r.do("begin =a/u1@1 =b/u2@1 commit@2 begin commit@3")
 	r.expect("a Deleted u1@1+1 unseen →", "b Deleted u2@1+1 unseen →3")
@@ -151,7 +159,7 @@ func TestTheFirstListSyncsThoughItsObjectsVanishMeanwhile(t *testing.T) {
 	}
 }
 
-func TestAfterTheFirstListNothingIsInitial(t *testing.T) {
+func TestOnlyInitialListSetsInitial(t *testing.T) {
 	r := newRig(t, fifo.Config{})
 	r.do("begin =a/u1@1 commit@1")
 	r.pop()
@@ -159,20 +167,21 @@ func TestAfterTheFirstListNothingIsInitial(t *testing.T) {
 	r.expect("a Updated u1@2 →1", "b Added u2@2 →3")
 }
 
+// Guarantee 9: a resync replays the cache.
 // Upstream: TestDeltaFIFO_Resync, _ResyncNonExisting, _UpdateResyncRace.
-func TestAResyncRemindsOfWhatIsKnownAndHasNoNews(t *testing.T) {
+func TestResyncQueuesSyncForKeysWithoutDeltas(t *testing.T) {
 	r := newRig(t, fifo.Config{}).has(obj(t, "c", "u3", "1"), obj(t, "a", "u1", "1"), obj(t, "b", "u2", "1"), obj(t, "d", "u4", "1"))
 	r.do("~b/u2@2 -d/u4@3 +new/u5@4 resync resync")
 	r.expect("b Updated u2@2 →2", "d Deleted u4@3 →3", "new Added u5@4 →4", "a Sync u1 →4", "c Sync u3 →4")
 }
 
-func TestNewsTakesThePlaceOfAReminder(t *testing.T) {
+func TestChangeReplacesPendingSync(t *testing.T) {
 	r := newRig(t, fifo.Config{}).has(obj(t, "a", "u1", "1"), obj(t, "b", "u2", "1"), obj(t, "c", "u3", "1"), obj(t, "d", "u4", "1"))
 	r.do("resync ~a/u1@2 -b/u2@3 +c/u9@4")
 	r.expect("a Updated u1@2 →1", "b Deleted u2@3 →1", "c Deleted u3 unseen Added u9@4 →1", "d Sync u4 →4")
 }
 
-func TestAResyncPassesOverWhatIsBeingProcessed(t *testing.T) {
+func TestResyncSkipsEntryBeingProcessed(t *testing.T) {
 	r := newRig(t, fifo.Config{}).has(obj(t, "a", "u1", "1"), obj(t, "b", "u2", "1"))
 	r.do("~a/u1@2")
 	err := r.Pop(t.Context(), func(e fifo.Entry) error {

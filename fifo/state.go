@@ -6,59 +6,57 @@ import (
 	"millrace/wire"
 )
 
-// state is how an object was last known on its way: whether it is there, which
-// life of it, which version.
-type state struct {
-	exists  bool
-	uid     types.UID
-	version string
+// objectState identifies one version of an object, or records that the object does not exist.
+type objectState struct {
+	exists          bool
+	uid             types.UID
+	resourceVersion string
 }
 
-func stateOf(o *wire.Object) state {
-	return state{exists: true, uid: o.UID(), version: o.ResourceVersion()}
+func stateOf(o *wire.Object) objectState {
+	return objectState{exists: true, uid: o.UID(), resourceVersion: o.ResourceVersion()}
 }
 
-// shows reports whether this very state of the object is known. Objects without
-// resourceVersion are always news.
-func (s state) shows(o *wire.Object) bool {
-	return s.exists && s.uid == o.UID() && s.version == o.ResourceVersion() && s.version != ""
+// matches reports whether o is this exact version. An object without a resourceVersion never
+// matches.
+func (s objectState) matches(o *wire.Object) bool {
+	return s.exists && s.uid == o.UID() && s.resourceVersion == o.ResourceVersion() && s.resourceVersion != ""
 }
 
-// latestLocked is how an object was last known on its way: as it waits, as it
-// is being processed, or as the consumer has it.
-func (f *FIFO) latestLocked(key types.NamespacedName) state {
+// latestStateLocked returns the newest known state of a key. It checks the queue, then the entry
+// being processed, then the consumer's cache.
+func (f *FIFO) latestStateLocked(key types.NamespacedName) objectState {
 	if e := f.items[key]; e != nil {
-		if s, ok := last(e.Deltas); ok {
+		if s, ok := stateAfter(e.Deltas); ok {
 			return s
 		}
 	}
-	if f.working != nil && f.working.Key == key {
-		if s, ok := last(f.working.Deltas); ok {
+	if f.processing != nil && f.processing.Key == key {
+		if s, ok := stateAfter(f.processing.Deltas); ok {
 			return s
 		}
 	}
 	uid, version, ok := f.known.Known(key)
-	return state{exists: ok, uid: uid, version: version}
+	return objectState{exists: ok, uid: uid, resourceVersion: version}
 }
 
-// last is the state after all deltas; ok is false where the deltas leave it as
-// it was.
-func last(deltas []Delta) (s state, ok bool) {
+// stateAfter returns the state that deltas leave an object in, or false if they do not change it.
+func stateAfter(deltas []Delta) (s objectState, ok bool) {
 	if len(deltas) == 0 {
-		return state{}, false
+		return objectState{}, false
 	}
 	switch d := deltas[len(deltas)-1]; d.Type {
 	case Added, Updated:
 		return stateOf(d.Object), true
 	case Deleted:
-		return state{}, true
+		return objectState{}, true
 	default:
-		return state{}, false
+		return objectState{}, false
 	}
 }
 
-// newest is the last object that waits, if any does.
-func newest(deltas []Delta) *wire.Object {
+// newestObject returns the object of the last delta, or nil.
+func newestObject(deltas []Delta) *wire.Object {
 	if len(deltas) == 0 {
 		return nil
 	}

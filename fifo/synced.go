@@ -1,22 +1,21 @@
 package fifo
 
-// Synced is closed once the first list that was committed has been popped and
-// processed: every object of it, and the news of the list's end. Events before
-// that list change nothing about it.
+// Synced returns a channel that is closed once the first committed list has been popped and
+// processed. It is the equivalent of client-go's HasSynced.
 func (f *FIFO) Synced() <-chan struct{} { return f.synced }
 
-// endInitialLocked notes what has to be processed for the first list to be
-// done: all that is queued now, which is its end at least.
-func (f *FIFO) endInitialLocked() {
+// endInitialListLocked records the last entry that must be processed before Synced is closed. If
+// the queue is empty, it queues a Bookmark for that purpose.
+func (f *FIFO) endInitialListLocked() {
 	if f.head == nil {
-		f.markLocked()
+		f.queueBookmarkLocked()
 	}
-	f.initial, f.lastSeen = false, f.sequence
+	f.initialListPending, f.initialListEndSeq = false, f.lastSeq
 }
 
 // signalSyncedLocked closes synced if the processed entry e completes the initial list.
 func (f *FIFO) signalSyncedLocked(e *entry) {
-	if !f.initial && e.sequence >= f.lastSeen {
+	if !f.initialListPending && e.seq >= f.initialListEndSeq {
 		select {
 		case <-f.synced:
 		default:

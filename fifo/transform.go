@@ -7,31 +7,29 @@ import (
 	"millrace/wire"
 )
 
-// errIdentity is the fault of a transform that makes another object.
-var errIdentity = errors.New("the transform changed key, UID or resourceVersion")
+var errIdentityChanged = errors.New("the transform changed key, UID or resourceVersion")
 
-// transform makes the object that is kept, which is this queue's own: the one
-// that came in is lent by whoever reads the stream.
+// transform returns the transformed object in memory that the FIFO owns, since o is borrowed.
 func (f *FIFO) transform(o *wire.Object) (*wire.Object, error) {
 	if f.cfg.Transform == nil {
 		return o.Own(), nil
 	}
-	kept, err := f.try(o)
-	if err == nil && (kept == nil || kept.Key() != o.Key() || stateOf(kept) != stateOf(o)) {
-		err = errIdentity
+	transformed, err := f.callTransform(o)
+	if err == nil && (transformed == nil || transformed.Key() != o.Key() || stateOf(transformed) != stateOf(o)) {
+		err = errIdentityChanged
 	}
 	if err != nil {
 		return nil, fmt.Errorf("transform %s: %w", o.Key(), err)
 	}
-	return kept.Own(), nil
+	return transformed.Own(), nil
 }
 
-// try calls the transform. That it panics over an object is that object's loss, and
-// not the process's: it would be listed again after every restart.
-func (f *FIFO) try(o *wire.Object) (kept *wire.Object, err error) {
+// callTransform turns a panic in the transform into an error. Otherwise one bad object would crash
+// the process again after every restart.
+func (f *FIFO) callTransform(o *wire.Object) (transformed *wire.Object, err error) {
 	defer func() {
 		if v := recover(); v != nil {
-			kept, err = nil, fmt.Errorf("panic: %v", v)
+			transformed, err = nil, fmt.Errorf("panic: %v", v)
 		}
 	}()
 	return f.cfg.Transform(o)

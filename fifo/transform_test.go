@@ -21,7 +21,8 @@ func counted(calls *[]string, refuse string) func(*wire.Object) (*wire.Object, e
 	}
 }
 
-func TestTheTransformRunsOnceForEachStateThatIsNews(t *testing.T) {
+// Guarantee 8: the transform runs once, and fails per object.
+func TestTransformRunsOncePerNewVersion(t *testing.T) {
 	var calls []string
 	r := newRig(t, fifo.Config{Transform: counted(&calls, "")})
 	r.do("begin =a/u1@1 =b/u2@2 commit@3")
@@ -41,7 +42,7 @@ func TestTheTransformRunsOnceForEachStateThatIsNews(t *testing.T) {
 	}
 }
 
-func TestNobodySeesAnObjectBeforeItsTransform(t *testing.T) {
+func TestConsumerSeesOnlyTransformedObjects(t *testing.T) {
 	var calls []string
 	r := newRig(t, fifo.Config{Transform: counted(&calls, "")})
 	r.do("+a/u1@1 ~a/u1@2 +b/u2@3 -b/u2@4")
@@ -60,9 +61,10 @@ func TestNobodySeesAnObjectBeforeItsTransform(t *testing.T) {
 	}
 }
 
+// Guarantee 8: the transform runs once, and fails per object.
 // Upstream loses the event of a watch, and the whole of a list, for one object
 // that the transform refuses.
-func TestAnObjectThatTheTransformRefusesIsReportedAndTheOthersFlow(t *testing.T) {
+func TestTransformErrorAffectsOnlyOneObject(t *testing.T) {
 	var calls []string
 	cfg := fifo.Config{Transform: counted(&calls, "bad")}
 	r := newRig(t, cfg)
@@ -85,7 +87,7 @@ func TestAnObjectThatTheTransformRefusesIsReportedAndTheOthersFlow(t *testing.T)
 
 // A panic over an object is that object's loss: it would kill every process that
 // lists it.
-func TestAnObjectThatTheTransformPanicsOverIsRefused(t *testing.T) {
+func TestTransformPanicBecomesError(t *testing.T) {
 	r := newRig(t, fifo.Config{Transform: func(o *wire.Object) (*wire.Object, error) {
 		if o.Key().Name == "bad" {
 			panic("index out of range")
@@ -104,7 +106,7 @@ func TestAnObjectThatTheTransformPanicsOverIsRefused(t *testing.T) {
 	r.expect("Bookmark →5")
 }
 
-func TestARefusedObjectIsStillThere(t *testing.T) {
+func TestRelistKeepsObjectRejectedByTransform(t *testing.T) {
 	refuse := false
 	r := newRig(t, fifo.Config{Transform: func(o *wire.Object) (*wire.Object, error) {
 		if refuse {
@@ -130,7 +132,7 @@ func TestARefusedObjectIsStillThere(t *testing.T) {
 	}
 }
 
-func TestATransformMustNotMakeAnotherObject(t *testing.T) {
+func TestTransformMustNotChangeIdentity(t *testing.T) {
 	for name, other := range map[string]*wire.Object{
 		"none":                    nil,
 		"another name":            obj(t, "b", "u1", "1"),

@@ -6,47 +6,46 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// Bookmark takes the news that everything up to resourceVersion has been told.
+// Bookmark records that the producer has delivered every change up to resourceVersion.
 func (f *FIFO) Bookmark(resourceVersion string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if !f.closed {
-		f.reachLocked(resourceVersion)
+		f.advanceLocked(resourceVersion)
 	}
 }
 
-// reachByLocked notes how far an event has brought the stream. The items of a
-// list are in no order of time: until it is committed they bring it nowhere.
-func (f *FIFO) reachByLocked(resourceVersion string) {
-	if f.unseen == nil {
-		f.reachLocked(resourceVersion)
+// advanceUnlessListingLocked calls advanceLocked unless a list is in progress. List items are not
+// ordered by resourceVersion, so a list advances the version only on Commit.
+func (f *FIFO) advanceUnlessListingLocked(resourceVersion string) {
+	if f.unlisted == nil {
+		f.advanceLocked(resourceVersion)
 	}
 }
 
-// reachLocked notes how far the stream has come. The consumer learns it with
-// the entry that it pops last; if none waits and it does not know yet, a
-// bookmark is queued to tell it.
-func (f *FIFO) reachLocked(resourceVersion string) {
+// advanceLocked records the stream's latest resourceVersion. The consumer normally gets it with the
+// last queued entry. If the queue is empty, a Bookmark is queued to carry it.
+func (f *FIFO) advanceLocked(resourceVersion string) {
 	if resourceVersion != "" {
-		f.received = resourceVersion
+		f.receivedRV = resourceVersion
 	}
-	if f.head == nil && f.received != f.told {
-		f.markLocked()
+	if f.head == nil && f.receivedRV != f.publishedRV {
+		f.queueBookmarkLocked()
 	}
 }
 
-func (f *FIFO) markLocked() {
-	e := f.pushLocked(types.NamespacedName{})
+func (f *FIFO) queueBookmarkLocked() {
+	e := f.enqueueLocked(types.NamespacedName{})
 	e.Deltas = append(e.Deltas, Delta{Type: Bookmark, Received: time.Now()})
 }
 
-// publishLocked returns the resourceVersion for the entry that was just dequeued:
+// publishVersionLocked returns the resourceVersion for the entry that was just dequeued:
 // the last version received before the new head was queued, or the latest version
 // if the queue is empty. No change up to that version is still queued.
-func (f *FIFO) publishLocked() string {
-	f.told = f.received
+func (f *FIFO) publishVersionLocked() string {
+	f.publishedRV = f.receivedRV
 	if f.head != nil {
-		f.told = f.head.before
+		f.publishedRV = f.head.precedingRV
 	}
-	return f.told
+	return f.publishedRV
 }

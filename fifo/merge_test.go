@@ -7,7 +7,7 @@ import (
 	"millrace/fifo"
 )
 
-func TestWhatWaitsForOneObjectIsFolded(t *testing.T) {
+func TestPendingDeltasOfOneKeyAreMerged(t *testing.T) {
 	tests := []struct {
 		name  string
 		known string // an object that the consumer has, as uid@version
@@ -45,8 +45,9 @@ func TestWhatWaitsForOneObjectIsFolded(t *testing.T) {
 	}
 }
 
+// Guarantee 14: the queue is bounded and never blocks a watch.
 // A consumer that stands still costs one entry for each object, and no more.
-func TestWhatWaitsIsBoundedByTheObjects(t *testing.T) {
+func TestQueueIsBoundedByObjectCount(t *testing.T) {
 	r := newRig(t, fifo.Config{})
 	r.do("+a/u1@1")
 	for i := range 5000 {
@@ -57,7 +58,7 @@ func TestWhatWaitsIsBoundedByTheObjects(t *testing.T) {
 	r.expect("a Added u1@1 Updated u1@5001+4999 →5001")
 }
 
-func TestWhatIsKnownAlreadyIsNoNews(t *testing.T) {
+func TestKnownVersionIsNotQueued(t *testing.T) {
 	r := newRig(t, fifo.Config{}).has(obj(t, "a", "u1", "7"))
 	r.do("+a/u1@7 ~a/u1@7")
 	r.expect("Bookmark →7")
@@ -66,7 +67,7 @@ func TestWhatIsKnownAlreadyIsNoNews(t *testing.T) {
 }
 
 // Upstream: TestDeltaFIFO_DeleteExistingNonPropagated.
-func TestTheEndOfWhatNobodyKnowsIsNoNews(t *testing.T) {
+func TestDeleteOfUnknownObjectIsIgnored(t *testing.T) {
 	r := newRig(t, fifo.Config{})
 	r.do("-a/u1@7")
 	r.expect("Bookmark →7")
@@ -74,7 +75,7 @@ func TestTheEndOfWhatNobodyKnowsIsNoNews(t *testing.T) {
 
 // Objects of some aggregated APIs have no resourceVersion: they cannot be told
 // apart, so all are news.
-func TestObjectsWithoutAResourceVersionAreAlwaysNews(t *testing.T) {
+func TestObjectWithoutResourceVersionIsAlwaysQueued(t *testing.T) {
 	r := newRig(t, fifo.Config{}).has(obj(t, "a", "u1", ""))
 	r.do("~a/u1@")
 	r.expect("a Updated u1@ →1")

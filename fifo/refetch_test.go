@@ -6,9 +6,10 @@ import (
 	"millrace/fifo"
 )
 
-// Claim 12. What was refused is asked for again by its key; the answer is as old
+// Guarantee 12: a refetch does not advance the version.
+// What was refused is asked for again by its key; the answer is as old
 // as the object, the stream has gone on.
-func TestWhatWasAskedForByItsKeyMovesNoPublishedVersion(t *testing.T) {
+func TestRefetchDoesNotAdvanceResourceVersion(t *testing.T) {
 	r := newRig(t, fifo.Config{}).has(obj(t, "a", "u1", "1"), obj(t, "b", "u2", "1"))
 	r.do("bookmark@20")
 	r.expect("Bookmark →20")
@@ -27,7 +28,7 @@ func TestWhatWasAskedForByItsKeyMovesNoPublishedVersion(t *testing.T) {
 
 // Both are folded into what waits, as events are, and neither is heard after the
 // end.
-func TestWhatWasAskedForByItsKeyIsFoldedIn(t *testing.T) {
+func TestFoundAndGoneAreMergedLikeEvents(t *testing.T) {
 	r := newRig(t, fifo.Config{}).has(obj(t, "a", "u1", "1"))
 	r.do("~a/u1@2 +b/u3@3")
 	if err := r.Found(obj(t, "a", "u9", "4")); err != nil { // deleted and made again

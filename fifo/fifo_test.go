@@ -8,8 +8,9 @@ import (
 	"millrace/fifo"
 )
 
+// Guarantee 1: entries keep their arrival order.
 // Upstream: TestDeltaFIFO_detectLineJumpers.
-func TestAnObjectKeepsItsPlaceWhenItChanges(t *testing.T) {
+func TestUpdatedObjectKeepsItsQueuePosition(t *testing.T) {
 	r := newRig(t, fifo.Config{})
 	r.do("+a/u1@1 +b/u2@2 ~a/u1@3 +c/u3@4 ~b/u2@5")
 	r.expect("a Added u1@1 Updated u1@3 →1", "b Added u2@2 Updated u2@5 →3", "c Added u3@4 →5")
@@ -17,7 +18,8 @@ func TestAnObjectKeepsItsPlaceWhenItChanges(t *testing.T) {
 	r.expect("c Updated u3@6 →6", "a Updated u1@7 →7")
 }
 
-func TestAnEntryIsVisibleUntilItIsProcessed(t *testing.T) {
+// Guarantee 5: an entry is the latest state until it is processed.
+func TestEntryCountsAsLatestStateUntilProcessed(t *testing.T) {
 	r := newRig(t, fifo.Config{})
 	r.do("+a/u1@1")
 	err := r.Pop(context.Background(), func(e fifo.Entry) error {
@@ -32,7 +34,8 @@ func TestAnEntryIsVisibleUntilItIsProcessed(t *testing.T) {
 	r.expect("a Deleted u1@2+1 unseen →3")
 }
 
-func TestADeletionInProcessIsVisibleToo(t *testing.T) {
+// Guarantee 5: an entry is the latest state until it is processed.
+func TestDeletionCountsAsLatestStateUntilProcessed(t *testing.T) {
 	r := newRig(t, fifo.Config{}).has(obj(t, "a", "u1", "1"))
 	r.do("-a/u1@2")
 	err := r.Pop(context.Background(), func(e fifo.Entry) error {
@@ -47,7 +50,7 @@ func TestADeletionInProcessIsVisibleToo(t *testing.T) {
 	r.expect("a Deleted u1@4+1 →5")
 }
 
-func TestAnErrorOfTheConsumerComesBackAndTheEntryIsDone(t *testing.T) {
+func TestPopReturnsConsumerErrorWithoutRequeuing(t *testing.T) {
 	r := newRig(t, fifo.Config{})
 	r.do("begin =a/u1@1 =b/u2@1 commit@2")
 	for range 2 {
@@ -60,9 +63,10 @@ func TestAnErrorOfTheConsumerComesBackAndTheEntryIsDone(t *testing.T) {
 	}
 }
 
+// Guarantee 7: Synced follows the initial list.
 // Issue 129024 of kubernetes: a panic on an item of the first list left
 // HasSynced false for ever.
-func TestAPanicOfTheConsumerGoesThroughAndTheEntryIsDone(t *testing.T) {
+func TestConsumerPanicPropagatesAndFinishesEntry(t *testing.T) {
 	r := newRig(t, fifo.Config{})
 	r.do("begin =a/u1@1 commit@2")
 	func() {
@@ -80,7 +84,7 @@ func TestAPanicOfTheConsumerGoesThroughAndTheEntryIsDone(t *testing.T) {
 	r.expect("b Added u2@3 →3")
 }
 
-func TestASecondConsumerIsAMistake(t *testing.T) {
+func TestConcurrentPopPanics(t *testing.T) {
 	r := newRig(t, fifo.Config{})
 	r.do("+a/u1@1 +b/u2@2")
 	defer func() {
@@ -93,7 +97,7 @@ func TestASecondConsumerIsAMistake(t *testing.T) {
 	})
 }
 
-func TestLenCountsObjectsThatWait(t *testing.T) {
+func TestLenCountsQueuedKeys(t *testing.T) {
 	r := newRig(t, fifo.Config{})
 	r.do("bookmark@1 +a/u1@2 ~a/u1@3 +b/u2@4")
 	if r.Len() != 2 {
@@ -105,7 +109,7 @@ func TestLenCountsObjectsThatWait(t *testing.T) {
 	}
 }
 
-func TestTraceIsToldOfEachEntryOnceItIsDone(t *testing.T) {
+func TestTraceDoneFollowsEachProcessedEntry(t *testing.T) {
 	var done []string
 	var r *rig
 	r = newRig(t, fifo.Config{Trace: fifo.Trace{Done: func(e fifo.Entry) {

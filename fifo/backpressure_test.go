@@ -30,9 +30,10 @@ func (s *shared) take(e fifo.Entry) error {
 	return s.store.take(e)
 }
 
+// Guarantee 14: the queue is bounded and never blocks a watch.
 // A first list is news from its first object to its last: it comes no faster than it is
 // taken in. What comes later never waits.
-func TestAFirstListWaitsForTheConsumerAndAWatchDoesNot(t *testing.T) {
+func TestRoomBlocksOnlyDuringInitialList(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &shared{store: store{}}
 		q := fifo.New(s, fifo.Config{Crowd: 10})
@@ -84,7 +85,7 @@ func TestAFirstListWaitsForTheConsumerAndAWatchDoesNot(t *testing.T) {
 	})
 }
 
-func TestWhoWaitsForRoomIsLetGoAtTheEnd(t *testing.T) {
+func TestRoomReturnsOnCancelOrClose(t *testing.T) {
 	for name, end := range map[string]func(*fifo.FIFO, context.CancelFunc){
 		"of its context": func(_ *fifo.FIFO, stop context.CancelFunc) { stop() },
 		"of the queue":   func(q *fifo.FIFO, _ context.CancelFunc) { q.Close() },

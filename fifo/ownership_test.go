@@ -12,8 +12,8 @@ import (
 	"millrace/wire"
 )
 
-// state is a state of an object, as long as objects are.
-func state(name, version string) string {
+// objectState is a state of an object, as long as objects are.
+func objectState(name, version string) string {
 	return fmt.Sprintf(`{"metadata":{"namespace":"n","name":%q,"uid":"u-%s","resourceVersion":%q,"labels":{"of":%q},"managedFields":[{"manager":"m"}]},"spec":{"text":%q}}`,
 		name, name, version, name, strings.Repeat(name+" ", 1000))
 }
@@ -42,9 +42,10 @@ func cutting(path ...string) func(*wire.Object) (*wire.Object, error) {
 	return func(o *wire.Object) (*wire.Object, error) { return o.Cut(paths...) }
 }
 
+// Guarantee 13: queued objects own their memory.
 // What is read is lent, and overwritten by what is read next; with the race
 // detector on, with rubbish.
-func TestWhatWaitsIsNotWhatIsReadNext(t *testing.T) {
+func TestQueuedObjectsDoNotShareTheReadBuffer(t *testing.T) {
 	for name, cfg := range map[string]fifo.Config{
 		"without a transform":    {},
 		"with one that cuts":     {Transform: cutting("metadata", "managedFields")},
@@ -52,11 +53,11 @@ func TestWhatWaitsIsNotWhatIsReadNext(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newRig(t, cfg)
-			read(t, r.FIFO, `{"type":"ADDED","object":`+state("a", "1")+`}
-{"type":"ADDED","object":`+state("b", "2")+`}
-{"type":"MODIFIED","object":`+state("b", "3")+`}
-{"type":"DELETED","object":`+state("a", "4")+`}
-{"type":"ADDED","object":`+state("c", "5")+`}`)
+			read(t, r.FIFO, `{"type":"ADDED","object":`+objectState("a", "1")+`}
+{"type":"ADDED","object":`+objectState("b", "2")+`}
+{"type":"MODIFIED","object":`+objectState("b", "3")+`}
+{"type":"DELETED","object":`+objectState("a", "4")+`}
+{"type":"ADDED","object":`+objectState("c", "5")+`}`)
 			var popped []*wire.Object
 			for !r.Idle() {
 				err := r.Pop(t.Context(), func(e fifo.Entry) error {
@@ -75,7 +76,7 @@ func TestWhatWaitsIsNotWhatIsReadNext(t *testing.T) {
 			}
 			for i, o := range popped {
 				name, version, _ := strings.Cut(want[i], "@")
-				sent, err := wire.Scan(wire.JSON, []byte(state(name, version)))
+				sent, err := wire.Scan(wire.JSON, []byte(objectState(name, version)))
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -95,7 +96,7 @@ func TestWhatWaitsIsNotWhatIsReadNext(t *testing.T) {
 
 // What is kept of an event are the object, its bytes, its labels, and three short
 // strings in one; the queue adds an entry.
-func TestAnEventTakesOneAllocationHere(t *testing.T) {
+func TestEventAllocatesOneEntry(t *testing.T) {
 	events := new(wire.Scanner).Events(wire.JSON, &endless{text: fmt.Sprintf(`{"type":"MODIFIED","object":%s}{"type":"MODIFIED","object":%s}`, run("1"), run("2"))})
 	next := func() *wire.Object {
 		e, err := events.Next()
@@ -124,11 +125,12 @@ func TestAnEventTakesOneAllocationHere(t *testing.T) {
 	}
 }
 
-func TestARelistOfNothingNewCopiesNothing(t *testing.T) {
+// Guarantee 2: a known version is not queued or copied.
+func TestUnchangedRelistCopiesNothing(t *testing.T) {
 	const n = 500
 	var items []string
 	for i := range n {
-		items = append(items, state(fmt.Sprint("pod-", i), fmt.Sprint(i+1)))
+		items = append(items, objectState(fmt.Sprint("pod-", i), fmt.Sprint(i+1)))
 	}
 	list := `{"items":[` + strings.Join(items, ",") + `]}`
 	r := newRig(t, fifo.Config{Transform: cutting("metadata", "managedFields")})

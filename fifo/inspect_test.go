@@ -8,7 +8,7 @@ import (
 )
 
 // Whoever looks sees what waits, in its order, and takes nothing.
-func TestWhatWaitsCanBeLookedAt(t *testing.T) {
+func TestWaitingReturnsEntriesWithoutPopping(t *testing.T) {
 	q := fifo.New(store{}, fifo.Config{})
 	if got := q.Waiting(10); got != nil {
 		t.Errorf("an empty queue shows %v", got)
