@@ -9,18 +9,17 @@ import (
 	"millrace/wire"
 )
 
-// place is the number of a cell. An object has one for as long as it is in the
-// store, so a set of objects is a set of numbers, of four bytes each, and a new
-// state of an object is written in one cell, however many sets it is in.
-type place uint32
+// cellID is the index of a cell. Sets and indexes store these four-byte IDs, so an update writes
+// one cell however many sets contain the object. Only compaction changes an object's ID.
+type cellID uint32
 
-// cell holds one object, plain or packed; a free one holds neither.
+// cell holds one object, either plain (uncompressed) or packed. A free cell holds neither.
 type cell struct {
 	plain  *wire.Object
 	packed *wire.Packed
 }
 
-func (c cell) free() bool { return c.plain == nil && c.packed == nil }
+func (c cell) isFree() bool { return c.plain == nil && c.packed == nil }
 
 func (c cell) key() types.NamespacedName {
 	switch {
@@ -44,78 +43,77 @@ const (
 	chunkSize = 1 << chunkBits
 )
 
-// chunk is where cells are.
+// chunk is a fixed-size block of cells, and the unit of copy-on-write.
 type chunk struct {
 	cells *[chunkSize]cell
-	// epoch is how many moments there had been when the writer made cells. If
-	// there are more now, they are not his alone any more.
+	// epoch is the snapshot count when cells was allocated. A later snapshot may share the array.
 	epoch uint64
-	// read is when each was last read, by the clock of the packer. It is shared
-	// by all copies.
-	read *[chunkSize]atomic.Uint32
+	// lastAccess holds each cell's access time (see accessClock). All copies of a chunk share it.
+	lastAccess *[chunkSize]atomic.Uint32
 }
 
-// view is all cells: those of now, or those of a moment.
-type view struct{ chunks []chunk }
+// cellView gives read access to the live cells or to those of a snapshot.
+type cellView struct{ chunks []chunk }
 
-func (v *view) at(p place) cell { return v.chunks[p>>chunkBits].cells[p%chunkSize] }
+func (v *cellView) cellAt(id cellID) cell { return v.chunks[id>>chunkBits].cells[id%chunkSize] }
 
-func (v *view) key(p place) types.NamespacedName { return v.at(p).key() }
+func (v *cellView) keyAt(id cellID) types.NamespacedName { return v.cellAt(id).key() }
 
-func (v *view) read(p place) *atomic.Uint32 { return &v.chunks[p>>chunkBits].read[p%chunkSize] }
-
-// size is how many cells there are, free ones too.
-func (v *view) size() int { return len(v.chunks) << chunkBits }
-
-// cells is the cells of now, under the store's lock.
-type cells struct {
-	view
-	epoch  uint64  // of view.chunks, as a chunk has one
-	unused []place // every free cell
-	// moments is how many were taken, ever. What is older than the last one has
-	// to be copied before it is written.
-	moments uint64
+func (v *cellView) lastAccess(id cellID) *atomic.Uint32 {
+	return &v.chunks[id>>chunkBits].lastAccess[id%chunkSize]
 }
 
-// own makes the slice of chunks the writer's alone.
-func (s *cells) own() {
-	if s.epoch < s.moments {
-		s.chunks, s.epoch = slices.Clone(s.chunks), s.moments
+// size returns the number of cells, including free cells.
+func (v *cellView) size() int { return len(v.chunks) << chunkBits }
+
+// cellStore holds the live cells. It is guarded by Indexer.mu.
+type cellStore struct {
+	cellView
+	epoch   uint64 // snapshot count when the chunks slice was last copied
+	freeIDs []cellID
+	// snapshotCount counts the snapshots ever taken. Memory with a lower epoch may be shared with a
+	// snapshot, and must be copied before it is written.
+	snapshotCount uint64
+}
+
+// unshare copies the chunks slice if a snapshot may share it.
+func (s *cellStore) unshare() {
+	if s.epoch < s.snapshotCount {
+		s.chunks, s.epoch = slices.Clone(s.chunks), s.snapshotCount
 	}
 }
 
-// set writes one cell.
-func (s *cells) set(p place, c cell) {
-	i := p >> chunkBits
-	if s.chunks[i].epoch < s.moments {
-		s.own()
+// set writes one cell, after copying its chunk if a snapshot may share it.
+func (s *cellStore) set(id cellID, c cell) {
+	i := id >> chunkBits
+	if s.chunks[i].epoch < s.snapshotCount {
+		s.unshare()
 		copied := *s.chunks[i].cells
-		s.chunks[i].cells, s.chunks[i].epoch = &copied, s.moments
+		s.chunks[i].cells, s.chunks[i].epoch = &copied, s.snapshotCount
 	}
-	s.chunks[i].cells[p%chunkSize] = c
+	s.chunks[i].cells[id%chunkSize] = c
 }
 
-// take finds a free cell, and makes some if there is none.
-func (s *cells) take() place {
-	if len(s.unused) == 0 {
+func (s *cellStore) allocate() cellID {
+	if len(s.freeIDs) == 0 {
 		s.grow()
 	}
-	last := len(s.unused) - 1
-	p := s.unused[last]
-	s.unused = s.unused[:last]
-	return p
+	last := len(s.freeIDs) - 1
+	id := s.freeIDs[last]
+	s.freeIDs = s.freeIDs[:last]
+	return id
 }
 
-func (s *cells) grow() {
-	first := place(s.size())
-	s.own()
-	s.chunks = append(s.chunks, chunk{cells: new([chunkSize]cell), read: new([chunkSize]atomic.Uint32), epoch: s.moments})
-	for i := range place(chunkSize) {
-		s.unused = append(s.unused, first+chunkSize-1-i)
+func (s *cellStore) grow() {
+	first := cellID(s.size())
+	s.unshare()
+	s.chunks = append(s.chunks, chunk{cells: new([chunkSize]cell), lastAccess: new([chunkSize]atomic.Uint32), epoch: s.snapshotCount})
+	for i := range cellID(chunkSize) {
+		s.freeIDs = append(s.freeIDs, first+chunkSize-1-i)
 	}
 }
 
-func (s *cells) drop(p place) {
-	s.set(p, cell{})
-	s.unused = append(s.unused, p)
+func (s *cellStore) free(id cellID) {
+	s.set(id, cell{})
+	s.freeIDs = append(s.freeIDs, id)
 }

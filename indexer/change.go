@@ -8,24 +8,21 @@ import (
 	"millrace/wire"
 )
 
-// ChangeType says how the store changed.
+// ChangeType is the kind of event that a Change describes.
 type ChangeType uint8
 
 const (
-	// Created is an object under a key that had none.
+	// Created means that an object was added to the cache.
 	Created ChangeType = iota + 1
-	// Updated is another state of an object; with Resync, the same state once
-	// more.
+	// Updated means that an object has a new version, or was replayed by a resync.
 	Updated
-	// Deleted is an object that is gone.
+	// Deleted means that an object was removed from the cache.
 	Deleted
-	// Generic is news from somewhere else than the API server. The indexer
-	// never makes one.
+	// Generic is an event from a source other than the API server. The indexer never emits it.
 	Generic
 )
 
-// String is the type's name in the words of an event: create, update, delete,
-// generic.
+// String returns "create", "update", "delete" or "generic".
 func (t ChangeType) String() string {
 	switch t {
 	case Created:
@@ -41,37 +38,30 @@ func (t ChangeType) String() string {
 	}
 }
 
-// Change is one thing that happened to the store, told after the store holds
-// it. An object that was replaced by another one of its name makes two:
-// Deleted, then Created.
+// Change is the event that handlers receive after the cache has been updated. An object that was
+// recreated under the same name produces a Deleted and then a Created.
 type Change struct {
 	Type ChangeType
 	Key  types.NamespacedName
 
-	// Old is what was there: nil on Created. On Deleted it is the object's last
-	// state: the one that the DELETED event carried, else the one that the
-	// store had. New is what is there now: nil on Deleted. On a resync they are
-	// the same.
+	// Old is nil for Created, and New is nil for Deleted. They are equal in a resync. For Deleted,
+	// Old comes from the DELETED event if there was one, and otherwise from the cache.
 	Old, New *wire.Object
 
-	// Initial marks objects of the first list: there is no news in them, only a
-	// first look.
+	// Initial marks an object of the initial list.
 	Initial bool
-	// Resync marks a replay of what the store holds. It repairs no event that
-	// was missed.
+	// Resync marks a replay of a cached object that has not changed.
 	Resync bool
-	// FinalStateUnknown marks a Deleted that was found out by a list; Old is
-	// then the last state that was seen.
+	// FinalStateUnknown marks a tombstone: the deletion was inferred, so Old may be stale.
 	FinalStateUnknown bool
-	// Merged is how many further changes this one stands for.
+	// Merged counts the additional changes that were merged into this one.
 	Merged int
-	// Received is when the first of them reached the process. It is zero on the end
-	// of an object that was worked out here, because another has its name now.
+	// Received is when the earliest merged change arrived. It is zero for a deletion that the
+	// indexer inferred from a changed UID.
 	Received time.Time
 }
 
-// Object is the newest state that the change tells of: New, or Old of what is
-// gone.
+// Object returns New, or Old if the object was deleted.
 func (c Change) Object() *wire.Object {
 	if c.New != nil {
 		return c.New

@@ -13,7 +13,7 @@ import (
 	"millrace/wire"
 )
 
-// podJSON is a pod of a run, as a watch would bring it.
+// podJSON returns a pod of a run, as a watch would deliver it.
 func podJSON(name, owner, version, phase string) *wire.Object {
 	o, _ := wire.Scan(wire.JSON, fmt.Appendf(nil,
 		`{"metadata":{"name":%q,"namespace":"ci","uid":%q,"resourceVersion":%q,"ownerReferences":[{"kind":"TaskRun","name":"run","uid":%q}]},"status":{"phase":%q}}`,
@@ -21,13 +21,13 @@ func podJSON(name, owner, version, phase string) *wire.Object {
 	return o
 }
 
-// One resource from the FIFO to its readers: a store, an index, a handler.
+// This example connects a FIFO to a cache with one index and one handler.
 func Example() {
 	pods := indexer.New("pods")
 	podsOf := indexer.AddIndex(pods, "owner", indexer.OwnerUID)
 	queue := fifo.New(pods, fifo.Config{})
 
-	onPod := func(c indexer.Change) { fmt.Println(c.Type, c.Key.Name) } // a real one enqueues the key
+	onPod := func(c indexer.Change) { fmt.Println(c.Type, c.Key.Name) } // A real handler enqueues the key.
 
 	queue.Begin()
 	for _, o := range []*wire.Object{podJSON("a", "r1", "3", "Pending"), podJSON("b", "r2", "4", "Running"), podJSON("c", "r1", "5", "Running")} {
@@ -39,7 +39,7 @@ func Example() {
 	if err := queue.Update(podJSON("a", "r1", "7", "Running")); err != nil {
 		fmt.Println(err)
 	}
-	queue.Close() // so that Run ends here; in a program its context does that
+	queue.Close() // Ends Run. A real program cancels the context.
 
 	if err := pods.Run(context.Background(), queue, onPod); err != nil {
 		fmt.Println(err)
@@ -59,8 +59,8 @@ func Example() {
 	// <nil> 3 objects, 2 decoded
 }
 
-// Read-your-own-writes: the answer to a write names a resourceVersion. Until
-// the store has come that far, it may show the object as it was before.
+// The response to a write contains a resourceVersion. Until the cache reaches that
+// version, it may return the object as it was before the write.
 func ExampleIndexer_WaitFor() {
 	pods := indexer.New("pods")
 	queue := fifo.New(pods, fifo.Config{})
@@ -72,7 +72,7 @@ func ExampleIndexer_WaitFor() {
 	queue.Begin()
 	queue.Commit("10")
 
-	written := "12" // what the server has answered
+	written := "12" // from the response to the write
 	go func() { _ = queue.Add(podJSON("a", "r1", written, "Pending")) }()
 
 	if err := pods.WaitFor(ctx, written); err != nil {
@@ -88,9 +88,8 @@ func ExampleIndexer_WaitFor() {
 	// <nil>
 }
 
-// An index is a value of its own, made beside the store, and asked by what it
-// was made from: here a facet, which the scan has noted, so that nothing is
-// decoded to keep the index.
+// This index uses a facet, which is extracted when the object arrives, so
+// maintaining the index decodes nothing.
 func ExampleAddIndex() {
 	phase := wire.NewFacet("status.phase")
 	scanner := wire.NewScanner(phase)
@@ -119,9 +118,8 @@ func ExampleAddIndex() {
 	// 0 decoded
 }
 
-// A hundred pods of runs that have ended, but one that has not: what nobody
-// reads is packed. In a program, Run sweeps once a minute; here two sweeps are a
-// time in which nobody has read anything.
+// Of 100 pods, only one is in use, so the other 99 are packed. A real program calls
+// Run, which sweeps once a minute. This example calls Sweep directly.
 func ExamplePacker() {
 	pods := indexer.New("pods")
 	for i := range 100 {
@@ -134,7 +132,7 @@ func ExamplePacker() {
 	}
 	packer := indexer.NewPacker(pods, indexer.PackConfig{
 		After: time.Minute,
-		Live:  func(o *wire.Object) bool { return o.Key().Name == "pod-42" }, // in a program: its run has not ended
+		Live:  func(o *wire.Object) bool { return o.Key().Name == "pod-42" }, // for example, its run is still active
 	})
 	before := pods.Stats()
 	for range 2 {

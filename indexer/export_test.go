@@ -19,10 +19,10 @@ func (x *Indexer) Cells() int { return x.cells.size() }
 
 // Moment is all objects as of now, to be gone through later.
 func (x *Indexer) Moment() iter.Seq[*wire.Object] {
-	m := x.moment("")
+	m := x.snapshot("")
 	return func(yield func(*wire.Object) bool) {
-		for f := range m.each {
-			if !yield(x.look(f)) {
+		for f := range m.all {
+			if !yield(x.readObject(f)) {
 				return
 			}
 		}
@@ -31,10 +31,10 @@ func (x *Indexer) Moment() iter.Seq[*wire.Object] {
 
 // Moment is all objects with a value, as of now.
 func (i *Index[V]) Moment(v V) iter.Seq[*wire.Object] {
-	m := i.moment(v)
+	m := i.snapshot(v)
 	return func(yield func(*wire.Object) bool) {
-		for f := range m.each {
-			if !yield(i.x.look(f)) {
+		for f := range m.all {
+			if !yield(i.indexer.readObject(f)) {
 				return
 			}
 		}
@@ -52,13 +52,13 @@ func (x *Indexer) Waiters() int {
 func (x *Indexer) Check() error {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	var t tiers
-	if err := checkOrder(&x.order, &x.cells); err != nil {
+	var t tierTotals
+	if err := checkOrder(&x.sorted, &x.cells); err != nil {
 		return err
 	}
-	for _, r := range x.order.runs {
-		for _, p := range r.places {
-			c := x.cells.at(p)
+	for _, r := range x.sorted.segments {
+		for _, p := range r.ids {
+			c := x.cells.cellAt(p)
 			if got, ok := x.keys.get(c.key(), &x.cells); !ok || got != p {
 				return fmt.Errorf("%s is in cell %d, and its key leads to %d, %v", c.key(), p, got, ok)
 			}
@@ -69,10 +69,10 @@ func (x *Indexer) Check() error {
 			}
 		}
 	}
-	if t != x.tiers || x.keys.n != x.order.n || x.order.n+len(x.cells.unused) != x.cells.size() {
-		return fmt.Errorf("tiers %+v, counted %+v; %d keys of %d objects, %d unused of %d", x.tiers, t, x.keys.n, x.order.n, len(x.cells.unused), x.cells.size())
+	if t != x.tiers || x.keys.count != x.sorted.count || x.sorted.count+len(x.cells.freeIDs) != x.cells.size() {
+		return fmt.Errorf("tiers %+v, counted %+v; %d keys of %d objects, %d unused of %d", x.tiers, t, x.keys.count, x.sorted.count, len(x.cells.freeIDs), x.cells.size())
 	}
-	for _, i := range x.indices {
+	for _, i := range x.indexes {
 		if err := i.(interface{ check() error }).check(); err != nil {
 			return err
 		}
@@ -81,40 +81,40 @@ func (x *Indexer) Check() error {
 }
 
 func (i *Index[V]) check() error {
-	for v, set := range i.sets {
-		o := set.many
+	for v, set := range i.buckets {
+		o := set.set
 		if o == nil {
-			o = &ordered{runs: []run{{places: []place{set.one}}}, n: 1}
-		} else if o.n < 2 {
-			return fmt.Errorf("%s: %v has a set of %d", i.name, v, o.n)
+			o = &sortedSet{segments: []segment{{ids: []cellID{set.single}}}, count: 1}
+		} else if o.count < 2 {
+			return fmt.Errorf("%s: %v has a set of %d", i.name, v, o.count)
 		}
-		if err := checkOrder(o, &i.x.cells); err != nil {
+		if err := checkOrder(o, &i.indexer.cells); err != nil {
 			return fmt.Errorf("%s: %v: %w", i.name, v, err)
 		}
 	}
 	return nil
 }
 
-func checkOrder(o *ordered, s *cells) error {
+func checkOrder(o *sortedSet, s *cellStore) error {
 	n := 0
-	var last place
-	for _, r := range o.runs {
-		if len(r.places) == 0 || len(r.places) > runSize {
-			return fmt.Errorf("a run of %d", len(r.places))
+	var last cellID
+	for _, r := range o.segments {
+		if len(r.ids) == 0 || len(r.ids) > segmentSize {
+			return fmt.Errorf("a run of %d", len(r.ids))
 		}
-		for _, p := range r.places {
-			if s.at(p).free() {
+		for _, p := range r.ids {
+			if s.cellAt(p).isFree() {
 				return fmt.Errorf("cell %d is free", p)
 			}
-			if n > 0 && compare(s.key(last), s.key(p)) >= 0 {
-				return fmt.Errorf("%s before %s", s.key(last), s.key(p))
+			if n > 0 && compareKeys(s.keyAt(last), s.keyAt(p)) >= 0 {
+				return fmt.Errorf("%s before %s", s.keyAt(last), s.keyAt(p))
 			}
 			last = p
 			n++
 		}
 	}
-	if n != o.n {
-		return fmt.Errorf("%d members, %d counted", n, o.n)
+	if n != o.count {
+		return fmt.Errorf("%d members, %d counted", n, o.count)
 	}
 	return nil
 }

@@ -10,263 +10,243 @@ import (
 	"millrace/wire"
 )
 
-// Index finds objects by a value that is computed from them. It is made by
-// AddIndex, and is the only way to ask it: there is no name to misspell and no
-// value of a wrong type to pass.
-//
-// It answers by what an object has, as of its newest state. That is less than a
-// label query: no operators, no absence.
+// Index is a secondary index: it finds objects by a value computed from them. It supports only
+// exact matches, unlike a label selector. Create it with AddIndex.
 type Index[V comparable] struct {
-	x      *Indexer
-	name   string
-	values func(o *wire.Object, add func(V))
+	indexer   *Indexer
+	name      string
+	indexFunc func(o *wire.Object, add func(V))
 
-	sets map[V]members
-	most int // that sets has had since it was made
+	buckets     map[V]bucket
+	peakBuckets int
 
-	// failed is the objects that values has panicked over: they are under no
-	// value at all.
-	failed map[place]error
+	// failed holds the objects on which indexFunc panicked. They are in no bucket.
+	failed map[cellID]error
 
-	// was and now are room for the values of one object before and after, used
-	// again for the next; into is the one that collect, the add of values, adds
-	// to. So an object that keeps its values costs no allocation.
-	was, now []V
-	into     *[]V
-	collect  func(V)
+	// oldValues and newValues are reusable buffers, so that an update with unchanged values does
+	// not allocate. collect is the add callback of indexFunc, and appends to target.
+	oldValues, newValues []V
+	target               *[]V
+	collect              func(V)
 }
 
-// AddIndex adds an index over what x holds and will hold. values adds every
-// value under which an object is to be found; none is fine, and one twice counts
-// once. It must depend on nothing but the object, since it is asked again when
-// the object goes; it is called with x locked, so it must be quick and not call
-// x. The index keeps a value for as long as any object has it: clone a string that
-// is a part of something large.
+// AddIndex adds an index to x, and panics if the name is taken. It may be called while x runs, but
+// it locks the cache until every object has been unpacked and indexed.
 //
-// It may be called at any time, also while x runs; the store is locked until
-// the index has seen every object, and packed ones have to be unpacked. Two
-// indices of one name are a mistake in the program, and panic.
-//
-// If values panics over an object, the index does without that object until
-// there is a new state of it; the object is in the store, and in the other
-// indices. See Failures.
+// values calls add for each value to index an object under; duplicates count once. It must be a
+// pure function of the object, because it is called again to remove the object. It runs with x
+// locked, so it must be fast and must not call x. The index retains the values, so clone a string
+// that is part of a large buffer. If values panics, see IndexFailure.
 func AddIndex[V comparable](x *Indexer, name string, values func(o *wire.Object, add func(V))) *Index[V] {
-	i := &Index[V]{x: x, name: name, values: values, sets: map[V]members{}, failed: map[place]error{}}
-	i.collect = func(v V) { *i.into = append(*i.into, v) }
+	i := &Index[V]{indexer: x, name: name, indexFunc: values, buckets: map[V]bucket{}, failed: map[cellID]error{}}
+	i.collect = func(v V) { *i.target = append(*i.target, v) }
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if x.names[name] != nil {
+	if x.indexStates[name] != nil {
 		panic("indexer " + x.name + ": index " + name + " exists already")
 	}
-	x.names[name] = &indexState{}
-	x.indices = append(x.indices, i)
-	for _, r := range x.order.runs {
-		for _, p := range r.places {
-			i.add(p, open(x.cells.at(p)))
+	x.indexStates[name] = &indexState{}
+	x.indexes = append(x.indexes, i)
+	for _, seg := range x.sorted.segments {
+		for _, id := range seg.ids {
+			i.add(id, unpack(x.cells.cellAt(id)))
 		}
 	}
 	return i
 }
 
-// Keys is the keys of all objects with that value, sorted.
+// Keys returns the sorted keys of the objects indexed under v.
 func (i *Index[V]) Keys(v V) []types.NamespacedName {
-	m := i.moment(v)
-	keys := make([]types.NamespacedName, 0, m.size())
-	for f := range m.each {
-		keys = append(keys, f.cell.key())
+	snap := i.snapshot(v)
+	keys := make([]types.NamespacedName, 0, snap.size())
+	for ref := range snap.all {
+		keys = append(keys, ref.cell.key())
 	}
 	return keys
 }
 
-// Objects is all objects with that value, in the order of their keys, as of one
-// moment.
+// Objects returns a snapshot of the objects indexed under v, in key order.
 func (i *Index[V]) Objects(v V) []*wire.Object {
-	m := i.moment(v)
-	return m.objects(i.x)
+	snap := i.snapshot(v)
+	return snap.objects(i.indexer)
 }
 
-func (i *Index[V]) moment(v V) moment {
-	i.x.mu.Lock()
-	defer i.x.mu.Unlock()
-	set, ok := i.sets[v]
+func (i *Index[V]) snapshot(v V) snapshot {
+	i.indexer.mu.Lock()
+	defer i.indexer.mu.Unlock()
+	b, ok := i.buckets[v]
 	switch {
 	case !ok:
-		return moment{}
-	case set.many == nil:
-		var m moment
-		m.put(&i.x.cells, set.one)
-		return m
+		return snapshot{}
+	case b.set == nil:
+		var snap snapshot
+		snap.addInline(&i.indexer.cells, b.single)
+		return snap
 	}
-	return i.x.cells.momentLocked(set.many)
+	return i.indexer.cells.snapshotLocked(b.set)
 }
 
-// Len is how many objects have that value.
+// Len returns the number of objects indexed under v.
 func (i *Index[V]) Len(v V) int {
-	i.x.mu.Lock()
-	defer i.x.mu.Unlock()
-	set, ok := i.sets[v]
+	i.indexer.mu.Lock()
+	defer i.indexer.mu.Unlock()
+	b, ok := i.buckets[v]
 	switch {
 	case !ok:
 		return 0
-	case set.many == nil:
+	case b.set == nil:
 		return 1
 	}
-	return set.many.n
+	return b.set.count
 }
 
-// Values is how many different values there are.
+// Values returns the number of distinct values in the index.
 func (i *Index[V]) Values() int {
-	i.x.mu.Lock()
-	defer i.x.mu.Unlock()
-	return len(i.sets)
+	i.indexer.mu.Lock()
+	defer i.indexer.mu.Unlock()
+	return len(i.buckets)
 }
 
-// index is what the store needs of an Index of any type. All of it is called
-// under the store's lock.
-type index interface {
-	// add takes in an object that is in its cell already.
-	add(p place, o *wire.Object)
-	// drop takes out an object that is in its cell still.
-	drop(p place, o *wire.Object)
-	// move takes an object from where it was to where it is now.
-	move(p place, was, now *wire.Object)
-	renumber(to []place)
+// anyIndex is an Index of any value type. Its methods are called with Indexer.mu held. The object
+// must be in its cell during add and remove, because buckets read keys from the cells.
+type anyIndex interface {
+	add(id cellID, o *wire.Object)
+	remove(id cellID, o *wire.Object)
+	update(id cellID, old, updated *wire.Object)
+	renumber(newIDs []cellID)
 	failures() []IndexFailure
 }
 
-func (i *Index[V]) add(p place, o *wire.Object) {
-	values, err := i.ask(o, &i.now)
+func (i *Index[V]) add(id cellID, o *wire.Object) {
+	values, err := i.computeValues(o, &i.newValues)
 	if err != nil {
-		i.fail(p, o, err)
+		i.markFailed(id, o, err)
 		return
 	}
 	for _, v := range values {
-		i.put(v, p)
+		i.addToBucket(v, id)
 	}
 }
 
-func (i *Index[V]) drop(p place, o *wire.Object) {
-	for _, v := range i.held(p, o) {
-		i.take(v, p)
+func (i *Index[V]) remove(id cellID, o *wire.Object) {
+	for _, v := range i.indexedValues(id, o) {
+		i.removeFromBucket(v, id)
 	}
-	delete(i.failed, p)
+	delete(i.failed, id)
 }
 
-func (i *Index[V]) move(p place, was, now *wire.Object) {
-	before := i.held(p, was)
-	after, err := i.ask(now, &i.now)
-	if err == nil && i.failed[p] == nil && slices.Equal(before, after) {
+func (i *Index[V]) update(id cellID, old, updated *wire.Object) {
+	before := i.indexedValues(id, old)
+	after, err := i.computeValues(updated, &i.newValues)
+	if err == nil && i.failed[id] == nil && slices.Equal(before, after) {
 		return
 	}
 	for _, v := range before {
-		i.take(v, p)
+		i.removeFromBucket(v, id)
 	}
-	delete(i.failed, p)
+	delete(i.failed, id)
 	if err != nil {
-		i.fail(p, now, err)
+		i.markFailed(id, updated, err)
 		return
 	}
 	for _, v := range after {
-		i.put(v, p)
+		i.addToBucket(v, id)
 	}
 }
 
-// ask collects the values of an object in room. A panic is an error, and leaves
-// no value.
-func (i *Index[V]) ask(o *wire.Object, room *[]V) (values []V, err error) {
-	*room = (*room)[:0]
+// computeValues runs the index function on o and collects the values in buf. A panic becomes an
+// error.
+func (i *Index[V]) computeValues(o *wire.Object, buf *[]V) (values []V, err error) {
+	*buf = (*buf)[:0]
 	defer func() {
 		if r := recover(); r != nil {
 			values, err = nil, fmt.Errorf("panic: %v", r)
 		}
 	}()
-	i.into = room
-	i.values(o, i.collect)
-	return *room, nil
+	i.target = buf
+	i.indexFunc(o, i.collect)
+	return *buf, nil
 }
 
-// held is the values under which a place stands, which the object in it has. If
-// values panics where it did not before, it is a function of something else,
-// and the place is looked for under every value.
-func (i *Index[V]) held(p place, o *wire.Object) []V {
-	if i.failed[p] != nil {
+// indexedValues recomputes the values that o was indexed under. If the index function panics now
+// but did not before, it is not pure, so the object is removed from every bucket.
+func (i *Index[V]) indexedValues(id cellID, o *wire.Object) []V {
+	if i.failed[id] != nil {
 		return nil
 	}
-	values, err := i.ask(o, &i.was)
+	values, err := i.computeValues(o, &i.oldValues)
 	if err != nil {
-		i.x.failLocked(IndexFailure{Index: i.name, Key: o.Key(), Err: err})
-		for v := range i.sets {
-			i.take(v, p)
+		i.indexer.recordFailureLocked(IndexFailure{Index: i.name, Key: o.Key(), Err: err})
+		for v := range i.buckets {
+			i.removeFromBucket(v, id)
 		}
 	}
 	return values
 }
 
-func (i *Index[V]) fail(p place, o *wire.Object, err error) {
-	i.failed[p] = err
-	i.x.failLocked(IndexFailure{Index: i.name, Key: o.Key(), Err: err})
+func (i *Index[V]) markFailed(id cellID, o *wire.Object, err error) {
+	i.failed[id] = err
+	i.indexer.recordFailureLocked(IndexFailure{Index: i.name, Key: o.Key(), Err: err})
 }
 
-func (i *Index[V]) put(v V, p place) {
-	set, ok := i.sets[v]
+func (i *Index[V]) addToBucket(v V, id cellID) {
+	b, ok := i.buckets[v]
 	if !ok {
-		i.sets[v] = members{one: p}
-		i.most = max(i.most, len(i.sets))
+		i.buckets[v] = bucket{single: id}
+		i.peakBuckets = max(i.peakBuckets, len(i.buckets))
 		return
 	}
-	if now := set.with(p, &i.x.cells); now != set {
-		i.sets[v] = now
+	if grown := b.with(id, &i.indexer.cells); grown != b {
+		i.buckets[v] = grown
 	}
 }
 
-func (i *Index[V]) take(v V, p place) {
-	set, ok := i.sets[v]
+func (i *Index[V]) removeFromBucket(v V, id cellID) {
+	b, ok := i.buckets[v]
 	if !ok {
 		return
 	}
-	left, some := set.without(p, &i.x.cells)
-	if some && left != set {
-		i.sets[v] = left
+	remaining, nonEmpty := b.without(id, &i.indexer.cells)
+	if nonEmpty && remaining != b {
+		i.buckets[v] = remaining
 	}
-	if some {
+	if nonEmpty {
 		return
 	}
-	delete(i.sets, v)
-	if farBelow(len(i.sets), i.most) {
-		i.sets, i.most = maps.Collect(maps.All(i.sets)), len(i.sets)
+	delete(i.buckets, v)
+	if shouldShrink(len(i.buckets), i.peakBuckets) {
+		i.buckets, i.peakBuckets = maps.Collect(maps.All(i.buckets)), len(i.buckets)
 	}
 }
 
-func (i *Index[V]) renumber(to []place) {
-	for v, set := range i.sets {
-		i.sets[v] = set.renumber(to, i.x.cells.moments)
+func (i *Index[V]) renumber(newIDs []cellID) {
+	for v, b := range i.buckets {
+		i.buckets[v] = b.renumber(newIDs, i.indexer.cells.snapshotCount)
 	}
-	failed := make(map[place]error, len(i.failed))
-	for p, err := range i.failed {
-		failed[to[p]] = err
+	failed := make(map[cellID]error, len(i.failed))
+	for id, err := range i.failed {
+		failed[newIDs[id]] = err
 	}
 	i.failed = failed
 }
 
 func (i *Index[V]) failures() []IndexFailure {
 	all := make([]IndexFailure, 0, len(i.failed))
-	for p, err := range i.failed {
-		all = append(all, IndexFailure{Index: i.name, Key: i.x.cells.key(p), Err: err})
+	for id, err := range i.failed {
+		all = append(all, IndexFailure{Index: i.name, Key: i.indexer.cells.keyAt(id), Err: err})
 	}
-	slices.SortFunc(all, func(a, b IndexFailure) int { return compare(a.Key, b.Key) })
+	slices.SortFunc(all, func(a, b IndexFailure) int { return compareKeys(a.Key, b.Key) })
 	return all
 }
 
-// OwnerUID is the values of an index by owner: the UID of every owner, not of
-// the controller or of the first one only.
+// OwnerUID indexes objects by the UID of every owner, not only the controller.
 func OwnerUID(o *wire.Object, add func(types.UID)) {
 	for _, owner := range o.Owners() {
 		add(owner.UID)
 	}
 }
 
-// Label is the values of an index by one label: its value, or none where it is
-// not set.
+// Label indexes objects by the value of one label. Objects without the label are left out.
 func Label(key string) func(o *wire.Object, add func(string)) {
 	return func(o *wire.Object, add func(string)) {
 		if value, ok := o.Label(key); ok {

@@ -13,7 +13,7 @@ import (
 	"millrace/wire"
 )
 
-func TestAnIndexFollowsItsObjects(t *testing.T) {
+func TestIndexTracksObjectChanges(t *testing.T) {
 	x := indexer.New("pods")
 	apps := indexer.AddIndex(x, "app", indexer.Label("app"))
 	expect := func(value, want string) {
@@ -42,8 +42,9 @@ func TestAnIndexFollowsItsObjects(t *testing.T) {
 	}
 }
 
+// Guarantee 12: a panic in an index function is contained.
 // An index function that panics over an object is that index's loss alone.
-func TestAPanicOfAnIndexFunctionIsolatesItsKey(t *testing.T) {
+func TestIndexFunctionPanicAffectsOnlyOneObject(t *testing.T) {
 	picky := func(o *wire.Object, add func(string)) {
 		add("some")
 		if bad, _ := o.Label("bad"); bad != "" {
@@ -91,9 +92,10 @@ func TestAPanicOfAnIndexFunctionIsolatesItsKey(t *testing.T) {
 	expect("a b", "", 3)
 }
 
+// Guarantee 12: a panic in an index function is contained.
 // A function that depends on more than the object may panic over what it took
 // before. Then its answer cannot say where the object stands.
-func TestAnIndexFunctionThatBreaksLeavesNothingStale(t *testing.T) {
+func TestImpureIndexFunctionLeavesNoStaleEntries(t *testing.T) {
 	broken := false
 	x := indexer.New("things")
 	index := indexer.AddIndex(x, "moody", func(o *wire.Object, add func(string)) {
@@ -114,7 +116,7 @@ func TestAnIndexFunctionThatBreaksLeavesNothingStale(t *testing.T) {
 
 // A new state with the same values must be what the index shows, without the
 // index being told.
-func TestAnIndexShowsTheNewestState(t *testing.T) {
+func TestIndexReturnsLatestVersion(t *testing.T) {
 	x := indexer.New("pods")
 	apps := indexer.AddIndex(x, "app", indexer.Label("app"))
 	put(x, obj(t, "a", "u1", "1", "app=web"))
@@ -125,7 +127,7 @@ func TestAnIndexShowsTheNewestState(t *testing.T) {
 }
 
 // Upstream: Indexing functions with multiple values.
-func TestOwnersAreIndexedEveryOne(t *testing.T) {
+func TestOwnerUIDIndexesEveryOwner(t *testing.T) {
 	x := indexer.New("pods")
 	owners := indexer.AddIndex(x, "owner", indexer.OwnerUID)
 	put(x, obj(t, "a", "u1", "1", "^o1", "^o2"), obj(t, "b", "u2", "1", "^o2", "^o2"), obj(t, "c", "u3", "1"))
@@ -143,7 +145,7 @@ func TestOwnersAreIndexedEveryOne(t *testing.T) {
 	}
 }
 
-func TestAnIndexThatComesLateSeesWhatIsThere(t *testing.T) {
+func TestAddIndexIndexesExistingObjects(t *testing.T) {
 	x := with(t, obj(t, "b", "u2", "1", "app=web"), obj(t, "a", "u1", "1", "app=web"))
 	apps := indexer.AddIndex(x, "app", indexer.Label("app"))
 	if got := names(apps.Keys("web")); got != "a b" {
@@ -151,7 +153,7 @@ func TestAnIndexThatComesLateSeesWhatIsThere(t *testing.T) {
 	}
 }
 
-func TestTwoIndicesOfOneNameAreAMistake(t *testing.T) {
+func TestDuplicateIndexNamePanics(t *testing.T) {
 	x := indexer.New("pods")
 	indexer.AddIndex(x, "app", indexer.Label("app"))
 	defer func() {
@@ -162,9 +164,10 @@ func TestTwoIndicesOfOneNameAreAMistake(t *testing.T) {
 	indexer.AddIndex(x, "app", indexer.Label("tier"))
 }
 
+// Guarantee 7: unused memory is freed.
 // Issue 84959 of kubernetes. Upstream: DeleteRemovesEmptySetsFromIndex,
 // AddKeepsNonEmptySetPostDeleteFromIndex.
-func TestAValueThatNobodyHasCostsNothing(t *testing.T) {
+func TestEmptyBucketIsRemoved(t *testing.T) {
 	x := indexer.New("pods")
 	runs := indexer.AddIndex(x, "run", indexer.Label("run"))
 	const n = 20000
@@ -203,7 +206,7 @@ func heapInUse() int64 {
 	return int64(m.HeapAlloc)
 }
 
-func TestALargeSetThatShrinksKeepsItsOrder(t *testing.T) {
+func TestShrinkingBucketStaysSorted(t *testing.T) {
 	x := indexer.New("pods")
 	apps := indexer.AddIndex(x, "app", indexer.Label("app"))
 	for i := range 500 {
@@ -225,9 +228,10 @@ func TestALargeSetThatShrinksKeepsItsOrder(t *testing.T) {
 	}
 }
 
+// Guarantee 3: objects and indexes change atomically.
 // Issues 124337 and 133788 of kubernetes: readers and a late index beside a
 // writer. The race detector watches.
-func TestReadersMayLookWhileTheWriterWrites(t *testing.T) {
+func TestReadsAreConsistentDuringWrites(t *testing.T) {
 	x := indexer.New("pods")
 	apps := indexer.AddIndex(x, "app", indexer.Label("app"))
 	stop := make(chan struct{})

@@ -14,88 +14,79 @@ import (
 	"millrace/wire"
 )
 
-// Indexer is the local copy of one resource: objects by key, and indices over
-// them. See the package's doc for what it promises. Make it with New.
+// Indexer is the local cache of one resource, with its secondary indexes. Create it with New.
 type Indexer struct {
 	name string
 
-	// mu is held for a few lookups at most, by readers and writer alike. It is
-	// not one that lets readers share: where those are many, the writer would wait
-	// until each of them has had its turn on a core.
-	mu    sync.Mutex
-	cells cells   // of all objects
-	keys  table   // the place of each by its key
-	order ordered // all of them; those of a namespace stand together
+	// mu guards the fields down to strippedBytes, and is held only briefly. It is not an RWMutex,
+	// because the writer would then wait for each of many readers to be scheduled.
+	mu     sync.Mutex
+	cells  cellStore // the objects
+	keys   keyTable  // finds an object's cell by key
+	sorted sortedSet // all objects in key order, so each namespace is a contiguous range
 
-	// indices are told of every change of cells under the same lock: no reader
-	// sees the one without the other.
-	indices []index
-	names   map[string]*indexState
-	unheard []IndexFailure // the first of each index, as long as it was not logged
+	indexes          []anyIndex
+	indexStates      map[string]*indexState
+	unloggedFailures []IndexFailure // the first failure of each index, until it is logged
 
-	// version is how far the copy has come: everything that the stream said up
-	// to there is in cells.
-	version string
-	rewinds int // how often it went back
-	waiters waiters
+	// resourceVersion is the version that the cache is up to date with.
+	resourceVersion string
+	rewinds         int // times that resourceVersion went backward
+	waiters         waiters
 
-	tiers        tiers // what cells hold
-	dictionaries map[*wire.Dictionary]int
-	saved        int64 // what was cut from all objects that ever came
+	tiers          tierTotals
+	dictionaryRefs map[*wire.Dictionary]int
+	strippedBytes  int64 // total stripped from objects by the transform
 
-	policy  policy
-	packs   atomic.Int64
-	unpacks atomic.Int64
-	decodes atomic.Int64
-	failed  atomic.Int64
-	running atomic.Bool
-	synced  chan struct{}
+	clock         accessClock
+	packs         atomic.Int64
+	unpacks       atomic.Int64
+	decodes       atomic.Int64
+	indexFailures atomic.Int64
+	running       atomic.Bool
+	synced        chan struct{}
 }
 
 var _ fifo.Known = (*Indexer)(nil)
 
-// New makes an empty Indexer. It starts nothing. The name is for errors and for
-// people: by custom the resource, in the plural.
+// New returns an empty Indexer and starts no goroutines. The name appears in errors and logs, and
+// is usually the plural resource name.
 func New(name string) *Indexer {
 	return &Indexer{
-		name:         name,
-		keys:         newTable(0),
-		names:        map[string]*indexState{},
-		dictionaries: map[*wire.Dictionary]int{},
-		synced:       make(chan struct{}),
+		name:           name,
+		keys:           newKeyTable(0),
+		indexStates:    map[string]*indexState{},
+		dictionaryRefs: map[*wire.Dictionary]int{},
+		synced:         make(chan struct{}),
 	}
 }
 
-// Name is what New was given.
+// Name returns the name that was passed to New.
 func (x *Indexer) Name() string { return x.name }
 
-// Run takes entries from f into the store until ctx ends or f is closed and
-// empty, and returns nil then: to be told to stop is no failure. It is the only
-// writer; a second Run at the same time is an error.
+// Run pops entries from f, applies each to the cache, and calls every handler with every change. It
+// returns nil when ctx is done or f is closed and empty, and an error if it is already running.
 //
-// Every handler is called with every change, one after the other, here, after
-// the store holds it and before the next entry is taken. So handlers must not
-// wait: they put a key into a queue, and that is all. A handler that panics
-// takes Run with it, and should take the program: the store is whole and its
-// lock is free, but that change has not reached the handlers that come after,
-// and nothing would ever tell them.
+// Handlers run on this goroutine and must not block; they should only enqueue keys. A handler's
+// panic is not recovered and should end the program: the cache is intact, but the remaining
+// handlers would never receive that change.
 func (x *Indexer) Run(ctx context.Context, f *fifo.FIFO, handlers ...func(Change)) error {
 	if !x.running.CompareAndSwap(false, true) {
 		return fmt.Errorf("indexer %s runs already", x.name)
 	}
 	defer x.running.Store(false)
 	var changes []Change
-	var failed int64
+	var failureCount int64
 	process := func(e fifo.Entry) error {
 		changes = x.apply(changes[:0], e)
-		failed = x.logFailures(ctx, failed)
-		tell(changes, handlers)
+		failureCount = x.logFailures(ctx, failureCount)
+		callHandlers(changes, handlers)
 		clear(changes)
 		return nil
 	}
 	for {
 		err := f.Pop(ctx, process)
-		x.noteSynced(f)
+		x.propagateSynced(f)
 		if errors.Is(err, fifo.ErrClosed) || ctx.Err() != nil {
 			return nil
 		}
@@ -105,7 +96,7 @@ func (x *Indexer) Run(ctx context.Context, f *fifo.FIFO, handlers ...func(Change
 	}
 }
 
-func tell(changes []Change, handlers []func(Change)) {
+func callHandlers(changes []Change, handlers []func(Change)) {
 	for _, c := range changes {
 		for _, handle := range handlers {
 			handle(c)
@@ -113,138 +104,132 @@ func tell(changes []Change, handlers []func(Change)) {
 	}
 }
 
-// Apply takes an entry into the store and says what changed, in order. It is a
-// fold: no clock, no I/O, no goroutine, so the same entries make the same store
-// and the same changes. The store holds an entry as a whole or not at all:
-// readers never see an object between two deltas of one entry.
-//
-// Run calls it. Whoever calls it himself must be the only writer.
+// Apply writes an entry to the cache and returns the resulting changes, in order. Readers see all
+// of the entry's deltas or none. Run calls Apply; any other caller must be the only writer.
 func (x *Indexer) Apply(e fifo.Entry) []Change { return x.apply(nil, e) }
 
 func (x *Indexer) apply(changes []Change, e fifo.Entry) []Change {
-	now := x.latest(e.Key)
+	current := x.currentObject(e.Key)
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	for _, d := range e.Deltas {
-		changes, now = x.foldLocked(changes, e.Key, now, d)
+		changes, current = x.applyDeltaLocked(changes, e.Key, current, d)
 	}
-	x.publishLocked(e.ResourceVersion)
+	x.publishVersionLocked(e.ResourceVersion)
 	return changes
 }
 
-// latest is what the store holds under a key, or nil. If it is packed, it is
-// unpacked here, where nobody waits for it. Between here and the lock nobody
-// else puts another object there, at most the same one in its other form.
-func (x *Indexer) latest(key types.NamespacedName) *wire.Object {
-	f, ok := x.find(key)
+// currentObject returns the cached object for a key, or nil. It unpacks outside the lock. The
+// result stays current, because other goroutines can only pack or unpack an object, not replace it.
+func (x *Indexer) currentObject(key types.NamespacedName) *wire.Object {
+	ref, ok := x.lookup(key)
 	if !ok {
 		return nil
 	}
-	return x.open(f.cell)
+	return x.unpackCounted(ref.cell)
 }
 
-// foldLocked takes one delta into a store that holds now under the key, and
-// returns what it holds then.
-func (x *Indexer) foldLocked(changes []Change, key types.NamespacedName, now *wire.Object, d fifo.Delta) ([]Change, *wire.Object) {
+// applyDeltaLocked applies one delta to a key that holds current. It returns the extended list of
+// changes and the object that the key holds afterward.
+func (x *Indexer) applyDeltaLocked(changes []Change, key types.NamespacedName, current *wire.Object, d fifo.Delta) ([]Change, *wire.Object) {
 	c := Change{Key: key, Initial: d.Initial, Merged: d.Merged, Received: d.Received}
 	switch d.Type {
 	case fifo.Added, fifo.Updated:
-		if now != nil && now.UID() != d.Object.UID() {
-			changes = append(changes, Change{Type: Deleted, Key: key, Old: now, FinalStateUnknown: true})
-			x.dropLocked(key, now)
-			now = nil
+		if current != nil && current.UID() != d.Object.UID() {
+			// The object was recreated, so report the deletion of the old UID first.
+			changes = append(changes, Change{Type: Deleted, Key: key, Old: current, FinalStateUnknown: true})
+			x.deleteLocked(key, current)
+			current = nil
 		}
 		c.Type, c.New = Created, d.Object
-		if now != nil {
-			c.Type, c.Old = Updated, now
+		if current != nil {
+			c.Type, c.Old = Updated, current
 		}
-		x.putLocked(key, now, d.Object, d.Initial)
-		now = d.Object
+		x.putLocked(key, current, d.Object, d.Initial)
+		current = d.Object
 	case fifo.Deleted:
 		c.Type, c.Old, c.FinalStateUnknown = Deleted, d.Object, d.FinalStateUnknown
 		if c.Old == nil {
-			c.Old = now
+			c.Old = current // A tombstone may have no object, so use the cached version.
 		}
-		if now != nil {
-			x.dropLocked(key, now)
-			now = nil
+		if current != nil {
+			x.deleteLocked(key, current)
+			current = nil
 		}
 		if c.Old == nil {
 			return changes, nil
 		}
 	case fifo.Sync:
-		if now == nil {
+		if current == nil {
 			return changes, nil
 		}
-		c.Type, c.Old, c.New, c.Resync = Updated, now, now, true
-	default:
-		return changes, now
+		c.Type, c.Old, c.New, c.Resync = Updated, current, current, true
+	default: // A Bookmark changes no object.
+		return changes, current
 	}
-	return append(changes, c), now
+	return append(changes, c), current
 }
 
-// putLocked stores an object, plain: in the place of was, or in a new one if
-// that is nil.
-func (x *Indexer) putLocked(key types.NamespacedName, was, o *wire.Object, initial bool) {
-	if p, ok := x.keys.get(key, &x.cells); ok {
-		for _, i := range x.indices {
-			i.move(p, was, o)
+// putLocked stores an object and updates every index. old is the version it replaces, or nil.
+func (x *Indexer) putLocked(key types.NamespacedName, old, o *wire.Object, initial bool) {
+	if id, ok := x.keys.get(key, &x.cells); ok {
+		for _, index := range x.indexes {
+			index.update(id, old, o)
 		}
-		x.overwriteLocked(p, o, initial)
+		x.overwriteLocked(id, o, initial)
 		return
 	}
-	p := x.insertLocked(key, o, initial)
-	for _, i := range x.indices {
-		i.add(p, o)
+	id := x.insertLocked(key, o, initial)
+	for _, index := range x.indexes {
+		index.add(id, o)
 	}
 }
 
-// dropLocked removes an object from every index and from the cache.
-func (x *Indexer) dropLocked(key types.NamespacedName, was *wire.Object) {
-	p, ok := x.keys.get(key, &x.cells)
+// deleteLocked removes an object from every index and from the cache.
+func (x *Indexer) deleteLocked(key types.NamespacedName, old *wire.Object) {
+	id, ok := x.keys.get(key, &x.cells)
 	if !ok {
 		return
 	}
-	for _, i := range x.indices {
-		i.drop(p, was)
+	for _, index := range x.indexes {
+		index.remove(id, old)
 	}
-	x.eraseLocked(key, p)
+	x.eraseLocked(key, id)
 }
 
-// Object is the newest state of one object.
+// Object returns the cached version of one object, without decoding it.
 func (x *Indexer) Object(key types.NamespacedName) (*wire.Object, bool) {
-	f, ok := x.find(key)
+	ref, ok := x.lookup(key)
 	if !ok {
 		return nil, false
 	}
-	return x.look(f), true
+	return x.readObject(ref), true
 }
 
-// Objects is every object of one namespace, or of all if it is empty, in the
-// order of their keys, as of one moment.
+// Objects returns a snapshot of the objects in a namespace, in key order. An empty namespace
+// selects all objects.
 func (x *Indexer) Objects(namespace string) []*wire.Object {
-	m := x.moment(namespace)
-	return m.objects(x)
+	snap := x.snapshot(namespace)
+	return snap.objects(x)
 }
 
-// Known implements fifo.Known. Nothing is unpacked for it.
+// Known implements fifo.Known. It does not unpack the object.
 func (x *Indexer) Known(key types.NamespacedName) (uid types.UID, resourceVersion string, ok bool) {
-	f, ok := x.find(key)
+	ref, ok := x.lookup(key)
 	if !ok {
 		return "", "", false
 	}
-	uid, resourceVersion = f.cell.identity()
+	uid, resourceVersion = ref.cell.identity()
 	return uid, resourceVersion, true
 }
 
-// Keys implements fifo.Known. It runs over the keys of one moment, in their
-// order, and holds no lock while it does. Nothing is unpacked for it. A key may be
-// a part of its object: clone one that is to be kept for longer.
+// Keys implements fifo.Known. It iterates over a snapshot in key order, without locking or
+// unpacking. Keys may share memory with their objects, so clone any that you keep.
 func (x *Indexer) Keys() iter.Seq[types.NamespacedName] {
-	m := x.moment("")
+	snap := x.snapshot("")
 	return func(yield func(types.NamespacedName) bool) {
-		for f := range m.each {
-			if !yield(f.cell.key()) {
+		for ref := range snap.all {
+			if !yield(ref.cell.key()) {
 				return
 			}
 		}

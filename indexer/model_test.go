@@ -203,7 +203,8 @@ func (m *model) same(what string, got, want []types.NamespacedName) {
 	}
 }
 
-func TestStoreIndicesAndChangesAgreeWhateverHappens(t *testing.T) {
+// Guarantee 2: the changes reproduce the cache.
+func TestCacheIndexesAndChangesAgreeUnderRandomOperations(t *testing.T) {
 	for seed := range uint64(60) {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			m := newModel(t, seed)

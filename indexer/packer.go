@@ -10,86 +10,78 @@ import (
 	"millrace/wire"
 )
 
-// PackConfig says what is packed and when. The zero value works.
+// PackConfig configures which objects are compressed, and when. The zero value is valid.
 type PackConfig struct {
-	// After is how long nobody must have read or written an object before it is
-	// packed, and within what time a second read makes it plain again. 0 is ten
-	// minutes: workers come back to what they work on within seconds.
+	// After is how long an object must go without reads or writes before it is packed. Two reads
+	// within After unpack it. The default is 10 minutes; active objects are read every few seconds.
+	// Objects from the initial list are idle from the start.
 	After time.Duration
 
-	// Every is how often the packer sweeps through the store. 0 is a minute, or
-	// After if that is less. An object is packed at most two sweeps later than it
-	// could be.
+	// Every is the interval between sweeps. The default is one minute, or After if that is shorter.
+	// An idle object is packed at most two sweeps late.
 	Every time.Duration
 
-	// Live says whether somebody is at work for an object, such as its owner:
-	// then it stays plain. nil says that nobody is. It is called by Run, and by Handle,
-	// without a lock of a store, and may read any store.
+	// Live, if set, reports whether an object is in use, for example by a running owner. Such an
+	// object is not packed. Live is called without any cache lock, so it may read any cache.
 	Live func(*wire.Object) bool
 
-	// Crowd is how many objects of the first list may be plain before Handle packs any, 64
-	// at least. 0 is 1024, some megabytes: a smaller list is there sooner if nobody packs
-	// meanwhile, and the first dictionary is the better the more it is chosen from.
+	// Crowd is how many objects of the initial list Handle collects before it starts packing. The
+	// default is 1024 and the minimum is 64. A higher value lets a small list sync without packing,
+	// and gives the first dictionary more samples.
 	Crowd int
 
 	Trace PackTrace
 }
 
-// PackTrace is told what a Packer does. Any of it may be nil. It is called by
-// Run or Sweep, without a lock.
+// PackTrace holds optional hooks. Run and Sweep call them without holding a lock.
 type PackTrace struct {
-	// Swept comes after each sweep.
+	// Swept is called after each sweep.
 	Swept func(Sweep)
 }
 
-// Sweep is one walk through the store. That after a first list counts with it what Handle
-// has packed of the list.
+// Sweep describes one pass over the cache, including what Handle packed since the previous pass.
 type Sweep struct {
-	Idle   int // objects that were read long enough ago and are nobody's work
-	Packed int // those of them that are packed now
-	// Dictionary says that a new one was made for this sweep.
+	Idle   int // objects that were eligible for packing
+	Packed int // objects that were packed
+	// Dictionary is true if a new dictionary was trained.
 	Dictionary bool
-	// Ratio is the size of what was packed by its size before; 0 if nothing was. Freed is
-	// how many bytes less that is.
+	// Ratio is the packed size divided by the plain size, or 0 if nothing was packed. Freed is the
+	// difference in bytes.
 	Ratio float64
 	Freed int64
 	Took  time.Duration
 }
 
-// Packer packs an indexer's objects: an object that nobody has read for After,
-// and that nobody is at work for, is packed; read twice within After, it is
-// plain again. Readers, handlers and the FIFO see no difference but in time.
+// Packer compresses ("packs") the idle objects of an Indexer. Readers, handlers and the FIFO see no
+// difference, except that reading a packed object takes about 30 µs longer.
 type Packer struct {
-	x       *Indexer
+	indexer *Indexer
 	cfg     PackConfig
 	running atomic.Bool
 
-	mu    sync.Mutex // held by who packs: Run, or Handle while the first list comes
-	first firstList
+	mu          sync.Mutex // held while a sweep or Handle is packing
+	initialList initialListState
 
-	// dictionary is the newest one; nil until there are enough objects to take
-	// it from.
+	// dictionary is the current compression dictionary, or nil until enough objects are idle.
 	dictionary *wire.Dictionary
-	// fresh is the ratio that the dictionary had when it was tried; lost is what
-	// it has cost since, in bytes, by packing worse than that.
-	fresh, lost float64
+	// baselineRatio is the dictionary's compression ratio when it was trained. lostBytes is the
+	// memory lost since then by compressing worse than that.
+	baselineRatio, lostBytes float64
 }
 
 const (
-	// enough is how many objects must be idle for a dictionary to be taken from
-	// them: fewer say little about the rest.
-	enough = 64
-	// worse is how much worse than fresh a dictionary may pack at no charge: no two
-	// sweeps are alike.
-	worse = 1.25
-	// dictionaryCost is what a dictionary takes by its size: its decoder, and the
-	// strings that its objects share, are as much again.
-	dictionaryCost = 2
-	// batch is how many packed objects are swapped in under one lock.
-	batch = 32
+	// minSamples is the fewest idle objects that are representative enough to train a dictionary.
+	minSamples = 64
+	// ratioTolerance allows for normal variation between sweeps before lostBytes grows.
+	ratioTolerance = 1.25
+	// dictionaryCostFactor estimates a dictionary's memory from its size: the decoder and the
+	// shared strings double it.
+	dictionaryCostFactor = 2
+	// swapBatchSize is how many packed objects are stored per acquisition of the cache's lock.
+	swapBatchSize = 32
 )
 
-// NewPacker makes the packer of x, which has one. It starts nothing.
+// NewPacker returns a Packer for x, which must have only one. It starts no goroutines.
 func NewPacker(x *Indexer, cfg PackConfig) *Packer {
 	if cfg.After <= 0 {
 		cfg.After = 10 * time.Minute
@@ -100,26 +92,20 @@ func NewPacker(x *Indexer, cfg PackConfig) *Packer {
 	if cfg.Crowd <= 0 {
 		cfg.Crowd = 1024
 	}
-	cfg.Crowd = max(cfg.Crowd, enough)
+	cfg.Crowd = max(cfg.Crowd, minSamples)
 	if cfg.Live == nil {
 		cfg.Live = func(*wire.Object) bool { return false }
 	}
-	turns := (cfg.After + cfg.Every - 1) / cfg.Every
-	x.policy.after.Store(uint32(min(turns, 1<<30)))
-	return &Packer{x: x, cfg: cfg}
+	ticks := (cfg.After + cfg.Every - 1) / cfg.Every
+	x.clock.idleTicks.Store(uint32(min(ticks, 1<<30)))
+	return &Packer{indexer: x, cfg: cfg}
 }
 
-// Run sweeps until ctx ends, and returns nil then. A second Run at the same time
-// is an error, and so is a codec that cannot be made.
-//
-// What was read in the turn of the clock before After began may have been read
-// within After; so objects wait for one sweep more than After has.
-//
-// What came with the first list does not wait, if nobody is at work for it: the next
-// sweep packs it, or Handle has done so.
+// Run sweeps periodically until ctx is done, and then returns nil. It returns an error if it is
+// already running, or if a compressor cannot be created.
 func (p *Packer) Run(ctx context.Context) error {
 	if !p.running.CompareAndSwap(false, true) {
-		return fmt.Errorf("packer of %s runs already", p.x.name)
+		return fmt.Errorf("packer of %s runs already", p.indexer.name)
 	}
 	defer p.running.Store(false)
 	ticker := time.NewTicker(p.cfg.Every)
@@ -131,13 +117,13 @@ func (p *Packer) Run(ctx context.Context) error {
 		case <-ticker.C:
 		}
 		if err := p.Sweep(ctx); err != nil {
-			return fmt.Errorf("pack %s: %w", p.x.name, err)
+			return fmt.Errorf("pack %s: %w", p.indexer.name, err)
 		}
 	}
 }
 
-// Sweep is one turn of Run: the clock goes on, and what is idle is packed, as
-// far as ctx allows. Use it instead of Run, not beside it.
+// Sweep advances the access clock and packs idle objects until ctx is done. Use either Sweep or
+// Run, not both.
 func (p *Packer) Sweep(ctx context.Context) error {
 	s, err := p.sweep(ctx)
 	if err == nil && p.cfg.Trace.Swept != nil {
@@ -149,15 +135,15 @@ func (p *Packer) Sweep(ctx context.Context) error {
 func (p *Packer) sweep(ctx context.Context) (Sweep, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	begin := time.Now()
-	p.x.policy.clock.Add(1)
-	s, size, err := p.endFirst()
+	start := time.Now()
+	p.indexer.clock.ticks.Add(1)
+	s, totals, err := p.takeInitialListStats()
 	if err != nil {
 		return s, err
 	}
-	idle := p.idle()
+	idle := p.idleObjects()
 	s.Idle += len(idle)
-	if err := p.learn(idle, &s); err != nil {
+	if err := p.ensureDictionary(idle, &s); err != nil {
 		return s, err
 	}
 	if p.dictionary != nil && len(idle) > 0 {
@@ -165,94 +151,92 @@ func (p *Packer) sweep(ctx context.Context) (Sweep, error) {
 		if err != nil {
 			return s, err
 		}
-		size.join(packed)
+		totals.merge(packed)
 	}
-	s.Ratio, s.Freed = size.ratio(), int64(size.before-size.after)
-	s.Took = time.Since(begin)
+	s.Ratio, s.Freed = totals.ratio(), int64(totals.plainBytes-totals.packedBytes)
+	s.Took = time.Since(start)
 	return s, nil
 }
 
-// idle is what should be packed.
-func (p *Packer) idle() []found {
-	m := p.x.moment("")
-	var idle []found
-	for f := range m.each {
-		if p.rests(f) {
-			idle = append(idle, f)
+func (p *Packer) idleObjects() []cellRef {
+	snap := p.indexer.snapshot("")
+	var idle []cellRef
+	for ref := range snap.all {
+		if p.isPackable(ref) {
+			idle = append(idle, ref)
 		}
 	}
 	return idle
 }
 
-func (p *Packer) rests(f found) bool {
-	return f.cell.plain != nil && p.x.policy.old(f.read.Load()) && !p.cfg.Live(f.cell.plain)
+func (p *Packer) isPackable(ref cellRef) bool {
+	return ref.cell.plain != nil && p.indexer.clock.isIdle(ref.lastAccess.Load()) && !p.cfg.Live(ref.cell.plain)
 }
 
-// pack packs what is idle: quickly what the first list has brought, since it may be
-// all that there is, while a start waits for the cores; the rest well.
-func (p *Packer) pack(ctx context.Context, idle []found, s *Sweep) (size sizes, err error) {
-	i := partition(idle, func(f found) bool { return f.read.Load() < firstTurn })
+// pack compresses the idle objects. Objects from the initial list use the fast compressor, because
+// there may be many and startup needs the CPU. The rest use the stronger compressor.
+func (p *Packer) pack(ctx context.Context, idle []cellRef, s *Sweep) (totals sizeTotals, err error) {
+	i := partition(idle, func(ref cellRef) bool { return ref.lastAccess.Load() < firstTick })
 	for _, part := range []struct {
 		packer func() (*wire.Packer, error)
-		idle   []found
+		refs   []cellRef
 	}{{p.dictionary.QuickPacker, idle[:i]}, {p.dictionary.Packer, idle[i:]}} {
-		if len(part.idle) == 0 {
+		if len(part.refs) == 0 {
 			continue
 		}
-		with, err := part.packer() // some megabytes, which live as long as this takes
+		codec, err := part.packer() // takes several megabytes, so it is not kept between sweeps
 		if err != nil {
-			return size, err
+			return totals, err
 		}
-		s.Packed += p.packWith(ctx, with, part.idle, &size)
+		s.Packed += p.packWith(ctx, codec, part.refs, &totals)
 	}
-	p.judge(size)
-	return size, nil
+	p.dropDictionaryIfStale(totals)
+	return totals, nil
 }
 
-// partition puts those that are so before the others, and returns how many they are.
-func partition(all []found, is func(found) bool) (n int) {
-	for i, f := range all {
-		if is(f) {
-			all[n], all[i] = all[i], all[n]
+// partition moves the matching refs to the front and returns their count.
+func partition(refs []cellRef, matches func(cellRef) bool) (n int) {
+	for i, ref := range refs {
+		if matches(ref) {
+			refs[n], refs[i] = refs[i], refs[n]
 			n++
 		}
 	}
 	return n
 }
 
-// packWith packs one object after the other, without a lock of the store's, and returns
-// how many it has put there.
-func (p *Packer) packWith(ctx context.Context, with *wire.Packer, idle []found, size *sizes) (n int) {
-	done := make([]packedCell, 0, batch)
+// packWith compresses objects outside the cache's lock, and returns how many it stored.
+func (p *Packer) packWith(ctx context.Context, codec *wire.Packer, idle []cellRef, totals *sizeTotals) (n int) {
+	batch := make([]packedCell, 0, swapBatchSize)
 	for i := 0; i < len(idle) && ctx.Err() == nil; i++ {
-		f := idle[i]
-		packed := with.Pack(f.cell.plain)
+		ref := idle[i]
+		packed := codec.Pack(ref.cell.plain)
 		if packed == nil {
-			p.x.policy.written(f.read, false) // or it would be tried again in every sweep
+			p.indexer.clock.recordWrite(ref.lastAccess, false) // Otherwise every sweep would retry this object.
 			continue
 		}
-		if done = append(done, packedCell{f, packed}); len(done) == batch {
-			n += p.x.swapIn(done, size)
-			done = done[:0]
+		if batch = append(batch, packedCell{ref, packed}); len(batch) == swapBatchSize {
+			n += p.indexer.storePacked(batch, totals)
+			batch = batch[:0]
 		}
 	}
-	return n + p.x.swapIn(done, size)
+	return n + p.indexer.storePacked(batch, totals)
 }
 
-// packedCell is an object that has been packed, and what was found of it then.
+// packedCell pairs a packed object with the cell that it was packed from.
 type packedCell struct {
-	found
+	cellRef
 	packed *wire.Packed
 }
 
-// swapIn puts packed objects into their places, save those that have been
-// written or read meanwhile, and returns how many that were, and adds up their sizes.
-func (x *Indexer) swapIn(done []packedCell, size *sizes) (n int) {
+// storePacked stores packed objects, except those that were read or written in the meantime. It
+// returns how many it stored, and adds their sizes to totals.
+func (x *Indexer) storePacked(batch []packedCell, totals *sizeTotals) (n int) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	for _, d := range done {
-		if x.policy.old(d.read.Load()) && x.swapLocked(d.found, cell{packed: d.packed}) {
-			size.add(d.cell.plain, d.packed)
+	for _, d := range batch {
+		if x.clock.isIdle(d.lastAccess.Load()) && x.swapLocked(d.cellRef, cell{packed: d.packed}) {
+			totals.add(d.cell.plain, d.packed)
 			n++
 		}
 	}

@@ -73,7 +73,8 @@ func after(d time.Duration) {
 	synctest.Wait()
 }
 
-func TestWhatNobodyReadsIsPackedAndWhatIsReadTwiceIsPlainAgain(t *testing.T) {
+// Guarantee 11: packing affects only speed and memory.
+func TestIdleObjectIsPackedAndUnpackedAfterTwoReads(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods := crowd(t, 100)
 		x := with(t, pods...)
@@ -128,9 +129,10 @@ func listed(x *indexer.Indexer, objects ...*wire.Object) {
 	}
 }
 
+// Guarantee 11: packing affects only speed and memory.
 // Nobody knows how long the objects of a first list have rested. They do not wait for
 // After, and one look at each, of whoever takes over, is not a reason to keep them.
-func TestWhatTheFirstListBroughtIsPackedInTheFirstSweep(t *testing.T) {
+func TestFirstSweepPacksInitialList(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := indexer.New("things")
 		listed(x, crowd(t, 100)...)
@@ -182,9 +184,10 @@ func filling(t *testing.T, x *indexer.Indexer, cfg indexer.PackConfig, handlers 
 	}
 }
 
+// Guarantee 11: packing affects only speed and memory.
 // A large list is packed while it comes, by whoever takes it in: so a start needs no
 // memory for all of it, and no core to spare.
-func TestALargeFirstListIsPackedWhileItComes(t *testing.T) {
+func TestLargeInitialListIsPackedOnArrival(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := indexer.New("things")
 		pods := crowd(t, 2000)
@@ -223,7 +226,7 @@ func TestALargeFirstListIsPackedWhileItComes(t *testing.T) {
 
 // Whoever reads meets Handle and a sweep that falls into the list; nobody sees more of it
 // than time.
-func TestReadersAndSweepsMeetAFirstList(t *testing.T) {
+func TestReadsAndSweepsDuringInitialList(t *testing.T) {
 	x := indexer.New("things")
 	packer := indexer.NewPacker(x, indexer.PackConfig{After: 1, Every: 1, Crowd: 64})
 	q := fifo.New(x, fifo.Config{Crowd: 8})
@@ -280,7 +283,7 @@ func TestReadersAndSweepsMeetAFirstList(t *testing.T) {
 }
 
 // What is read while it is packed stays plain, and nothing is freed by it.
-func TestASweepCountsWhatItHasPutThere(t *testing.T) {
+func TestSweepCountsOnlyStoredObjects(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := indexer.New("things")
 		listed(x, crowd(t, 100)...)
@@ -314,7 +317,7 @@ func TestASweepCountsWhatItHasPutThere(t *testing.T) {
 }
 
 // A hook may take its time: a first list goes on meanwhile.
-func TestWhoIsToldOfASweepHoldsUpNoFirstList(t *testing.T) {
+func TestSlowSweptHookDoesNotBlockInitialList(t *testing.T) {
 	x := indexer.New("things")
 	pods := crowd(t, 100)
 	listed(x, pods...)
@@ -342,7 +345,7 @@ func TestWhoIsToldOfASweepHoldsUpNoFirstList(t *testing.T) {
 }
 
 // A list that is read by its handlers, or changes while it comes, is left to the sweeps.
-func TestWhatIsReadOrChangesWhileTheFirstListComesIsLeftPlain(t *testing.T) {
+func TestHandleSkipsObjectsInUseDuringInitialList(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := indexer.New("things")
 		q, item := filling(t, x, indexer.PackConfig{}, func(c indexer.Change) {
@@ -379,7 +382,8 @@ func TestWhatIsReadOrChangesWhileTheFirstListComesIsLeftPlain(t *testing.T) {
 	})
 }
 
-func TestWhatSomebodyIsAtWorkForStaysPlain(t *testing.T) {
+// Guarantee 11: packing affects only speed and memory.
+func TestLiveObjectIsNotPacked(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := with(t, crowd(t, 80)...)
 		var done atomic.Bool
@@ -394,9 +398,10 @@ func TestWhatSomebodyIsAtWorkForStaysPlain(t *testing.T) {
 	})
 }
 
+// Guarantee 11: packing affects only speed and memory.
 // Whoever follows a packed object sees no difference: not the changes, not an
 // index, not a reader, not a resync.
-func TestNobodySeesThatAnObjectIsPacked(t *testing.T) {
+func TestPackingIsTransparent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods := crowd(t, 70)
 		x := with(t, pods...)
@@ -490,10 +495,11 @@ func sweeping(t *testing.T, x *indexer.Indexer) *[]indexer.Sweep {
 	return &sweeps
 }
 
+// Guarantee 11: packing affects only speed and memory.
 // Objects change. When what the dictionary has packed worse than when it was
 // fresh adds up to more than another one takes, the next sweep takes another; the
 // old one goes with its last object.
-func TestADictionaryThatHasAgedIsReplaced(t *testing.T) {
+func TestStaleDictionaryIsReplaced(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := with(t, crowd(t, 100)...)
 		list := sweeping(t, x)
@@ -535,10 +541,11 @@ func TestADictionaryThatHasAgedIsReplaced(t *testing.T) {
 	})
 }
 
+// Guarantee 11: packing affects only speed and memory.
 // What a dictionary was taken from it packs better than all that comes after it.
 // That is no reason for another one, which would be no better: a cluster where a
 // hundred runs end in each minute would have hundreds of them by the evening.
-func TestADictionaryStaysWhileAnotherWouldBeNoBetter(t *testing.T) {
+func TestEffectiveDictionaryIsKept(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := with(t)
 		list := sweeping(t, x)
@@ -562,7 +569,7 @@ func TestADictionaryStaysWhileAnotherWouldBeNoBetter(t *testing.T) {
 	})
 }
 
-func TestThePackerStopsAtOnce(t *testing.T) {
+func TestPackerStopsPromptly(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := with(t, crowd(t, 70)...)
 		packer := indexer.NewPacker(x, indexer.PackConfig{})
@@ -586,7 +593,7 @@ func TestThePackerStopsAtOnce(t *testing.T) {
 }
 
 // Readers, the writer and the packer at once, for the race detector.
-func TestReadersMayLookWhileThePackerPacks(t *testing.T) {
+func TestConcurrentReadsWritesAndPacking(t *testing.T) {
 	pods := crowd(t, 100)
 	x := with(t, pods...)
 	apps := indexer.AddIndex(x, "app", indexer.Label("app"))

@@ -8,41 +8,37 @@ import (
 	"millrace/wire"
 )
 
-// Reader reads objects as T: the one door where bytes become a type. T is a
-// struct, or a pointer to one.
+// Reader is a typed lister: it decodes cached objects into T, a struct or a pointer to one.
 //
-// What it returns is decoded for the caller and shared with nobody: change it
-// at will, and never write it back whole, since fields may have been cut from
-// it. Every read costs a decode; to look at a label, an owner or the bare
-// existence of an object, take Indexer.Object.
-type Reader[T any] struct{ x *Indexer }
+// The caller owns each result and may modify it, but must not write it back with a full update,
+// because the transform may have stripped fields. Every read decodes; to check only a label, an
+// owner or existence, use Indexer.Object.
+type Reader[T any] struct{ indexer *Indexer }
 
-// Read makes a Reader of x.
+// Read returns a Reader for x.
 func Read[T any](x *Indexer) Reader[T] { return Reader[T]{x} }
 
-// Get is one object, and whether it is there. An object that is there and does
-// not fit T comes as a *wire.DecodeError.
+// Get returns one object and whether it exists. The error is a *wire.DecodeError if the object
+// cannot be decoded into T.
 func (r Reader[T]) Get(key types.NamespacedName) (T, bool, error) {
-	o, ok := r.x.Object(key)
+	o, ok := r.indexer.Object(key)
 	if !ok {
 		var none T
 		return none, false, nil
 	}
-	t, err := decode[T](r.x, o)
+	t, err := decode[T](r.indexer, o)
 	return t, true, err
 }
 
-// List is all objects of one namespace, or of all if it is empty, in the order
-// of their keys. Those that do not fit T are left out, and the error joins a
-// *wire.DecodeError for each; the others are good.
+// List returns the objects in a namespace, or in all namespaces if it is empty, in key order. It
+// omits objects that cannot be decoded, and joins a *wire.DecodeError for each into the error.
 func (r Reader[T]) List(namespace string) ([]T, error) {
-	return decodeAll[T](r.x, r.x.Objects(namespace))
+	return decodeAll[T](r.indexer, r.indexer.Objects(namespace))
 }
 
-// ReadIndex is all objects that an index has under v, read as T. See
-// Reader.List.
+// ReadIndex decodes the objects indexed under v. It reports errors as Reader.List does.
 func ReadIndex[T any, V comparable](i *Index[V], v V) ([]T, error) {
-	return decodeAll[T](i.x, i.Objects(v))
+	return decodeAll[T](i.indexer, i.Objects(v))
 }
 
 func decodeAll[T any](x *Indexer, objects []*wire.Object) ([]T, error) {

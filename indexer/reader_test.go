@@ -11,7 +11,7 @@ import (
 	"millrace/wire"
 )
 
-func TestAReaderGivesPrivateCopies(t *testing.T) {
+func TestReaderReturnsPrivateCopies(t *testing.T) {
 	x := with(t, obj(t, "a", "u1", "1", "app=web"))
 	pods := indexer.Read[*corev1.Pod](x)
 	p, ok, err := pods.Get(key("a"))
@@ -28,7 +28,7 @@ func TestAReaderGivesPrivateCopies(t *testing.T) {
 	}
 }
 
-func TestWhatIsNotThereIsNoErrorAndCostsNoDecode(t *testing.T) {
+func TestGetOfMissingObjectDoesNotDecode(t *testing.T) {
 	x := with(t)
 	p, ok, err := indexer.Read[*corev1.Pod](x).Get(key("a"))
 	if p != nil || ok || err != nil || x.Stats().Decodes != 0 {
@@ -36,7 +36,7 @@ func TestWhatIsNotThereIsNoErrorAndCostsNoDecode(t *testing.T) {
 	}
 }
 
-func TestAReaderListsInOrder(t *testing.T) {
+func TestReaderListsInKeyOrder(t *testing.T) {
 	x := with(t, obj(t, "b", "u2", "1", "app=web", "^o1"), obj(t, "a", "u1", "1", "app=web"), scan(t, `{"metadata":{"namespace":"m","name":"c"}}`))
 	list, err := indexer.Read[metav1.PartialObjectMetadata](x).List("n")
 	if err != nil || len(list) != 2 || list[0].Name != "a" || list[1].Name != "b" {
@@ -53,7 +53,8 @@ func TestAReaderListsInOrder(t *testing.T) {
 	}
 }
 
-func TestAnObjectThatDoesNotFitIsItsOwnErrorOnly(t *testing.T) {
+// Guarantee 9: a decode error affects one object.
+func TestDecodeErrorAffectsOnlyOneObject(t *testing.T) {
 	bad := scan(t, `{"metadata":{"namespace":"n","name":"bad"},"spec":{"nodeName":7}}`)
 	x := with(t, obj(t, "a", "u1", "1"), bad, obj(t, "c", "u3", "1"))
 	pods := indexer.Read[corev1.Pod](x)

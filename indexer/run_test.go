@@ -52,7 +52,8 @@ func synced(x *indexer.Indexer) bool {
 	}
 }
 
-func TestHandlersAreCalledInOrderAfterTheStoreHoldsTheChange(t *testing.T) {
+// Guarantee 4: handlers run in order after the update.
+func TestHandlersRunInOrderAfterCacheUpdate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var told []string
 		var c *chain
@@ -97,6 +98,7 @@ func TestHandlersAreCalledInOrderAfterTheStoreHoldsTheChange(t *testing.T) {
 	})
 }
 
+// Guarantee 5: Synced waits for the handlers.
 func TestSyncedMeansThatHandlersHaveSeenAllInitialObjects(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		seen := 0
@@ -121,7 +123,7 @@ func TestSyncedMeansThatHandlersHaveSeenAllInitialObjects(t *testing.T) {
 	})
 }
 
-func TestAnEmptyListSyncs(t *testing.T) {
+func TestEmptyListSyncs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := start(t)
 		synctest.Wait()
@@ -140,7 +142,7 @@ func TestAnEmptyListSyncs(t *testing.T) {
 	})
 }
 
-func TestRunEndsWithItsContextWithinNoTime(t *testing.T) {
+func TestRunReturnsPromptlyOnCancel(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := start(t)
 		synctest.Wait()
@@ -152,7 +154,7 @@ func TestRunEndsWithItsContextWithinNoTime(t *testing.T) {
 	})
 }
 
-func TestRunTakesWhatWaitsWhenTheFIFOIsClosed(t *testing.T) {
+func TestRunDrainsClosedFIFO(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := indexer.New("things")
 		c := &chain{f: fifo.New(x, fifo.Config{}), x: x}
@@ -167,7 +169,7 @@ func TestRunTakesWhatWaitsWhenTheFIFOIsClosed(t *testing.T) {
 	})
 }
 
-func TestASecondRunIsAnError(t *testing.T) {
+func TestConcurrentRunFails(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := start(t)
 		synctest.Wait()
@@ -181,7 +183,7 @@ func TestASecondRunIsAnError(t *testing.T) {
 	})
 }
 
-func TestAPanicOfAHandlerGoesThroughAndLeavesTheStoreWhole(t *testing.T) {
+func TestHandlerPanicPropagatesAndLeavesCacheIntact(t *testing.T) {
 	x := indexer.New("things")
 	c := &chain{f: fifo.New(x, fifo.Config{}), x: x}
 	c.list(t, "3", obj(t, "a", "u1", "1"))
@@ -202,7 +204,7 @@ func TestAPanicOfAHandlerGoesThroughAndLeavesTheStoreWhole(t *testing.T) {
 	}
 }
 
-func TestAResyncShowsHandlersWhatTheStoreHolds(t *testing.T) {
+func TestResyncReplaysCacheToHandlers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var told []string
 		c := start(t, func(change indexer.Change) { told = append(told, show(change)) })
@@ -221,7 +223,8 @@ func TestAResyncShowsHandlersWhatTheStoreHolds(t *testing.T) {
 	})
 }
 
-func TestRunLogsWhatFailsOnce(t *testing.T) {
+// Guarantee 12: a panic in an index function is contained.
+func TestRunLogsFirstFailureOfEachIndex(t *testing.T) {
 	x := indexer.New("things")
 	indexer.AddIndex(x, "picky", func(*wire.Object, func(string)) { panic("boom") })
 	c := &chain{f: fifo.New(x, fifo.Config{}), x: x}

@@ -1,39 +1,34 @@
 package indexer
 
-// TierStats is the size of one tier.
+// TierStats is the size of the plain or the packed part of the cache.
 type TierStats struct {
 	Objects int
-	// Bytes is the sum of the objects' sizes (see wire.Object.Size and
-	// wire.Packed.Size); the tables around them are not counted.
+	// Bytes is the sum of the object sizes, without the overhead of tables and indexes.
 	Bytes int64
 }
 
-// tiers is the two of them.
-type tiers struct{ plain, packed TierStats }
+type tierTotals struct{ plain, packed TierStats }
 
-// Stats is the size of an Indexer and what was done, as of one moment.
+// Stats is a snapshot of an Indexer's size and counters.
 type Stats struct {
-	// Objects and Bytes are the sums of both tiers.
-	Objects int
-	Bytes   int64
-	// Plain is what is kept as it was delivered, Packed what a Packer has
-	// packed.
+	// Objects and Bytes are the totals of Plain and Packed.
+	Objects       int
+	Bytes         int64
 	Plain, Packed TierStats
 
-	// Dictionaries is how many dictionaries packed objects refer to, and
-	// DictionaryBytes their size. They are not in Bytes.
+	// Dictionaries and DictionaryBytes describe the dictionaries in use. Bytes excludes them.
 	Dictionaries    int
 	DictionaryBytes int64
 
-	// These are counted since the start.
-	SavedBytes    int64 // cut from objects before they came here
+	// The remaining fields are cumulative counters.
+	SavedBytes    int64 // bytes stripped from objects by the transform
 	Decodes       int64 // objects decoded for readers
 	Packs         int64 // objects packed
-	Unpacks       int64 // objects unpacked, to be read or to be compared with their next state
-	IndexFailures int64 // objects that an index function has panicked over (see Failures)
+	Unpacks       int64 // objects unpacked for a read or an update
+	IndexFailures int64 // panics in index functions (see Failures)
 }
 
-// Stats costs the same however many objects there are.
+// Stats returns the current statistics. Its cost does not depend on the number of objects.
 func (x *Indexer) Stats() Stats {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -42,21 +37,20 @@ func (x *Indexer) Stats() Stats {
 		Bytes:         x.tiers.plain.Bytes + x.tiers.packed.Bytes,
 		Plain:         x.tiers.plain,
 		Packed:        x.tiers.packed,
-		Dictionaries:  len(x.dictionaries),
-		SavedBytes:    x.saved,
+		Dictionaries:  len(x.dictionaryRefs),
+		SavedBytes:    x.strippedBytes,
 		Decodes:       x.decodes.Load(),
 		Packs:         x.packs.Load(),
 		Unpacks:       x.unpacks.Load(),
-		IndexFailures: x.failed.Load(),
+		IndexFailures: x.indexFailures.Load(),
 	}
-	for d := range x.dictionaries {
+	for d := range x.dictionaryRefs {
 		s.DictionaryBytes += int64(d.Size())
 	}
 	return s
 }
 
-// enterLocked counts what a cell holds, and leaveLocked that it does no more.
-func (x *Indexer) enterLocked(c cell) {
+func (x *Indexer) addToStatsLocked(c cell) {
 	if c.plain != nil {
 		x.tiers.plain.Objects++
 		x.tiers.plain.Bytes += int64(c.plain.Size())
@@ -64,10 +58,10 @@ func (x *Indexer) enterLocked(c cell) {
 	}
 	x.tiers.packed.Objects++
 	x.tiers.packed.Bytes += int64(c.packed.Size())
-	x.dictionaries[c.packed.Dictionary()]++
+	x.dictionaryRefs[c.packed.Dictionary()]++
 }
 
-func (x *Indexer) leaveLocked(c cell) {
+func (x *Indexer) removeFromStatsLocked(c cell) {
 	if c.plain != nil {
 		x.tiers.plain.Objects--
 		x.tiers.plain.Bytes -= int64(c.plain.Size())
@@ -76,7 +70,7 @@ func (x *Indexer) leaveLocked(c cell) {
 	x.tiers.packed.Objects--
 	x.tiers.packed.Bytes -= int64(c.packed.Size())
 	d := c.packed.Dictionary()
-	if x.dictionaries[d]--; x.dictionaries[d] == 0 {
-		delete(x.dictionaries, d)
+	if x.dictionaryRefs[d]--; x.dictionaryRefs[d] == 0 {
+		delete(x.dictionaryRefs, d)
 	}
 }

@@ -6,77 +6,74 @@ import (
 	"millrace/wire"
 )
 
-func (x *Indexer) find(key types.NamespacedName) (found, bool) {
+func (x *Indexer) lookup(key types.NamespacedName) (cellRef, bool) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	p, ok := x.keys.get(key, &x.cells)
+	id, ok := x.keys.get(key, &x.cells)
 	if !ok {
-		return found{}, false
+		return cellRef{}, false
 	}
-	return found{p, x.cells.at(p), x.cells.read(p)}, true
+	return cellRef{id, x.cells.cellAt(id), x.cells.lastAccess(id)}, true
 }
 
 // insertLocked stores an object under a new key and returns the ID of its cell.
-func (x *Indexer) insertLocked(key types.NamespacedName, o *wire.Object, initial bool) place {
-	p := x.cells.take()
-	x.fillCellLocked(p, o, initial)
-	x.keys.add(key, p)
-	x.order.add(p, &x.cells)
-	return p
+func (x *Indexer) insertLocked(key types.NamespacedName, o *wire.Object, initial bool) cellID {
+	id := x.cells.allocate()
+	x.fillCellLocked(id, o, initial)
+	x.keys.add(key, id)
+	x.sorted.add(id, &x.cells)
+	return id
 }
 
 // overwriteLocked replaces the object in an occupied cell.
-func (x *Indexer) overwriteLocked(p place, o *wire.Object, initial bool) {
-	x.leaveLocked(x.cells.at(p))
-	x.fillCellLocked(p, o, initial)
+func (x *Indexer) overwriteLocked(id cellID, o *wire.Object, initial bool) {
+	x.removeFromStatsLocked(x.cells.cellAt(id))
+	x.fillCellLocked(id, o, initial)
 }
 
 // fillCellLocked stores o uncompressed, and updates the statistics and the access time.
-func (x *Indexer) fillCellLocked(p place, o *wire.Object, initial bool) {
+func (x *Indexer) fillCellLocked(id cellID, o *wire.Object, initial bool) {
 	c := cell{plain: o}
-	x.cells.set(p, c)
-	x.enterLocked(c)
-	x.saved += int64(o.Saved())
-	x.policy.written(x.cells.read(p), initial)
+	x.cells.set(id, c)
+	x.addToStatsLocked(c)
+	x.strippedBytes += int64(o.Saved())
+	x.clock.recordWrite(x.cells.lastAccess(id), initial)
 }
 
 // eraseLocked frees an object's cell, and compacts the storage if it is mostly empty.
-func (x *Indexer) eraseLocked(key types.NamespacedName, p place) {
-	x.order.drop(p, &x.cells)
-	x.keys.drop(key, &x.cells)
-	x.leaveLocked(x.cells.at(p))
-	x.cells.drop(p)
-	if farBelow(x.order.n, x.cells.size()) {
+func (x *Indexer) eraseLocked(key types.NamespacedName, id cellID) {
+	x.sorted.remove(id, &x.cells)
+	x.keys.remove(key, &x.cells)
+	x.removeFromStatsLocked(x.cells.cellAt(id))
+	x.cells.free(id)
+	if shouldShrink(x.sorted.count, x.cells.size()) {
 		x.compactLocked()
 	}
 }
 
-// compactLocked makes everything anew in the size of what is left, and numbers
-// the places in the order of keys: after a mass deletion, the survivors are
-// strewn over all cells, and would keep every one of them.
+// compactLocked rebuilds the storage at its current size and renumbers the cells in key order.
+// Otherwise the few objects left after a mass deletion would keep every chunk allocated.
 func (x *Indexer) compactLocked() {
-	to := make([]place, x.cells.size())
-	keys := newTable(x.order.n)
-	old := x.cells.view
-	x.cells.view, x.cells.unused = view{}, nil
-	for _, r := range x.order.runs {
-		for _, p := range r.places {
-			q := x.cells.take()
-			to[p] = q
-			x.cells.set(q, old.at(p))
-			x.cells.read(q).Store(old.read(p).Load())
-			keys.add(x.cells.key(q), q)
+	newIDs := make([]cellID, x.cells.size())
+	keys := newKeyTable(x.sorted.count)
+	old := x.cells.cellView
+	x.cells.cellView, x.cells.freeIDs = cellView{}, nil
+	for _, seg := range x.sorted.segments {
+		for _, id := range seg.ids {
+			newID := x.cells.allocate()
+			newIDs[id] = newID
+			x.cells.set(newID, old.cellAt(id))
+			x.cells.lastAccess(newID).Store(old.lastAccess(id).Load())
+			keys.add(x.cells.keyAt(newID), newID)
 		}
 	}
 	x.keys = keys
-	x.order.renumber(to, x.cells.moments)
-	for _, i := range x.indices {
-		i.renumber(to)
+	x.sorted.renumber(newIDs, x.cells.snapshotCount)
+	for _, i := range x.indexes {
+		i.renumber(newIDs)
 	}
 }
 
-// farBelow says whether something that has shrunk should be made anew, because
-// it keeps the size of its best day: it would be a quarter of it, and is not
-// small anyway. Between two such days the size has to change by three quarters,
-// so what that costs is divided among many.
-func farBelow(now, most int) bool { return most > 4096 && now < most/4 }
+// shouldShrink reports whether a large structure has dropped below a quarter of its peak size and
+// should be reallocated. The wide margin amortizes the cost of reallocating.
+func shouldShrink(size, peak int) bool { return peak > 4096 && size < peak/4 }

@@ -2,8 +2,8 @@ package indexer
 
 import "millrace/fifo"
 
-// Synced is closed once the first list is in the store and the handlers have
-// seen every object of it: their keys are in the queues.
+// Synced returns a channel that is closed once the initial list is cached and the handlers have
+// processed all of it. It is the equivalent of client-go's HasSynced.
 func (x *Indexer) Synced() <-chan struct{} { return x.synced }
 
 func (x *Indexer) isSynced() bool {
@@ -15,8 +15,8 @@ func (x *Indexer) isSynced() bool {
 	}
 }
 
-// noteSynced passes on that the FIFO is synced. Only Run calls it.
-func (x *Indexer) noteSynced(f *fifo.FIFO) {
+// propagateSynced closes x.synced once the FIFO has synced. Only Run calls it.
+func (x *Indexer) propagateSynced(f *fifo.FIFO) {
 	if x.isSynced() {
 		return
 	}

@@ -6,98 +6,96 @@ import (
 	"millrace/wire"
 )
 
-// policy is when an object is packed and when it is plain again, in turns of a
-// coarse clock: it counts the packer's sweeps. So reads and writes need not ask
-// what time it is, and where nobody packs, nothing ever gets old.
-type policy struct {
-	clock atomic.Uint32
-	after atomic.Uint32 // in turns; 0 while there is no packer
+// accessClock decides when an object is idle. It ticks once per sweep, so reads and writes need not
+// call time.Now, and objects never age if there is no Packer.
+type accessClock struct {
+	ticks     atomic.Uint32
+	idleTicks atomic.Uint32 // PackConfig.After in ticks; 0 without a Packer
 }
 
-// A cell says when it was read, or written: in which turn, firstTurn being that
-// before the first sweep. What came with the first list says less: nobody knows
-// how long it has rested, most likely for days. It is unread, and as old as can
-// be. Then it is glanced at: whoever takes over work looks at every object once,
-// and that says nothing of how soon he comes back.
+// An access time is a tick, starting at firstTick, or one of two markers that always count as idle.
+// Objects from the initial list start as neverRead, because most have been idle for days. Their
+// first read only marks them readOnce, because a starting controller reads every object once.
 const (
-	unread uint32 = iota
-	glanced
-	firstTurn
+	neverRead uint32 = iota
+	readOnce
+	firstTick
 )
 
-func (p *policy) now() uint32 { return p.clock.Load() + firstTurn }
+func (c *accessClock) now() uint32 { return c.ticks.Load() + firstTick }
 
-// note notes a read, or a write, which is as good as one, and returns what was
-// noted before.
-func (p *policy) note(read *atomic.Uint32) uint32 {
-	now := p.now()
-	before := read.Load()
-	if before == unread {
-		now = glanced
+// recordRead updates an access time and returns its previous value.
+func (c *accessClock) recordRead(lastAccess *atomic.Uint32) uint32 {
+	now := c.now()
+	previous := lastAccess.Load()
+	if previous == neverRead {
+		now = readOnce
 	}
-	if before != now {
-		read.Store(now) // only the first of a turn: sixty-four readers need not pass a cache line around
+	if previous != now {
+		lastAccess.Store(now) // Storing once per tick avoids cache-line contention between readers.
 	}
-	return before
+	return previous
 }
 
-// written notes that there is a new state of an object.
-func (p *policy) written(read *atomic.Uint32, initial bool) {
+func (c *accessClock) recordWrite(lastAccess *atomic.Uint32, initial bool) {
 	if initial {
-		read.Store(unread)
+		lastAccess.Store(neverRead)
 		return
 	}
-	read.Store(p.now())
+	lastAccess.Store(c.now())
 }
 
-// old says whether the last read is longer ago than After, whenever in its turn
-// it was.
-func (p *policy) old(read uint32) bool { return read < firstTurn || p.now()-read > p.after.Load() }
+// isIdle reports whether an access is certainly older than PackConfig.After. The access may have
+// happened at the end of its tick, so the comparison is strict.
+func (c *accessClock) isIdle(lastAccess uint32) bool {
+	return lastAccess < firstTick || c.now()-lastAccess > c.idleTicks.Load()
+}
 
-// open is what a cell holds, unpacked if need be.
-func open(c cell) *wire.Object {
+// unpack returns the object in a cell, decompressing it if necessary.
+func unpack(c cell) *wire.Object {
 	if c.plain != nil {
 		return c.plain
 	}
 	o, err := c.packed.Object()
 	if err != nil {
-		// It came back when it was packed, and has not left our memory since:
-		// as good as a pointer that leads nowhere.
+		// Packing verified the round trip, so this can only be memory corruption.
 		panic(err)
 	}
 	return o
 }
 
-func (x *Indexer) open(c cell) *wire.Object {
+func (x *Indexer) unpackCounted(c cell) *wire.Object {
 	if c.plain == nil {
 		x.unpacks.Add(1)
 	}
-	return open(c)
+	return unpack(c)
 }
 
-// look is an object for a reader. Read twice within After, it is plain again.
-func (x *Indexer) look(f found) *wire.Object {
-	before := x.policy.note(f.read)
-	o := x.open(f.cell)
-	if f.cell.packed != nil && !x.policy.old(before) {
-		x.swap(f, cell{plain: o})
+// readObject returns an object to a reader. A packed object that is read twice within
+// PackConfig.After is stored uncompressed again.
+func (x *Indexer) readObject(ref cellRef) *wire.Object {
+	previous := x.clock.recordRead(ref.lastAccess)
+	o := x.unpackCounted(ref.cell)
+	if ref.cell.packed != nil && !x.clock.isIdle(previous) {
+		x.swap(ref, cell{plain: o})
 	}
 	return o
 }
 
-// swap gives an object its other form, if it is there still in this one.
-func (x *Indexer) swap(f found, to cell) bool {
+// swap replaces an object with its packed or plain form, unless the cell has changed since ref was
+// taken.
+func (x *Indexer) swap(ref cellRef, replacement cell) bool {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	return x.swapLocked(f, to)
+	return x.swapLocked(ref, replacement)
 }
 
-func (x *Indexer) swapLocked(f found, to cell) bool {
-	if int(f.place) >= x.cells.size() || x.cells.at(f.place) != f.cell {
+func (x *Indexer) swapLocked(ref cellRef, replacement cell) bool {
+	if int(ref.id) >= x.cells.size() || x.cells.cellAt(ref.id) != ref.cell {
 		return false
 	}
-	x.leaveLocked(f.cell)
-	x.cells.set(f.place, to)
-	x.enterLocked(to)
+	x.removeFromStatsLocked(ref.cell)
+	x.cells.set(ref.id, replacement)
+	x.addToStatsLocked(replacement)
 	return true
 }

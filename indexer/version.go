@@ -8,19 +8,17 @@ import (
 	"millrace/wire"
 )
 
-// waiters is who waits for the copy to come further, those with the least to
-// wait for first. So news costs one comparison while it is nobody's turn, and
-// wakes no one but whose turn it is: of a thousand that wait on a busy stream,
-// each event would else wake all.
+// waiters holds the blocked WaitFor calls, sorted by resourceVersion. An event that satisfies no
+// waiter therefore costs one comparison and wakes no goroutine.
 type waiters []*waiter
 
 type waiter struct {
 	version string
-	settled chan struct{} // closed when the wait is over
-	err     error         // why it was in vain; nil if the store has come to version
+	done    chan struct{} // closed when the wait ends
+	err     error         // nil if the cache reached version
 }
 
-// add takes in a waiter, behind those of the same version.
+// add inserts a waiter after any others for the same version.
 func (w *waiters) add(version string) *waiter {
 	at, _ := slices.BinarySearchFunc(*w, version, func(other *waiter, version string) int {
 		if order, err := wire.CompareResourceVersions(other.version, version); err == nil && order > 0 {
@@ -28,147 +26,136 @@ func (w *waiters) add(version string) *waiter {
 		}
 		return -1
 	})
-	one := &waiter{version: version, settled: make(chan struct{})}
-	*w = slices.Insert(*w, at, one)
-	return one
+	pending := &waiter{version: version, done: make(chan struct{})}
+	*w = slices.Insert(*w, at, pending)
+	return pending
 }
 
-// drop lets a waiter go who does not want to wait any longer.
-func (w *waiters) drop(one *waiter) {
-	if i := slices.Index(*w, one); i >= 0 {
+func (w *waiters) remove(pending *waiter) {
+	if i := slices.Index(*w, pending); i >= 0 {
 		*w = slices.Delete(*w, i, i+1)
 	}
 }
 
-// wake wakes all whose version has come; or all of them, with an error, if it
-// cannot be said any more whose has.
+// wake releases the waiters that version satisfies. If versions cannot be compared, it fails all
+// waiters.
 func (w *waiters) wake(version string) {
 	n := 0
-	for _, one := range *w {
-		order, err := wire.CompareResourceVersions(version, one.version)
+	for _, pending := range *w {
+		order, err := wire.CompareResourceVersions(version, pending.version)
 		if err != nil {
-			w.disappoint(err)
+			w.failAll(err)
 			return
 		}
 		if order < 0 {
 			break
 		}
-		close(one.settled)
+		close(pending.done)
 		n++
 	}
 	*w = slices.Delete(*w, 0, n)
 }
 
-// disappoint ends all waits with an error.
-func (w *waiters) disappoint(err error) {
-	for _, one := range *w {
-		one.err = err
-		close(one.settled)
+func (w *waiters) failAll(err error) {
+	for _, pending := range *w {
+		pending.err = err
+		close(pending.done)
 	}
 	*w = slices.Delete(*w, 0, len(*w))
 }
 
-// RewoundError says that the server's resourceVersions have gone back, as they do
-// when it was restored from a backup. What was waited for may be lost, or come
-// to be when the server counts to that number again, in days. Only the server
-// can tell.
+// RewoundError means that the API server's resourceVersions went backward, as after a restore from
+// backup. The awaited write may be lost, and its version may not be reached again for days.
 type RewoundError struct {
-	Name   string // of the indexer
-	Before string // how far it had come
-	After  string // where the server is now
+	Name   string // the indexer's name
+	Before string // the cache's previous resourceVersion
+	After  string // the server's new resourceVersion
 }
 
 func (e *RewoundError) Error() string {
 	return fmt.Sprintf("the server has gone back: %s were at resourceVersion %s, and are at %s", e.Name, e.Before, e.After)
 }
 
-// Rewinds is how often the server's resourceVersions have gone back. Two of them
-// can be compared if they were read while it was the same number.
+// Rewinds returns how often the server's resourceVersions have gone backward. Two versions are
+// comparable only if Rewinds did not change between reading them.
 func (x *Indexer) Rewinds() int {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	return x.rewinds
 }
 
-// ResourceVersion is how far the copy has come: all that the stream said up to
-// there is in it. Single objects may be ahead, and one that could not be taken in
-// (it is in the reflector's quarantine) is behind: to stand still for it would hold
-// up everybody who waits. It is empty until the first list is in, and goes back if
-// the server does.
+// ResourceVersion returns the version that the cache is up to date with. Individual objects may be
+// newer, and quarantined objects are older, so that they do not block every waiter. It is empty
+// until the initial list is cached, and goes backward if the server does.
 func (x *Indexer) ResourceVersion() string {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	return x.version
+	return x.resourceVersion
 }
 
-// publishLocked notes how far the copy has come.
-func (x *Indexer) publishLocked(resourceVersion string) {
-	if resourceVersion == "" || resourceVersion == x.version {
+// publishVersionLocked sets the cache's resourceVersion and wakes the waiters that it satisfies.
+func (x *Indexer) publishVersionLocked(resourceVersion string) {
+	if resourceVersion == "" || resourceVersion == x.resourceVersion {
 		return
 	}
-	before := x.version
-	x.version = resourceVersion
+	before := x.resourceVersion
+	x.resourceVersion = resourceVersion
 	if order, err := wire.CompareResourceVersions(resourceVersion, before); err == nil && order < 0 {
 		x.rewinds++
-		x.waiters.disappoint(&RewoundError{Name: x.name, Before: before, After: resourceVersion})
+		x.waiters.failAll(&RewoundError{Name: x.name, Before: before, After: resourceVersion})
 		return
 	}
 	x.waiters.wake(resourceVersion)
 }
 
-// WaitFor returns when the copy has come as far as resourceVersion: a write
-// that was answered with it can be read here from then on, unless it was
-// overtaken. That is read-your-own-writes (KEP-5647). It returns at once if it
-// can.
+// WaitFor blocks until the cache has reached resourceVersion. The write that returned this version,
+// or a later write, is then visible: read-your-writes (KEP-5647).
 //
-// How long that takes is up to the stream; if nothing happens on the server,
-// until the next bookmark. So bound it by ctx, whose cause comes back, wrapped.
-// Where resourceVersions cannot be compared, the one asked for or the copy's, that
-// is an error at once; a *RewoundError comes when the server goes back meanwhile.
+// On a quiet resource this can take until the next bookmark, so give ctx a deadline. WaitFor
+// returns the wrapped cause of ctx, a *RewoundError if the server goes backward, or an immediate
+// error if the versions cannot be compared.
 func (x *Indexer) WaitFor(ctx context.Context, resourceVersion string) error {
-	w, err := x.wait(resourceVersion)
+	w, err := x.addWaiter(resourceVersion)
 	if w == nil {
 		return err
 	}
 	select {
-	case <-w.settled:
+	case <-w.done:
 		if w.err != nil {
 			return fmt.Errorf("wait for %s at resourceVersion %s: %w", x.name, resourceVersion, w.err)
 		}
 		return nil
 	case <-ctx.Done():
-		x.giveUp(w)
+		x.removeWaiter(w)
 		return fmt.Errorf("wait for %s at resourceVersion %s, now at %q: %w",
 			x.name, resourceVersion, x.ResourceVersion(), context.Cause(ctx))
 	}
 }
 
-// wait makes a waiter, or nil if there is nothing to wait for: the copy has come
-// that far, or there is an error.
-func (x *Indexer) wait(resourceVersion string) (*waiter, error) {
+// addWaiter registers a waiter. It returns nil if the version is already reached, or on error.
+func (x *Indexer) addWaiter(resourceVersion string) (*waiter, error) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	reached, err := covers(x.version, resourceVersion)
+	reached, err := hasReached(x.resourceVersion, resourceVersion)
 	if err != nil {
 		return nil, fmt.Errorf("wait for %s: %w", x.name, err)
 	}
 	if reached {
-		return nil, nil //nolint:nilnil // Nothing to wait for, as it says.
+		return nil, nil //nolint:nilnil // The version is already reached.
 	}
 	return x.waiters.add(resourceVersion), nil
 }
 
-func (x *Indexer) giveUp(w *waiter) {
+func (x *Indexer) removeWaiter(w *waiter) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	x.waiters.drop(w)
+	x.waiters.remove(w)
 }
 
-// covers says whether a copy that has come to a version has what is wanted. One
-// that has come nowhere yet has nothing.
-func covers(version, wanted string) (bool, error) {
+// hasReached reports whether version is at least wanted. An empty version has reached nothing.
+func hasReached(version, wanted string) (bool, error) {
 	if version == "" {
-		_, err := wire.CompareResourceVersions(wanted, wanted) // can it be compared?
+		_, err := wire.CompareResourceVersions(wanted, wanted) // Check that wanted is comparable.
 		return false, err
 	}
 	order, err := wire.CompareResourceVersions(version, wanted)

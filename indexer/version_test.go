@@ -16,7 +16,7 @@ func at(x *indexer.Indexer, version string) {
 	x.Apply(fifo.Entry{Deltas: []fifo.Delta{{Type: fifo.Bookmark}}, ResourceVersion: version})
 }
 
-func TestWaitForReturnsAtOnceWhatIsThereAlready(t *testing.T) {
+func TestWaitForReturnsImmediatelyIfVersionIsReached(t *testing.T) {
 	x := indexer.New("pods")
 	at(x, "10")
 	ctx, cancel := context.WithCancel(t.Context())
@@ -31,7 +31,8 @@ func TestWaitForReturnsAtOnceWhatIsThereAlready(t *testing.T) {
 	}
 }
 
-func TestWaitForIsWokenWhenTheStoreHasIt(t *testing.T) {
+// Guarantee 8: WaitFor provides read-your-writes.
+func TestWaitForReturnsWhenVersionIsReached(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := indexer.New("pods")
 		done := make(chan string, 3)
@@ -90,7 +91,7 @@ func TestWaitForIsBoundedByItsContext(t *testing.T) {
 	})
 }
 
-func TestWhatCannotBeComparedIsAnErrorAtOnce(t *testing.T) {
+func TestWaitForRejectsIncomparableVersion(t *testing.T) {
 	for _, version := range []string{"", "0", "abc", "-1"} {
 		if err := indexer.New("pods").WaitFor(t.Context(), version); err == nil {
 			t.Errorf("%q", version)
@@ -100,7 +101,7 @@ func TestWhatCannotBeComparedIsAnErrorAtOnce(t *testing.T) {
 
 // A server that has changed to versions that nobody can compare, as an aggregated
 // API may: who waits would wait in vain.
-func TestWhoWaitsIsToldWhenVersionsCannotBeComparedAnyMore(t *testing.T) {
+func TestWaitersFailWhenVersionsBecomeIncomparable(t *testing.T) {
 	for _, before := range []string{"", "10"} {
 		synctest.Test(t, func(t *testing.T) {
 			x := indexer.New("pods")
@@ -127,7 +128,7 @@ func TestWhoWaitsIsToldWhenVersionsCannotBeComparedAnyMore(t *testing.T) {
 
 // Who waits for a version from before is told at once, since the server may
 // count for days until it comes there again.
-func TestAServerThatGoesBackDisappointsWhoWaits(t *testing.T) {
+func TestRewindFailsWaiters(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := indexer.New("pods")
 		at(x, "10")
@@ -155,7 +156,7 @@ func TestAServerThatGoesBackDisappointsWhoWaits(t *testing.T) {
 	})
 }
 
-func TestAServerThatGoesBackTakesTheStoreWithIt(t *testing.T) {
+func TestRewindLowersCacheResourceVersion(t *testing.T) {
 	x := indexer.New("pods")
 	at(x, "10")
 	at(x, "7")
@@ -164,7 +165,8 @@ func TestAServerThatGoesBackTakesTheStoreWithIt(t *testing.T) {
 	}
 }
 
-func TestWhoGivesUpWaitingIsForgotten(t *testing.T) {
+// Guarantee 8: WaitFor provides read-your-writes.
+func TestCanceledWaiterIsRemoved(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := indexer.New("pods")
 		at(x, "10")

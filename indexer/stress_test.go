@@ -20,7 +20,7 @@ import (
 // Upstream: TestHammerController, TestTransformingInformerRace. Everything at
 // once, for the race detector: a producer with its transform, a resync timer,
 // the consumer with a handler that reads the store, readers, and waiters.
-func TestEverythingAtOnce(t *testing.T) {
+func TestConcurrentProducerIndexerAndReaders(t *testing.T) {
 	x := indexer.New("things")
 	byApp := indexer.AddIndex(x, "app", indexer.Label("app"))
 	f := fifo.New(x, fifo.Config{Transform: func(o *wire.Object) (*wire.Object, error) {

@@ -35,7 +35,7 @@ func finished(t *testing.T, scanner *wire.Scanner, n int) (runs []*wire.Object) 
 }
 
 // A glance sees the same in both tiers, and leaves a packed object packed.
-func TestAGlanceUnpacksNothing(t *testing.T) {
+func TestGlanceDoesNotUnpack(t *testing.T) {
 	succeeded := wire.NewFacet("status.conditions[type=Succeeded].status")
 	scanner := wire.NewScanner(succeeded)
 	runs := indexer.New("taskruns")

@@ -7,7 +7,8 @@ import (
 	"millrace/indexer"
 )
 
-func TestApplyTellsWhatChanged(t *testing.T) {
+// Guarantee 1: Apply is deterministic.
+func TestApplyReturnsChanges(t *testing.T) {
 	old := obj(t, "a", "u1", "1")
 	now := obj(t, "a", "u1", "2")
 	next := obj(t, "a", "u2", "3")
@@ -53,7 +54,7 @@ func TestApplyTellsWhatChanged(t *testing.T) {
 	}
 }
 
-func TestAChangeCarriesTheMarksOfItsDelta(t *testing.T) {
+func TestChangeCopiesDeltaFlags(t *testing.T) {
 	d := added(obj(t, "a", "u1", "1"))
 	d.Initial, d.Merged = true, 4
 	if got := showAll(indexer.New("things").Apply(entry("a", "", d))); got != "create a - u1@1 initial +4" {
@@ -61,14 +62,15 @@ func TestAChangeCarriesTheMarksOfItsDelta(t *testing.T) {
 	}
 }
 
-func TestTheNewestObjectOfAChange(t *testing.T) {
+func TestChangeObjectReturnsNewOrOld(t *testing.T) {
 	old, now := obj(t, "a", "u1", "1"), obj(t, "a", "u1", "2")
 	if (indexer.Change{Old: old, New: now}).Object() != now || (indexer.Change{Old: old}).Object() != old {
 		t.Error("another one")
 	}
 }
 
-func TestStatsFollowWhatIsHeld(t *testing.T) {
+// Guarantee 10: Stats are exact.
+func TestStatsTrackCacheContents(t *testing.T) {
 	a, b := obj(t, "a", "u1", "1"), obj(t, "b", "u2", "2", "app=web")
 	bigger := obj(t, "a", "u1", "3", "app=web", "tier=front")
 	cut, err := bigger.Cut([]string{"metadata", "labels"})
@@ -92,7 +94,8 @@ func TestStatsFollowWhatIsHeld(t *testing.T) {
 	expect(0, 0, cut.Saved())
 }
 
-func TestObjectsAreInTheOrderOfTheirKeys(t *testing.T) {
+// Guarantee 6: lists are sorted snapshots.
+func TestObjectsAreSortedByKey(t *testing.T) {
 	x := with(t, obj(t, "c", "u3", "1"), obj(t, "a", "u1", "1"), obj(t, "b", "u2", "1"),
 		scan(t, `{"metadata":{"namespace":"m","name":"z"}}`), scan(t, `{"metadata":{"namespace":"o","name":"a"}}`))
 	list := func(namespace string) string {

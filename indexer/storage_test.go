@@ -16,7 +16,7 @@ import (
 
 // The inside of the store against a map: many objects that come and go in any
 // order, in sets of any size.
-func TestTablesAndSetsStayWholeHoweverObjectsComeAndGo(t *testing.T) {
+func TestStorageInvariantsHoldUnderRandomOperations(t *testing.T) {
 	for seed := range uint64(6) {
 		r := rand.New(rand.NewPCG(seed, 3))
 		x := indexer.New("things")
@@ -58,9 +58,10 @@ func TestTablesAndSetsStayWholeHoweverObjectsComeAndGo(t *testing.T) {
 	}
 }
 
+// Guarantee 6: lists are sorted snapshots.
 // What a reader has taken does not change under him, whatever is written while
 // he goes through it.
-func TestAListIsOfOneMoment(t *testing.T) {
+func TestSnapshotIgnoresLaterWrites(t *testing.T) {
 	x := indexer.New("things")
 	apps := indexer.AddIndex(x, "app", indexer.Label("app"))
 	const n = 1000
@@ -71,10 +72,10 @@ func TestAListIsOfOneMoment(t *testing.T) {
 		}
 	}
 	state("1", "app=web")
-	moments := []iter.Seq[*wire.Object]{x.Moment(), apps.Moment("web")}
+	snapshotCount := []iter.Seq[*wire.Object]{x.Moment(), apps.Moment("web")}
 	keys := x.Keys()
 	state("2", "app=web")
-	moments = append(moments, x.Moment())
+	snapshotCount = append(snapshotCount, x.Moment())
 	for i := range n / 2 {
 		x.Apply(entry(name(2*i), "", deleted(obj(t, name(2*i), fmt.Sprint("u", 2*i), "3"))))
 	}
@@ -90,7 +91,7 @@ func TestAListIsOfOneMoment(t *testing.T) {
 	}
 	for j, version := range []string{"1", "1", "2"} {
 		i := 0
-		for o := range moments[j] {
+		for o := range snapshotCount[j] {
 			if want := "n/" + name(i) + "@" + version; o.String() != want {
 				t.Errorf("moment %d: %s, want %s", j, o, want)
 			}
@@ -105,8 +106,9 @@ func TestAListIsOfOneMoment(t *testing.T) {
 	}
 }
 
+// Guarantee 6: lists are sorted snapshots.
 // Every namespace that could stand next to another, and what is in none.
-func TestANamespaceIsListedAlone(t *testing.T) {
+func TestListReturnsOnlyOneNamespace(t *testing.T) {
 	for _, each := range []int{1, 30} { // few enough to be copied, and not
 		x := indexer.New("things")
 		namespaces := []string{"", "a", "a-b", "a.", "aa", "b"}
@@ -127,9 +129,10 @@ func TestANamespaceIsListedAlone(t *testing.T) {
 	}
 }
 
+// Guarantee 7: unused memory is freed.
 // Issue 84959 of kubernetes, and what is behind it: a table keeps the size of
 // its best day.
-func TestMemoryComesBackAfterAMassDeletion(t *testing.T) {
+func TestMemoryIsFreedAfterMassDeletion(t *testing.T) {
 	const n = 40000
 	x := indexer.New("pods")
 	runs := indexer.AddIndex(x, "run", indexer.Label("run"))
@@ -159,8 +162,9 @@ func TestMemoryComesBackAfterAMassDeletion(t *testing.T) {
 	runtime.KeepAlive(objects)
 }
 
+// Guarantee 7: unused memory is freed.
 // As above where the objects stay: their values were all different once.
-func TestAnIndexGivesBackWhatItsValuesTook(t *testing.T) {
+func TestIndexShrinksWhenValuesDisappear(t *testing.T) {
 	const n = 20000
 	x := indexer.New("pods")
 	runs := indexer.AddIndex(x, "run", indexer.Label("run"))
@@ -183,7 +187,8 @@ func TestAnIndexGivesBackWhatItsValuesTook(t *testing.T) {
 	runtime.KeepAlive(many)
 }
 
-func TestANewStateWithTheSameValuesAllocatesNothing(t *testing.T) {
+// Guarantee 13: unchanged index values do not allocate.
+func TestUpdateWithSameIndexValuesDoesNotAllocate(t *testing.T) {
 	x := indexer.New("pods")
 	indexer.AddIndex(x, "owner", indexer.OwnerUID)
 	indexer.AddIndex(x, "app", indexer.Label("app"))
@@ -194,8 +199,9 @@ func TestANewStateWithTheSameValuesAllocatesNothing(t *testing.T) {
 	}
 }
 
+// Guarantee 14: listing does not block the writer.
 // Whoever goes through a list may take as long as he wants: here he even writes.
-func TestAListHoldsNoLock(t *testing.T) {
+func TestListingDoesNotBlockWriter(t *testing.T) {
 	x := with(t, crowd(t, 300)...)
 	n := 0
 	for k := range x.Keys() {

@@ -1,0 +1,57 @@
+package indexer
+
+import (
+	"context"
+
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/klog/v2"
+)
+
+// IndexFailure records that an index function panicked on an object. The index omits that object
+// until the function accepts a new version of it.
+type IndexFailure struct {
+	Index string
+	Key   types.NamespacedName
+	Err   error // the recovered panic
+}
+
+// Failures returns the current failures, ordered by when their index was added and then by key.
+func (x *Indexer) Failures() []IndexFailure {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	var all []IndexFailure
+	for _, i := range x.indexes {
+		all = append(all, i.failures()...)
+	}
+	return all
+}
+
+// recordFailureLocked counts a failure. Only the first failure of each index is logged, because
+// thousands of objects may fail for the same reason.
+func (x *Indexer) recordFailureLocked(f IndexFailure) {
+	x.indexFailures.Add(1)
+	if state := x.indexStates[f.Index]; !state.hasFailed {
+		state.hasFailed = true
+		x.unloggedFailures = append(x.unloggedFailures, f)
+	}
+}
+
+// logFailures logs the pending failures if the failure count differs from lastCount, and returns
+// the current count. Only Run calls it.
+func (x *Indexer) logFailures(ctx context.Context, lastCount int64) int64 {
+	count := x.indexFailures.Load()
+	if count == lastCount {
+		return count
+	}
+	x.mu.Lock()
+	unlogged := x.unloggedFailures
+	x.unloggedFailures = nil
+	x.mu.Unlock()
+	for _, f := range unlogged {
+		klog.FromContext(ctx).Error(f.Err, "Index function panicked; the object is left out of the index",
+			"indexer", x.name, "index", f.Index, "object", f.Key)
+	}
+	return count
+}
+
+type indexState struct{ hasFailed bool }
