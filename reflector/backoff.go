@@ -8,24 +8,14 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// Backoff is how the pauses between failed exchanges grow: after the n-th
-// failure in a row a random time in [d, 2d), where d = Base·2ⁿ⁻¹, and no more
-// than Max/2.
-//
-// A healthy watch starts it over: one that lasted Config.HealthyAfter, or that
-// brought an event. The clock alone does not: client-go's counts from the last
-// reset, so that two minutes into an outage its delays begin again at 800 ms.
-//
-// At the defaults a server that is down gets its first three requests within
-// 2.4 to 4.8 s, later one every 22 s or so from each reflector: 0.05 a
-// second, or one a second from twenty of them. Half a minute after it is back,
-// everybody has noticed.
+// Backoff configures exponential backoff. After the nth consecutive failure, the delay is random in
+// [d, 2d), where d = min(Base·2ⁿ⁻¹, Max/2). Only a watch that lasts Config.HealthyAfter or delivers
+// a change resets the backoff. Elapsed time does not, so delays stay long during an outage.
 type Backoff struct {
-	// Base is the shortest pause. Default 800 ms, so that an outage never sees
-	// more than three requests of one reflector in its first second.
+	// Base is the shortest delay. The default, 800 ms, allows at most three requests in the first
+	// second of an outage.
 	Base time.Duration
-	// Max is longer than any pause that the server did not ask for. Default
-	// 30 s: what a person who has just repaired the server is ready to wait.
+	// Max bounds the delay, unless the server sends Retry-After. The default is 30 s.
 	Max time.Duration
 }
 
@@ -39,15 +29,15 @@ func (b Backoff) withDefaults() Backoff {
 	return b
 }
 
-// delay is the pause after the given number of failures in a row. The server's
-// wish is a lower bound, and is jittered too: many clients were told the same.
-func (b Backoff) delay(failures int, wish time.Duration, random *rand.Rand) time.Duration {
-	step := b.step(failures)
+// delay returns the wait after a number of consecutive failures. The server's Retry-After is a
+// lower bound, and gets jitter too, because many clients receive the same value.
+func (b Backoff) delay(failures int, retryAfter time.Duration, random *rand.Rand) time.Duration {
+	step := b.baseDelay(failures)
 	jitter := time.Duration(random.Float64() * float64(step))
-	return max(wish, step) + jitter
+	return max(retryAfter, step) + jitter
 }
 
-func (b Backoff) step(failures int) time.Duration {
+func (b Backoff) baseDelay(failures int) time.Duration {
 	limit := max(b.Max/2, 1)
 	step := b.Base
 	for range failures - 1 {
@@ -59,12 +49,12 @@ func (b Backoff) step(failures int) time.Duration {
 	return min(step, limit)
 }
 
-// wait is the pause of BackingOff and Suspended.
-func (r *Reflector) wait(ctx context.Context, p position) outcome {
-	delay := r.cfg.Backoff.delay(p.failures, p.retryAfter, r.random)
-	r.cfg.Trace.failed(Failure{In: p.failedIn, Err: p.err, Failures: p.failures, Wait: delay})
+// backOff waits out the delay of the BackingOff and Suspended states.
+func (r *Reflector) backOff(ctx context.Context, m machine) outcome {
+	delay := r.cfg.Backoff.delay(m.failures, m.retryAfter, r.random)
+	r.cfg.Trace.onFailure(Failure{In: m.failedIn, Err: m.err, Failures: m.failures, Wait: delay})
 	klog.FromContext(ctx).Info("List or watch failed; retrying",
-		"resource", r.resource, "state", p.failedIn, "failures", p.failures, "wait", delay, "err", p.err)
+		"resource", r.resource, "state", m.failedIn, "failures", m.failures, "wait", delay, "err", m.err)
 
-	return r.pause(ctx, p, delay)
+	return r.sleep(ctx, m, delay)
 }

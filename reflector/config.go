@@ -8,89 +8,66 @@ import (
 	"millrace/wire"
 )
 
-// Config says what to reflect and how patiently. Its zero value reflects every
-// object of the resource in all namespaces, as JSON, without resyncs.
+// Config configures a Reflector. The zero value watches all namespaces, in JSON, without resyncs.
 type Config struct {
-	// Namespace narrows to one namespace. Default: all.
+	// Namespace restricts the reflector to one namespace.
 	Namespace string
-	// LabelSelector and FieldSelector narrow on the server, in the API's
-	// syntax. Default: everything. An object that stops matching looks
-	// deleted, so act on an absence only after a GET by name.
+	// LabelSelector and FieldSelector filter on the server. An object that stops matching appears
+	// deleted, so confirm with a GET before acting on its absence.
 	LabelSelector, FieldSelector string
-	// ShardSelector narrows to a part of the objects by a hash (KEP-5866), as in
-	// shardRange(object.metadata.namespace, '0x0000000000000000', '0x8000000000000000').
-	// The server is asked once in a Run whether it can; where it cannot, everything
-	// is reflected. Status.Sharded and Trace.Sharded say which it is. They say it of
-	// the server that was asked: with replicas of several versions, and across an
-	// upgrade, filter here as well. Default: everything.
+	// ShardSelector selects a hash range of the objects (KEP-5866), such as
+	// shardRange(object.metadata.namespace, '0x0000000000000000', '0x8000000000000000'). Each Run
+	// probes for support once (see Status.Sharded), and receives all objects if there is none. API
+	// server replicas can differ, for example during an upgrade, so filter on the client as well.
 	ShardSelector string
-	// ShardFiltered: the sink drops by itself what is not of the shard. So the server is
-	// asked for the shard although it does not say that it can, as long as it does not
-	// reject the question: API servers select custom resources by shard, and do not say
-	// so (1.37). Default false.
+	// ShardFiltered declares that the sink drops objects outside the shard. The selector is then
+	// sent unless the server rejects it. Kubernetes 1.37 shards custom resources without confirming
+	// it.
 	ShardFiltered bool
-	// Format is what is asked for with Accept. A server that has no protobuf of
-	// this resource answers in JSON, and that is read as well. Default wire.JSON,
-	// which every resource has. JSON is also used if one of the Facets needs it.
+	// Format is the preferred wire format. The default is wire.JSON. JSON is also used if the
+	// server has no protobuf for the resource, or if one of the Facets requires JSON.
 	Format wire.Format
-	// DropManagedFields asks the server to leave metadata.managedFields out
-	// (KEP-5958), which saves its work and the network's. One that does not know
-	// how to, as up to 1.37, sends them all the same; one that refuses to be asked
-	// (406) is asked without. Default false.
+	// DropManagedFields requests objects without metadata.managedFields (KEP-5958). Servers up to
+	// 1.37 ignore it. After a 406, the request is repeated without it.
 	DropManagedFields bool
 
-	// Kind is what every object is, as "Pod". One of another kind, which something
-	// between the server and here has put in its place, is not taken in, even if it
-	// has the name. Default: nobody looks.
+	// Kind, if set, is the expected kind, such as "Pod". Objects of any other kind are rejected.
 	Kind string
 
-	// Facets are the values that the scan takes out of each object, so that who
-	// reads the cache need not decode for them. Default: none.
+	// Facets are the fields to extract from each object, so that readers can skip decoding.
 	Facets []wire.Facet
 
-	// PageSize is the number of objects asked for with one request of a paged
-	// list. Default 500, as every client's, which servers are tuned for.
-	// Negative: the whole list in one answer.
+	// PageSize is the limit for each page of a list. The default is 500. A negative value disables
+	// paging.
 	PageSize int64
-	// PagedListOnly never tries a watch-list. Default false: the server is
-	// asked, and its answer remembered.
+	// PagedListOnly disables streaming lists (watch-list).
 	PagedListOnly bool
 
-	// Room is called before each Item, and may wait until the sink has room for it; it
-	// returns when ctx ends. While it waits nothing is read, and neither the silence nor
-	// the time is held against the server. That may end a streaming list all the same,
-	// where more changes come meanwhile than it keeps for one watch: then what is left is
-	// asked for in pages. Default: nobody waits.
+	// Room, if set, is called before each Sink.Item and may block until ctx is done, to apply
+	// backpressure. The wait does not count toward timeouts. If the server drops a streaming list
+	// in the meantime, the reflector falls back to a paged list.
 	Room func(ctx context.Context)
 
-	// WatchTimeout: the server is asked to end each watch after a random time
-	// between this and twice this, so that watches spread over its replicas
-	// again after one of them was restarted. Default 5 min.
+	// WatchTimeout is the minimum server-side timeout of a watch. Each watch picks up to twice this
+	// value, so that watches rebalance across API server replicas. The default is 5 minutes.
 	WatchTimeout time.Duration
-	// SilenceTimeout is how long nothing at all may come from the server, be
-	// it the answer to a request or the next piece of it, before the
-	// connection is taken for dead. Default 90 s: bookmarks come once a
-	// minute, and a server ends any other request by itself after 60 s.
+	// SilenceTimeout is how long a request may receive no data before its connection is considered
+	// dead. The default is 90 s: bookmarks arrive every minute, and other requests time out at 60
+	// s.
 	SilenceTimeout time.Duration
-	// HealthyAfter is how long a watch must have lasted to be called well: it
-	// resets the backoff, and its end is followed by another at once. Default
-	// 5 s.
+	// HealthyAfter is how long a watch must last to count as healthy. A healthy watch resets the
+	// backoff and is reopened without delay. The default is 5 s.
 	HealthyAfter time.Duration
-	// Backoff are the pauses after failures.
+	// Backoff sets the delays after failures.
 	Backoff Backoff
-	// Pulse is shared by those who talk to one server: the first that is answered
-	// after an outage wakes the others. Default: each finds out by itself.
+	// Pulse, if set, is shared by the clients of one server, to end their backoffs after an outage.
 	Pulse *Pulse
 
-	// ResyncPeriod is how often the sink is asked to replay what it knows,
-	// beginning with the first list. Zero: never. See Sink.Resync for what
-	// this is not.
+	// ResyncPeriod is the interval between calls to Sink.Resync. Zero disables resyncs.
 	ResyncPeriod time.Duration
 
-	// Rand is the source of jitter, used by the goroutine of Run alone.
-	// Default: seeded by the system. A simulation hands in its own.
-	Rand rand.Source
-	// Trace is told what happens.
+	// Rand is the source of jitter, used only by Run's goroutine. The default is randomly seeded.
+	Rand  rand.Source
 	Trace Trace
 }
 
@@ -111,9 +88,9 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
-func orDefault(d, otherwise time.Duration) time.Duration {
+func orDefault(d, fallback time.Duration) time.Duration {
 	if d <= 0 {
-		return otherwise
+		return fallback
 	}
 	return d
 }

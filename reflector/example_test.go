@@ -18,8 +18,8 @@ import (
 	"millrace/wire"
 )
 
-// printer is a sink that prints what it is told. It says when an object was found,
-// and has heard enough after a deletion.
+// printer is a Sink that prints each call. It signals when an object is refetched,
+// and stops the example after a deletion.
 type printer struct {
 	found  chan<- string
 	enough context.CancelFunc
@@ -53,9 +53,8 @@ func say(what string, o *wire.Object) error {
 	return nil
 }
 
-// A sink hears of a server's pods, first those that are there, then what
-// happens, over one HTTP request. One of them cannot be read; it is asked for by
-// itself a second later.
+// One HTTP request delivers the existing pods and then their changes. One pod cannot
+// be parsed, so the reflector refetches it a second later.
 func Example() {
 	found := make(chan string, 1)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -105,7 +104,7 @@ func Example() {
 	// stopped: <nil>
 }
 
-// scheme knows nothing but how a server says that it failed.
+// scheme registers only the Status type, which the server uses to report errors.
 func scheme() *runtime.Scheme {
 	s := runtime.NewScheme()
 	metav1.AddToGroupVersion(s, schema.GroupVersion{Version: "v1"})

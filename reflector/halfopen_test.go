@@ -170,10 +170,11 @@ func (s *watchServer) next(t *testing.T) string {
 	}
 }
 
+// Guarantee 8: a silent connection is abandoned.
 // HTTP/2 pings find a connection whose other end is gone, long before silence
 // does: client-go's transport sends one after HTTP2_READ_IDLE_TIMEOUT_SECONDS
 // (30) without a frame, and waits HTTP2_PING_TIMEOUT_SECONDS (15) for the answer.
-func TestPingsFindAHalfOpenConnection(t *testing.T) {
+func TestPingsDetectHalfOpenConnection(t *testing.T) {
 	t.Setenv("HTTP2_READ_IDLE_TIMEOUT_SECONDS", "1")
 	t.Setenv("HTTP2_PING_TIMEOUT_SECONDS", "1")
 	w, s := distant(t, Config{HealthyAfter: time.Millisecond})
@@ -183,9 +184,10 @@ func TestPingsFindAHalfOpenConnection(t *testing.T) {
 	s.comesBack(t, w)
 }
 
+// Guarantee 8: a silent connection is abandoned.
 // Without pings, the watch is cut; the request after it still goes over the dead
 // connection, and the one after that over a new one.
-func TestSilenceFindsAHalfOpenConnectionWithoutPings(t *testing.T) {
+func TestIdleTimeoutDetectsHalfOpenConnection(t *testing.T) {
 	for proto, variable := range map[string]string{"HTTP/2.0": "HTTP2_READ_IDLE_TIMEOUT_SECONDS", "HTTP/1.1": "DISABLE_HTTP2"} {
 		t.Run(proto, func(t *testing.T) {
 			t.Setenv(variable, "0")

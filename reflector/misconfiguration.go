@@ -8,7 +8,7 @@ import (
 	"millrace/wire"
 )
 
-// checker is the optional method of a Sink that tries an object without keeping it.
+// checker is an optional method of a Sink that validates an object without storing it.
 type checker interface{ Check(o *wire.Object) error }
 
 // samplePod is an empty Pod in protobuf. A path that cannot be stripped from a Pod
@@ -22,7 +22,7 @@ func samplePod() (*wire.Object, error) {
 	return wire.Scan(wire.Protobuf, append([]byte("k8s\x00"), raw...))
 }
 
-// checkSink stands in for the first object when a protobuf list is empty.
+// checkSink tests the sink with a sample object. It is used when a protobuf list is empty.
 func (r *Reflector) checkSink() {
 	if sink, ok := r.sink.(checker); ok {
 		if o, err := samplePod(); err == nil {
@@ -34,7 +34,7 @@ func (r *Reflector) checkSink() {
 // stopIfMisconfigured ends Run if err shows that the sink will reject every object.
 func (r *Reflector) stopIfMisconfigured(err error) {
 	if errors.Is(err, wire.ErrPath) || errors.Is(err, wire.ErrNoUnmarshal) {
-		r.misconfigured.CompareAndSwap(nil, &err)
+		r.fatalErr.CompareAndSwap(nil, &err)
 		r.stop()
 	}
 }

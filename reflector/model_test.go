@@ -24,9 +24,10 @@ import (
 
 func newRand(seed uint64) rand.Source { return rand.NewPCG(seed, seed) }
 
+// Guarantee 10: the sink converges.
 // Whatever the server does for half an hour, the sink shows what the server
 // has, soon after it has come to its senses; and the server was not flooded.
-func TestSinkShowsWhatTheServerHas(t *testing.T) {
+func TestSinkConvergesUnderRandomFaults(t *testing.T) {
 	seeds := uint64(40)
 	if testing.Short() {
 		seeds = 10

@@ -9,71 +9,63 @@ import (
 )
 
 const (
-	typeJSON     = "application/json"
-	typeProtobuf = "application/vnd.kubernetes.protobuf"
-	// dropManagedFields is KEP-5958's parameter of a media type.
+	mediaTypeJSON     = "application/json"
+	mediaTypeProtobuf = "application/vnd.kubernetes.protobuf"
+	// dropManagedFields is the media type parameter defined by KEP-5958.
 	dropManagedFields = ";drop=metadata.managedFields"
 )
 
-// spellings are the ways of asking for the configured format, in the order in
-// which they are tried. A server leaves the first for the second, and so on,
-// with a 406; there is no way back within a Run.
-//
-// Where protobuf is asked for, JSON stands beside it, so that a server of
-// custom resources, or an aggregated one, need not refuse.
-func (c Config) spellings() []string {
-	plain := []string{typeJSON}
+// acceptHeaders returns the Accept headers to try, in order. Each 406 moves to the next header for
+// the rest of the Run. A protobuf header also allows JSON, for custom and aggregated resources.
+func (c Config) acceptHeaders() []string {
+	headers := []string{mediaTypeJSON}
 	if c.Format == wire.Protobuf {
-		plain = []string{either(""), typeJSON}
+		headers = []string{protobufOrJSON(""), mediaTypeJSON}
 	}
 	if !c.DropManagedFields {
-		return plain
+		return headers
 	}
 	if c.Format == wire.Protobuf {
-		return append([]string{either(dropManagedFields)}, plain...)
+		return append([]string{protobufOrJSON(dropManagedFields)}, headers...)
 	}
-	return append([]string{typeJSON + dropManagedFields}, plain...)
+	return append([]string{mediaTypeJSON + dropManagedFields}, headers...)
 }
 
-// either asks for protobuf, or else for JSON.
-func either(parameter string) string {
-	return typeProtobuf + parameter + "," + typeJSON + parameter + ";q=0.9"
+func protobufOrJSON(parameter string) string {
+	return mediaTypeProtobuf + parameter + "," + mediaTypeJSON + parameter + ";q=0.9"
 }
 
-// accept is how a position asks.
-func (r *Reflector) accept(p position) string {
-	ways := r.cfg.spellings()
-	return ways[len(ways)-1-p.spellings]
+// acceptHeader returns the first header that the server has not rejected.
+func (r *Reflector) acceptHeader(m machine) string {
+	headers := r.cfg.acceptHeaders()
+	return headers[len(headers)-1-m.acceptFallbacks]
 }
 
-var errTable = errors.New("the response is a Table; check for a proxy that adds as=Table to the Accept header")
+var errTableResponse = errors.New("the response is a Table; check for a proxy that adds as=Table to the Accept header")
 
-// whitespace is what may stand before a JSON value.
-const whitespace = " \t\r\n"
+const jsonWhitespace = " \t\r\n"
 
-// formatOf says how an answer is spelled, by its first bytes. The header
-// Content-Type should say the same, but the REST client does not show it, and
-// some proxies get it wrong. No two of them begin alike: a JSON value with a
-// brace, a protobuf list with "k8s\x00", and a protobuf watch with the length of
-// its first frame, whose highest byte is 0, or 1 at the very most.
-func formatOf(head []byte) (wire.Format, error) {
-	text := bytes.TrimLeft(head, whitespace)
+// detectFormat identifies a response by its first bytes, because the REST client hides Content-Type
+// and some proxies set it wrongly. JSON starts with a brace, a protobuf list with "k8s\x00", and a
+// protobuf watch with a frame length whose first byte is 0 or 1.
+func detectFormat(head []byte) (wire.Format, error) {
+	text := bytes.TrimLeft(head, jsonWhitespace)
 	switch {
 	case len(text) == 0:
 		return wire.JSON, nil
 	case isTable(text):
-		return 0, errTable
+		return 0, errTableResponse
 	case text[0] == '{':
 		return wire.JSON, nil
 	case head[0] == 'k', head[0] <= 1:
 		return wire.Protobuf, nil
 	}
-	const enough = 80
-	return 0, fmt.Errorf("the answer is neither JSON nor Kubernetes protobuf: it begins with %.*q", enough, head)
+	const maxQuoted = 80
+	return 0, fmt.Errorf("the answer is neither JSON nor Kubernetes protobuf: it begins with %.*q", maxQuoted, head)
 }
 
-// isTable knows a Table, alone or as the object of an event, as servers spell
-// it: they always write kind and apiVersion first.
+// isTable detects a Table, alone or inside an event. Servers always write kind and apiVersion
+// first.
 func isTable(text []byte) bool {
 	const table = `{"kind":"Table","apiVersion":"meta.k8s.io/`
 	if object, ok := bytes.CutPrefix(text, []byte(`{"type":"ADDED","object":`)); ok {
@@ -82,15 +74,15 @@ func isTable(text []byte) bool {
 	return bytes.HasPrefix(text, []byte(table))
 }
 
-// format waits for the first bytes of the answer, and says how it is spelled.
-func (s *stream) format() (wire.Format, error) {
+// readFormat reads the first bytes of the response and detects its format.
+func (s *stream) readFormat() (wire.Format, error) {
 	head := make([]byte, 512)
 	for {
 		n, err := s.Read(head)
 		if n > 0 {
-			s.head = head[:n]
-			s.detected, err = formatOf(s.head)
-			return s.detected, err
+			s.peeked = head[:n]
+			s.detectedFormat, err = detectFormat(s.peeked)
+			return s.detectedFormat, err
 		}
 		if err != nil {
 			return 0, err

@@ -70,7 +70,7 @@ const (
 )
 
 // A server that has protobuf of the resource sends it, streamed or in a list.
-func TestProtobufIsReadWhereItIsSent(t *testing.T) {
+func TestProtobufResponsesAreRead(t *testing.T) {
 	end := aPod("", "9")
 	end.Annotations = map[string]string{metav1.InitialEventsAnnotationKey: "true"}
 	page := binaryOf(t, &corev1.PodList{ListMeta: metav1.ListMeta{ResourceVersion: "20"}, Items: []corev1.Pod{*aPod("a", "12")}}, "PodList")
@@ -101,8 +101,9 @@ func TestProtobufIsReadWhereItIsSent(t *testing.T) {
 	})
 }
 
+// Guarantee 11: the response determines the format.
 // What comes decides how it is read, not what was asked for.
-func TestJSONIsReadWhereProtobufWasAskedFor(t *testing.T) {
+func TestJSONResponseToProtobufRequestIsRead(t *testing.T) {
 	tell(t, Config{Format: wire.Protobuf}, []answer{
 		{event("ADDED", pod("a", "5")), endOfInitial("9"), pause(time.Minute)},
 		{binaryEvent(t, "MODIFIED", aPod("a", "12")), open},
@@ -118,9 +119,10 @@ func TestJSONIsReadWhereProtobufWasAskedFor(t *testing.T) {
 	})
 }
 
+// Guarantee 11: the response determines the format.
 // An aggregated API may refuse to hear of protobuf at all. It is asked for JSON
 // at once, and from then on.
-func TestNotAcceptableIsFoundOutOnce(t *testing.T) {
+func TestNotAcceptableFallsBackToJSONPermanently(t *testing.T) {
 	no := fail(406, status(406, "NotAcceptable", "only the following media types are accepted: application/json", ""))
 	tell(t, Config{Format: wire.Protobuf}, []answer{
 		{no},
@@ -147,7 +149,7 @@ func TestNotAcceptableIsFoundOutOnce(t *testing.T) {
 
 // A server that accepts nothing is no hot loop: it shows, and it is asked again
 // at the pace of the backoff.
-func TestNothingAcceptableBacksOff(t *testing.T) {
+func TestNoAcceptableFormatBacksOff(t *testing.T) {
 	no := answer{fail(406, status(406, "NotAcceptable", "only application/yaml", ""))}
 	tell(t, Config{Format: wire.Protobuf}, []answer{no, no, no, no}, func(s *story) {
 		s.after(time.Second, `
@@ -166,7 +168,7 @@ func TestNothingAcceptableBacksOff(t *testing.T) {
 
 // The door for KEP-5958. Servers that do not know the parameter pass over it;
 // one that refuses it gets the same request without.
-func TestManagedFieldsAreDroppedWhereTheServerCan(t *testing.T) {
+func TestDropManagedFieldsIsNegotiated(t *testing.T) {
 	no := answer{fail(406, status(406, "NotAcceptable", "drop", ""))}
 	for _, c := range []struct {
 		format  wire.Format
@@ -195,9 +197,10 @@ func TestManagedFieldsAreDroppedWhereTheServerCan(t *testing.T) {
 	}
 }
 
+// Guarantee 11: the response determines the format.
 // A login page, with a 200 before it as usual, is called what it is, and is no
 // hot loop.
-func TestRubbish(t *testing.T) {
+func TestUnknownWatchFormatIsReported(t *testing.T) {
 	rubbish := answer{send("\n<html>login</html>\n")}
 	tell(t, Config{}, []answer{rubbish, {list("10", "")}, rubbish, rubbish, {open}}, func(s *story) {
 		s.after(time.Second, `
@@ -222,13 +225,14 @@ func TestRubbish(t *testing.T) {
 	})
 }
 
+// Guarantee 11: the response determines the format.
 // So is a list that is none.
-func TestRubbishInPlaceOfAList(t *testing.T) {
+func TestUnknownListFormatIsReported(t *testing.T) {
 	for name, c := range map[string]struct{ answer, want string }{
 		"page":   {"<html>", `list pods: the answer is neither JSON nor Kubernetes protobuf: it begins with "<html>"`},
 		"status": {`{"kind":"Status","apiVersion":"v1","status":"Success"}`, `list pods: read list of kind "Status": no items: the answer is not a list`},
-		"table":  {`{"kind":"Table","apiVersion":"meta.k8s.io/v1","metadata":{"resourceVersion":"10"},"columnDefinitions":[],"rows":[]}`, "list pods: " + errTable.Error()},
-		"events": {`{"type":"ADDED","object":{"kind":"Table","apiVersion":"meta.k8s.io/v1","rows":[]}}`, "list pods: " + errTable.Error()},
+		"table":  {`{"kind":"Table","apiVersion":"meta.k8s.io/v1","metadata":{"resourceVersion":"10"},"columnDefinitions":[],"rows":[]}`, "list pods: " + errTableResponse.Error()},
+		"events": {`{"type":"ADDED","object":{"kind":"Table","apiVersion":"meta.k8s.io/v1","rows":[]}}`, "list pods: " + errTableResponse.Error()},
 		"cut":    {`k8s` + "\x00", `list pods: read list of kind "": no items: the answer is not a list`},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -250,7 +254,7 @@ func TestRubbishInPlaceOfAList(t *testing.T) {
 
 // A watch of a Table is a mistake of somebody on the way; its events have no
 // keys to put right.
-func TestWatchOfATable(t *testing.T) {
+func TestTableResponseIsRejected(t *testing.T) {
 	table := `{"kind":"Table","apiVersion":"meta.k8s.io/v1","metadata":{"resourceVersion":"10"},"columnDefinitions":null,"rows":[]}`
 	tell(t, Config{PagedListOnly: true}, []answer{{list("9", "")}, {event("ADDED", table), open}}, func(s *story) {
 		s.after(0, `
@@ -260,14 +264,14 @@ func TestWatchOfATable(t *testing.T) {
 			0s WATCH rv=9
 			0s failed 1, wait 800ms
 		`)
-		if err := s.r.LastError(); err == nil || !strings.Contains(err.Error(), errTable.Error()) {
+		if err := s.r.LastError(); err == nil || !strings.Contains(err.Error(), errTableResponse.Error()) {
 			s.t.Errorf("LastError is %v", err)
 		}
 	})
 }
 
 // The first bytes tell the formats apart, wherever the first piece ends.
-func TestFormatOfAnAnswer(t *testing.T) {
+func TestDetectFormat(t *testing.T) {
 	frame := binary.BigEndian.AppendUint32(nil, wire.MaxFrame-4)
 	for head, want := range map[string]wire.Format{
 		`{"kind":`: wire.JSON, "{": wire.JSON, " \n\t{": wire.JSON, "\n": wire.JSON,
@@ -275,7 +279,7 @@ func TestFormatOfAnAnswer(t *testing.T) {
 		`{"kind":"Table","apiVersion":"tables.example.com/v1"`: wire.JSON,
 		"[": 0, "<": 0, "upstream connect error": 0, "\xd9\xd9\xf7\xa4": 0, // CBOR: not yet
 	} {
-		got, err := formatOf([]byte(head))
+		got, err := detectFormat([]byte(head))
 		if got != want || (err == nil) != (want != 0) {
 			t.Errorf("%q: format %v, error %v", head, got, err)
 		}

@@ -9,91 +9,83 @@ import (
 )
 
 const (
-	// quarantineSize is how many keys are looked after one by one. Where more are
-	// bad it is not the objects, it is us, and a list says as much as a thousand
-	// requests.
-	quarantineSize = 1000
+	// maxQuarantined limits the keys that are refetched individually. More failures suggest a
+	// general problem, and one relist is then cheaper.
+	maxQuarantined = 1000
 
-	// The first request for an object comes a second after its refusal: what was
-	// spoilt on the way is put right before anybody has looked. Whoever is still
-	// refused after that is asked for half as often each time, down to once in
-	// five minutes.
-	refetchBase = time.Second
-	refetchMax  = 5 * time.Minute
+	// The delay before refetching an object starts at refetchBaseDelay and doubles to
+	// refetchMaxDelay.
+	refetchBaseDelay = time.Second
+	refetchMaxDelay  = 5 * time.Minute
 )
 
-// Quarantined is an object whose newest state the sink does not have, because it
-// could not be read or the sink refused it. The sink has it as it was, if it had
-// it.
+// Quarantined describes an object whose latest version could not be parsed or was rejected by the
+// sink. The sink keeps the previous version, if any.
 type Quarantined struct {
 	Key types.NamespacedName
-	// ResourceVersion is the state that was refused last, if that could be read.
+	// ResourceVersion is the last rejected version, if it could be parsed.
 	ResourceVersion string
-	// Since is when the key came in, Err why it is still here.
+	// Since is when the key was quarantined, and Err is the latest error.
 	Since time.Time
 	Err   error
-	// Attempts counts the requests for this object that changed nothing; the next
-	// is due at Next.
+	// Attempts counts the failed refetches, and Next is when the next refetch is due.
 	Attempts int
 	Next     time.Time
 }
 
-// confined is a key in quarantine.
-type confined struct {
+type quarantineEntry struct {
 	Quarantined
 
-	// stamp is that of the last refusal: an answer that was asked for before it is
-	// too old.
-	stamp uint64
-	// unanswered: the server does not answer the question at all, so that only a
-	// list will tell.
-	unanswered bool
+	// seq is the sequence number of the key's last rejection. A refetch that started earlier is
+	// stale.
+	seq uint64
+	// needsRelist is set if the server cannot serve the refetch request at all.
+	needsRelist bool
 }
 
-// quarantine is the set of them. It is plain data, guarded by Reflector.mu.
+// quarantine is the set of keys whose latest version the sink lacks. It is guarded by Reflector.mu.
 type quarantine struct {
-	keys  map[types.NamespacedName]*confined
-	stamp uint64 // of the last refusal of any key
+	entries map[types.NamespacedName]*quarantineEntry
+	lastSeq uint64 // sequence number of the latest rejection of any key
 }
 
-// put takes a refusal in. A key that is there already stays, with the new reason
-// and at its pace. It reports false if there is no key, or no room for one more.
-func (q *quarantine) put(f Refusal, now time.Time) (fresh, ok bool) {
-	if f.Key.Name == "" {
+// add records a rejection. A key that is already quarantined keeps its refetch schedule. ok is
+// false if the key is unknown or the quarantine is full.
+func (q *quarantine) add(refusal Refusal, now time.Time) (added, ok bool) {
+	if refusal.Key.Name == "" {
 		return false, false
 	}
-	c := q.keys[f.Key]
-	if c == nil {
-		if len(q.keys) >= quarantineSize {
+	e := q.entries[refusal.Key]
+	if e == nil {
+		if len(q.entries) >= maxQuarantined {
 			return false, false
 		}
-		if q.keys == nil {
-			q.keys = map[types.NamespacedName]*confined{}
+		if q.entries == nil {
+			q.entries = map[types.NamespacedName]*quarantineEntry{}
 		}
-		fresh = true
-		c = &confined{Quarantined: Quarantined{Key: f.Key, Since: now, Next: now.Add(refetchBase)}}
-		q.keys[f.Key] = c
+		added = true
+		e = &quarantineEntry{Quarantined: Quarantined{Key: refusal.Key, Since: now, Next: now.Add(refetchBaseDelay)}}
+		q.entries[refusal.Key] = e
 	}
-	q.stamp++
-	c.stamp, c.ResourceVersion, c.Err = q.stamp, f.ResourceVersion, f.Err
-	return fresh, true
+	q.lastSeq++
+	e.seq, e.ResourceVersion, e.Err = q.lastSeq, refusal.ResourceVersion, refusal.Err
+	return added, true
 }
 
-// release lets a key out.
-func (q *quarantine) release(key types.NamespacedName) (Quarantined, bool) {
-	c := q.keys[key]
-	if c == nil {
+func (q *quarantine) remove(key types.NamespacedName) (Quarantined, bool) {
+	e := q.entries[key]
+	if e == nil {
 		return Quarantined{}, false
 	}
-	delete(q.keys, key)
-	return c.Quarantined, true
+	delete(q.entries, key)
+	return e.Quarantined, true
 }
 
-// before is every key that nobody has refused since a stamp, sorted.
-func (q *quarantine) before(stamp uint64) []types.NamespacedName {
+// keysUpTo returns the sorted keys whose last rejection has a sequence number of at most seq.
+func (q *quarantine) keysUpTo(seq uint64) []types.NamespacedName {
 	var keys []types.NamespacedName
-	for key, c := range q.keys {
-		if c.stamp <= stamp {
+	for key, e := range q.entries {
+		if e.seq <= seq {
 			keys = append(keys, key)
 		}
 	}
@@ -101,49 +93,48 @@ func (q *quarantine) before(stamp uint64) []types.NamespacedName {
 	return keys
 }
 
-// first is the key that is due first.
-func (q *quarantine) first() (first confined, ok bool) {
-	for _, c := range q.keys {
-		if !ok || cmp.Or(c.Next.Compare(first.Next), compareKeys(c.Key, first.Key)) < 0 {
-			first, ok = *c, true
+// nextDue returns the entry with the earliest refetch time.
+func (q *quarantine) nextDue() (earliest quarantineEntry, ok bool) {
+	for _, e := range q.entries {
+		if !ok || cmp.Or(e.Next.Compare(earliest.Next), compareKeys(e.Key, earliest.Key)) < 0 {
+			earliest, ok = *e, true
 		}
 	}
-	return first, ok
+	return earliest, ok
 }
 
-// still reports whether a key is where it was when it was asked for.
-func (q *quarantine) still(was confined) bool {
-	c := q.keys[was.Key]
-	return c != nil && c.stamp == was.stamp
+// isCurrent reports whether entry's key is still quarantined and has not been rejected again.
+func (q *quarantine) isCurrent(entry quarantineEntry) bool {
+	e := q.entries[entry.Key]
+	return e != nil && e.seq == entry.seq
 }
 
-// failed notes that asking for a key changed nothing, and when to ask again.
-func (q *quarantine) failed(key types.NamespacedName, err error, unanswered bool, wish time.Duration, now time.Time) {
-	c := q.keys[key]
-	if c == nil {
+// recordFailure records a failed refetch and schedules the next attempt.
+func (q *quarantine) recordFailure(key types.NamespacedName, err error, needsRelist bool, retryAfter time.Duration, now time.Time) {
+	e := q.entries[key]
+	if e == nil {
 		return
 	}
-	c.Attempts++
-	c.Err, c.unanswered = err, unanswered
-	pace := Backoff{Base: refetchBase, Max: 2 * refetchMax}
-	c.Next = now.Add(max(wish, pace.step(c.Attempts+1)))
+	e.Attempts++
+	e.Err, e.needsRelist = err, needsRelist
+	backoff := Backoff{Base: refetchBaseDelay, Max: 2 * refetchMaxDelay}
+	e.Next = now.Add(max(retryAfter, backoff.baseDelay(e.Attempts+1)))
 }
 
-// unanswered reports whether there is a key that only a list can bring.
-func (q *quarantine) unanswered() bool {
-	for _, c := range q.keys {
-		if c.unanswered {
+func (q *quarantine) needsRelist() bool {
+	for _, e := range q.entries {
+		if e.needsRelist {
 			return true
 		}
 	}
 	return false
 }
 
-// all is what there is, sorted by key.
-func (q *quarantine) all() []Quarantined {
-	all := make([]Quarantined, 0, len(q.keys))
-	for _, c := range q.keys {
-		all = append(all, c.Quarantined)
+// list returns all entries, sorted by key.
+func (q *quarantine) list() []Quarantined {
+	all := make([]Quarantined, 0, len(q.entries))
+	for _, e := range q.entries {
+		all = append(all, e.Quarantined)
 	}
 	slices.SortFunc(all, func(a, b Quarantined) int { return compareKeys(a.Key, b.Key) })
 	return all

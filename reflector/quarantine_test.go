@@ -18,9 +18,10 @@ func spoilt(name, resourceVersion string) string {
 	return fmt.Sprintf(`{"metadata":{"name":%q,"namespace":"default","resourceVersion":%q,"labels":[]}}`, name, resourceVersion)
 }
 
+// Guarantee 1: no object is skipped silently.
 // What the sink refuses is told, holds nobody up, and is asked for again, less
 // and less often, until it is taken. No list is made for it.
-func TestRefusedObjectIsAskedForAgain(t *testing.T) {
+func TestRejectedObjectIsRefetched(t *testing.T) {
 	tell(t, Config{}, []answer{
 		{event("ADDED", pod("a", "5")), event("ADDED", pod("bad", "6")), endOfInitial("9"),
 			event("MODIFIED", pod("bad", "10")), event("ADDED", pod("b", "11")), quiet(1, "12")},
@@ -70,10 +71,11 @@ func TestRefusedObjectIsAskedForAgain(t *testing.T) {
 	})
 }
 
+// Guarantee 1: no object is skipped silently.
 // Issue 76624 of kubernetes: an event that could not be read was skipped, and a
 // deletion with it for ever. The stream goes on behind it, since its key is
 // taken care of.
-func TestUnreadableEventIsAskedFor(t *testing.T) {
+func TestUnparsableEventIsRefetched(t *testing.T) {
 	tell(t, Config{}, []answer{
 		{event("ADDED", pod("a", "5")), event("ADDED", pod("b", "6")), endOfInitial("9"),
 			event("DELETED", spoilt("a", "10")), event("MODIFIED", spoilt("b", "11")), quiet(1, "12")},
@@ -103,9 +105,10 @@ func TestUnreadableEventIsAskedFor(t *testing.T) {
 	})
 }
 
+// Guarantee 1: no object is skipped silently.
 // Where neither key nor resourceVersion can be read there is nothing to ask for
 // but everything.
-func TestUnreadableEventIsFollowedByAList(t *testing.T) {
+func TestEventWithoutKeyCausesRelist(t *testing.T) {
 	for name, object := range map[string]string{
 		"without a key":              `{"kind":"Pod","metadata":{"name":7,"resourceVersion":"10"}}`,
 		"without a resourceVersion":  `{"metadata":{"name":"a","labels":[]}}`,
@@ -133,9 +136,10 @@ func TestUnreadableEventIsFollowedByAList(t *testing.T) {
 	}
 }
 
+// Guarantee 1: no object is skipped silently.
 // Where each list is followed by another event that cannot be read, lists become
 // fewer and fewer: in the end there is one for each watch that ends by itself.
-func TestEventsThatStayUnreadableCostFewLists(t *testing.T) {
+func TestRelistsForUnparsableEventsBackOff(t *testing.T) {
 	var script []answer
 	for i := range 20 {
 		script = append(script, answer{event("ADDED", pod("a", "5")), endOfInitial(fmt.Sprint(9 + i)), event("MODIFIED", `{"metadata":7}`), open})
@@ -151,10 +155,11 @@ func TestEventsThatStayUnreadableCostFewLists(t *testing.T) {
 	})
 }
 
+// Guarantee 2: incomplete data deletes nothing.
 // An item that could not be read is there all the same. Where its key is known,
 // the sink is told, or it would take it for deleted; where it is not, another
 // list must say. A complete list that does not show a key any more releases it.
-func TestUnreadableItemIsNotGone(t *testing.T) {
+func TestUnparsableListItemIsKept(t *testing.T) {
 	bad := `{"metadata":{"name":"odd","namespace":"default","resourceVersion":"6","labels":[]}}`
 	same := answer{list("9", "", bad)}
 	tell(t, Config{}, []answer{
@@ -205,9 +210,10 @@ func TestUnreadableItemIsNotGone(t *testing.T) {
 	})
 }
 
+// Guarantee 12: refetches are bounded and never stale.
 // A later event that is taken in releases its key; the answer that is on its way
 // then is dropped, for it may be older.
-func TestAnswerOlderThanAnEventIsDropped(t *testing.T) {
+func TestRefetchOlderThanEventIsDiscarded(t *testing.T) {
 	late := answer{pause(2 * time.Second), list("10", "", pod("bad", "10"))}
 	tell(t, Config{}, []answer{
 		{endOfInitial("9"), event("ADDED", pod("bad", "10")), pause(2 * time.Second), event("MODIFIED", pod("bad", "12")), open},
@@ -234,9 +240,10 @@ func TestAnswerOlderThanAnEventIsDropped(t *testing.T) {
 	})
 }
 
+// Guarantee 12: refetches are bounded and never stale.
 // A later event that is refused as well makes the answer on its way worthless
 // too: it is asked for anew, at the resourceVersion that the stream has now.
-func TestAnswerOlderThanARefusalIsDropped(t *testing.T) {
+func TestRefetchOlderThanRejectionIsDiscarded(t *testing.T) {
 	tell(t, Config{}, []answer{
 		{endOfInitial("9"), event("ADDED", pod("bad", "10")), pause(2 * time.Second), event("MODIFIED", pod("bad", "12")), open},
 		{pause(2 * time.Second), list("10", "", pod("bad", "10"))},
@@ -252,9 +259,10 @@ func TestAnswerOlderThanARefusalIsDropped(t *testing.T) {
 	})
 }
 
+// Guarantee 1: no object is skipped silently.
 // The stream does not wait for an answer, and a server that gives none costs
 // its own key's time only.
-func TestStreamGoesOnWhileAnObjectIsAskedFor(t *testing.T) {
+func TestRefetchDoesNotBlockWatch(t *testing.T) {
 	tell(t, Config{}, []answer{
 		{endOfInitial("9"), event("ADDED", pod("bad", "10")), pause(30 * time.Second), event("ADDED", pod("b", "11")), quiet(2, "12"), open},
 		{mute},
@@ -277,7 +285,7 @@ func TestStreamGoesOnWhileAnObjectIsAskedFor(t *testing.T) {
 
 // A server that does not answer such a question is asked for a list, once the
 // watch ends; that list puts an end to it.
-func TestListFollowsWhereOneObjectCannotBeAskedFor(t *testing.T) {
+func TestUnsupportedRefetchCausesRelist(t *testing.T) {
 	for name, no := range map[string]act{
 		"expired":   fail(410, expiredStatus),
 		"not known": fail(400, status(400, "BadRequest", "field label not supported", "")),
@@ -309,7 +317,7 @@ func TestListFollowsWhereOneObjectCannotBeAskedFor(t *testing.T) {
 
 // What is asked, to the letter: the verb is list, the selectors are those of
 // the watch, and the time is where the stream stands.
-func TestRequestForOneObject(t *testing.T) {
+func TestRefetchRequestParameters(t *testing.T) {
 	cfg := Config{LabelSelector: "app=x", FieldSelector: "status.phase!=Failed", ShardSelector: half}
 	tell(t, cfg, []answer{
 		oneOf(shardInfo, ""),
@@ -326,14 +334,14 @@ func TestRequestForOneObject(t *testing.T) {
 }
 
 // Somebody else's object is no answer.
-func TestAnswerWithAnotherObjectIsNone(t *testing.T) {
+func TestRefetchOfWrongObjectIsDiscarded(t *testing.T) {
 	tell(t, Config{}, []answer{
 		{endOfInitial("9"), event("ADDED", pod("bad", "10")), open},
 		{list("10", "", pod("other", "7"), pod("bad", "10"))},
 		{list("10", "")},
 	}, func(s *story) {
 		s.pass(2 * time.Second)
-		if got := s.r.Quarantine(); len(got) != 1 || !errors.Is(got[0].Err, errStranger) {
+		if got := s.r.Quarantine(); len(got) != 1 || !errors.Is(got[0].Err, errWrongObject) {
 			s.t.Errorf("in quarantine are %+v", got)
 		}
 		s.after(2*time.Second, `
@@ -344,11 +352,12 @@ func TestAnswerWithAnotherObjectIsNone(t *testing.T) {
 	})
 }
 
+// Guarantee 12: refetches are bounded and never stale.
 // An answer that shows another moment than the one asked about, or a part of one,
 // says nothing about the stream: an object may be missing there that is here, and
 // one that is there may be older than what an event has brought. A server that
 // does not know resourceVersionMatch gives such answers.
-func TestAnswerOfAnotherMomentIsNone(t *testing.T) {
+func TestRefetchAtWrongVersionIsDiscarded(t *testing.T) {
 	for name, no := range map[string]act{
 		"nothing, in the past":          list("8", ""),
 		"nothing, in the future":        list("15", ""),
@@ -367,7 +376,7 @@ func TestAnswerOfAnotherMomentIsNone(t *testing.T) {
 				s.pass(500 * time.Millisecond)
 				s.relent()
 				s.pass(30 * time.Second)
-				if got := s.r.Quarantine(); len(got) != 1 || !errors.Is(got[0].Err, errElsewhen) {
+				if got := s.r.Quarantine(); len(got) != 1 || !errors.Is(got[0].Err, errWrongVersion) {
 					s.t.Errorf("in quarantine are %+v", got)
 				}
 				s.pass(29 * time.Second)
@@ -385,9 +394,10 @@ func TestAnswerOfAnotherMomentIsNone(t *testing.T) {
 	}
 }
 
+// Guarantee 12: refetches are bounded and never stale.
 // The pace is one over all watches: where they are short, nothing is asked for
 // more often.
-func TestRefetchesKeepTheirPaceOverWatches(t *testing.T) {
+func TestRefetchRateLimitSpansWatches(t *testing.T) {
 	tell(t, Config{HealthyAfter: time.Millisecond}, []answer{
 		synced("9", event("ADDED", spoilt("a", "10")), event("ADDED", spoilt("b", "11")), pause(1100*time.Millisecond)),
 		{list("11", "")},
@@ -407,9 +417,10 @@ func TestRefetchesKeepTheirPaceOverWatches(t *testing.T) {
 	})
 }
 
+// Guarantee 12: refetches are bounded and never stale.
 // Nothing is asked for while there is no watch: an outage sees no more requests
 // for it.
-func TestNothingIsAskedForInAnOutage(t *testing.T) {
+func TestNoRefetchDuringOutage(t *testing.T) {
 	tell(t, Config{}, []answer{{endOfInitial("9"), event("ADDED", pod("bad", "10")), pause(500 * time.Millisecond), reset}}, func(s *story) {
 		s.pass(0)
 		s.setDown(true)
@@ -421,20 +432,21 @@ func TestNothingIsAskedForInAnOutage(t *testing.T) {
 	})
 }
 
+// Guarantee 12: refetches are bounded and never stale.
 // However many are bad, they are asked for one at a time and one in a second,
 // and there is a bound to how many are; the rest comes with a list.
 func TestQuarantineIsBounded(t *testing.T) {
 	many := answer{endOfInitial("9")}
-	for i := range quarantineSize + 5 {
+	for i := range maxQuarantined + 5 {
 		many = append(many, event("ADDED", spoilt(fmt.Sprintf("bad-%04d", i), fmt.Sprint(i+10))))
 	}
 	script := []answer{append(many, pause(300*time.Millisecond), quiet(1, "3000"))}
 	for i := range 60 {
-		script = append(script, answer{list(fmt.Sprint(quarantineSize+14), "", spoilt(fmt.Sprintf("bad-%04d", i), "10"))})
+		script = append(script, answer{list(fmt.Sprint(maxQuarantined+14), "", spoilt(fmt.Sprintf("bad-%04d", i), "10"))})
 	}
 	tell(t, Config{}, append(script, synced("4000", open)), func(s *story) {
 		s.pass(59500 * time.Millisecond)
-		if got := s.r.Status(); got.Quarantined != quarantineSize || got.Refused != uint64(quarantineSize+5+59) {
+		if got := s.r.Status(); got.Quarantined != maxQuarantined || got.Refused != uint64(maxQuarantined+5+59) {
 			s.t.Errorf("status is %+v", got)
 		}
 		s.mu.Lock()
@@ -447,23 +459,24 @@ func TestQuarantineIsBounded(t *testing.T) {
 		s.mu.Lock()
 		log := strings.Join(s.lines, "\n")
 		s.mu.Unlock()
-		if !strings.Contains(log, "relisted: gap") || strings.Count(log, "released") != quarantineSize {
+		if !strings.Contains(log, "relisted: gap") || strings.Count(log, "released") != maxQuarantined {
 			s.t.Errorf("the log is\n%.2000s", log)
 		}
 	})
 }
 
+// Guarantee 12: refetches are bounded and never stale.
 // The pauses between two requests for one object.
 func TestRefetchesBackOff(t *testing.T) {
 	var q quarantine
 	noon := time.Unix(0, 0)
 	key := types.NamespacedName{Name: "a"}
-	q.put(Refusal{Key: key}, noon)
+	q.add(Refusal{Key: key}, noon)
 	var pauses []time.Duration
 	for range 11 {
-		c, _ := q.first()
+		c, _ := q.nextDue()
 		pauses = append(pauses, c.Next.Sub(noon))
-		q.failed(key, errRefused, false, 0, noon)
+		q.recordFailure(key, errRefused, false, 0, noon)
 	}
 	want := []time.Duration{}
 	for _, seconds := range []int{1, 2, 4, 8, 16, 32, 64, 128, 256, 300, 300} {
@@ -472,43 +485,44 @@ func TestRefetchesBackOff(t *testing.T) {
 	if diff := cmp.Diff(want, pauses); diff != "" {
 		t.Error(diff)
 	}
-	q.failed(key, errRefused, false, time.Hour, noon)
-	if c, _ := q.first(); c.Next.Sub(noon) != time.Hour {
+	q.recordFailure(key, errRefused, false, time.Hour, noon)
+	if c, _ := q.nextDue(); c.Next.Sub(noon) != time.Hour {
 		t.Errorf("with a Retry-After of an hour: %v", c.Next.Sub(noon))
 	}
-	q.failed(types.NamespacedName{Name: "unknown"}, nil, false, 0, noon)
-	if len(q.keys) != 1 {
+	q.recordFailure(types.NamespacedName{Name: "unknown"}, nil, false, 0, noon)
+	if len(q.entries) != 1 {
 		t.Error("what is not in quarantine was put there")
 	}
 }
 
 // A key keeps its pace when it is refused again, or an object that changes every
 // second would be asked for every second.
-func TestAnotherRefusalKeepsThePace(t *testing.T) {
+func TestRepeatedRejectionKeepsRefetchSchedule(t *testing.T) {
 	var q quarantine
 	noon := time.Unix(0, 0)
 	f := Refusal{Key: types.NamespacedName{Name: "a"}, ResourceVersion: "1"}
-	if fresh, ok := q.put(f, noon); !fresh || !ok {
+	if fresh, ok := q.add(f, noon); !fresh || !ok {
 		t.Fatal("not put")
 	}
-	was, _ := q.first()
-	q.failed(f.Key, errRefused, true, 0, noon)
+	was, _ := q.nextDue()
+	q.recordFailure(f.Key, errRefused, true, 0, noon)
 	f.ResourceVersion = "2"
-	if fresh, ok := q.put(f, noon.Add(time.Minute)); fresh || !ok {
+	if fresh, ok := q.add(f, noon.Add(time.Minute)); fresh || !ok {
 		t.Fatal("not kept")
 	}
-	c, _ := q.first()
-	if c.Next != noon.Add(2*time.Second) || c.Since != noon || c.Attempts != 1 || c.ResourceVersion != "2" || q.still(was) || !q.still(c) {
+	c, _ := q.nextDue()
+	if c.Next != noon.Add(2*time.Second) || c.Since != noon || c.Attempts != 1 || c.ResourceVersion != "2" || q.isCurrent(was) || !q.isCurrent(c) {
 		t.Errorf("got %+v", c)
 	}
-	if _, ok := q.put(Refusal{}, noon); ok {
+	if _, ok := q.add(Refusal{}, noon); ok {
 		t.Error("no key, and in quarantine")
 	}
 }
 
+// Guarantee 1: no object is skipped silently.
 // Something that stands between may answer with another object in the place of one:
 // it has the name, and all that it says would be taken for the object's.
-func TestObjectOfAnotherKindIsAskedForAgain(t *testing.T) {
+func TestObjectOfWrongKindIsRefetched(t *testing.T) {
 	stranger := strings.Replace(pod("a", "10"), `"Pod"`, `"ConfigMap"`, 1)
 	tell(t, Config{Kind: "Pod"}, []answer{
 		{event("ADDED", pod("a", "5")), endOfInitial("9"), event("MODIFIED", stranger), quiet(1, "12")},

@@ -13,9 +13,8 @@ import (
 	"millrace/wire"
 )
 
-// refetchPace is the least time between two requests for objects in quarantine,
-// however many there are.
-const refetchPace = time.Second
+// refetchInterval is the minimum time between two refetches, across all keys.
+const refetchInterval = time.Second
 
 // refetcher is the goroutine that runs refetchLoop during one watch.
 type refetcher struct {
@@ -23,10 +22,10 @@ type refetcher struct {
 	running sync.WaitGroup
 }
 
-func (r *Reflector) startRefetcher(ctx context.Context, p position) *refetcher {
+func (r *Reflector) startRefetcher(ctx context.Context, m machine) *refetcher {
 	loopCtx, cancel := context.WithCancel(ctx)
 	f := &refetcher{cancel: cancel}
-	f.running.Go(func() { r.refetches(loopCtx, p) })
+	f.running.Go(func() { r.refetchLoop(loopCtx, m) })
 	return f
 }
 
@@ -35,167 +34,161 @@ func (f *refetcher) stop() {
 	f.running.Wait()
 }
 
-// refetches asks again for what is in quarantine, one object after the other,
-// while a watch is on. The stream does not wait for it: the two take turns with
-// the sink (Reflector.turn).
+// refetchLoop refetches quarantined objects, one at a time, while a watch runs.
 //
-// An answer must not put an object back that an event has brought further. So
-// the question is what the object was at the resourceVersion that the stream had
-// reached. As long as no event of the key comes meanwhile, that is what it still
-// is when the answer is here; if one comes, it has released the key or given its
-// refusal a new stamp, and the answer is dropped. No two resourceVersions are
-// ever compared.
-func (r *Reflector) refetches(ctx context.Context, p position) {
+// A refetch must not overwrite a newer event, so it requests the object at exactly the
+// resourceVersion that the watch has reached. If an event for the key arrives in the meantime, that
+// event releases the key or changes its sequence number, and the response is discarded.
+func (r *Reflector) refetchLoop(ctx context.Context, m machine) {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for ctx.Err() == nil {
-		c, at, wait := r.due()
-		if wait = max(wait, time.Until(r.soonest)); wait <= 0 {
-			r.refetch(ctx, p, c, at)
-			r.soonest = time.Now().Add(refetchPace)
+		entry, rv, wait := r.nextRefetch()
+		if wait = max(wait, time.Until(r.refetchNotBefore)); wait <= 0 {
+			r.refetch(ctx, m, entry, rv)
+			r.refetchNotBefore = time.Now().Add(refetchInterval)
 			continue
 		}
 		timer.Reset(wait)
 		select {
 		case <-ctx.Done():
 		case <-timer.C:
-		case <-r.confinement:
+		case <-r.wakeRefetcher:
 		}
 	}
 }
 
-// due is the key whose turn it is and where the stream stands, or how long there
-// is nothing to do.
-func (r *Reflector) due() (c confined, at string, wait time.Duration) {
-	r.turn.Lock()
-	defer r.turn.Unlock()
+// nextRefetch returns the next entry to refetch, the watch's resourceVersion, and the time until
+// the entry is due.
+func (r *Reflector) nextRefetch() (entry quarantineEntry, rv string, wait time.Duration) {
+	r.sinkMu.Lock()
+	defer r.sinkMu.Unlock()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	c, ok := r.quarantine.first()
+	entry, ok := r.quarantine.nextDue()
 	if !ok {
-		return c, "", time.Hour // a newcomer ends the wait
+		return entry, "", time.Hour // A newly quarantined key ends the wait early.
 	}
-	return c, r.status.ResourceVersion, time.Until(c.Next)
+	return entry, r.status.ResourceVersion, time.Until(entry.Next)
 }
 
-// refetch asks for one object, and tells the sink what came of it.
-func (r *Reflector) refetch(ctx context.Context, p position, c confined, at string) {
-	o, err := r.one(ctx, p, c.Key, at)
+// refetch fetches one object and passes the result to the sink.
+func (r *Reflector) refetch(ctx context.Context, m machine, entry quarantineEntry, rv string) {
+	o, err := r.fetchAtVersion(ctx, m, entry.Key, rv)
 	switch {
 	case ctx.Err() != nil:
-		return // the next watch asks again
+		return // The next watch retries.
 	case err == nil && o == nil:
-		r.vanished(c)
+		r.deliverGone(entry)
 		return
-	case err == nil, isUnreadable(err):
-		err = r.fetched(c, o, err)
+	case err == nil, isParseError(err):
+		err = r.deliverRefetched(entry, o, err)
 	}
 	if err != nil {
-		r.notFetched(c, err)
+		r.recordRefetchFailure(entry, err)
 	}
 }
 
-// one is the object of a key as it was at a resourceVersion, nil if there was
-// none. It is a list of one, not a GET: the verb is one that a reflector has
-// anyway; a selector that the object left counts as its deletion, as it does in a
-// watch; and a list can be asked for the past. An answer is used when it is
-// complete: its resourceVersion, which may come last, says whether it is one.
-func (r *Reflector) one(ctx context.Context, p position, key types.NamespacedName, at string) (found *wire.Object, err error) {
-	opts := r.options(p)
-	opts.FieldSelector = also(opts.FieldSelector, fields.OneTermEqualSelector("metadata.name", key.Name).String())
-	opts.ResourceVersion, opts.ResourceVersionMatch = at, metav1.ResourceVersionMatchExact
-	s, err := r.open(ctx, r.request(key.Namespace, r.accept(p)), opts)
+// fetchAtVersion returns an object as of resourceVersion rv, or nil if it did not exist. It uses a
+// list rather than a GET: the reflector already has that permission, the selectors apply as they do
+// in the watch, and only a list can request an exact version. The response's version is checked
+// last, because it may follow the items and a server may ignore the requested version.
+func (r *Reflector) fetchAtVersion(ctx context.Context, m machine, key types.NamespacedName, rv string) (found *wire.Object, err error) {
+	opts := r.selectorOptions(m)
+	opts.FieldSelector = andSelectors(opts.FieldSelector, fields.OneTermEqualSelector("metadata.name", key.Name).String())
+	opts.ResourceVersion, opts.ResourceVersionMatch = rv, metav1.ResourceVersionMatchExact
+	s, err := r.open(ctx, r.newRequest(key.Namespace, r.acceptHeader(m)), opts)
 	if err != nil {
 		return nil, err
 	}
 	defer s.close()
 	meta, err := r.readList(s, func(o *wire.Object, err error) error {
 		if err == nil && o.Key() != key {
-			err = errStranger
+			err = errWrongObject
 		}
 		if err == nil {
 			found = o.Own()
 		}
 		return err
 	})
-	if err == nil && (meta.ResourceVersion != at || meta.Continue != "") {
-		err = errElsewhen
+	if err == nil && (meta.ResourceVersion != rv || meta.Continue != "") {
+		err = errWrongVersion
 	}
 	return found, err
 }
 
-// also is both of two field selectors.
-func also(selector, more string) string {
+// andSelectors joins two field selectors.
+func andSelectors(selector, extra string) string {
 	if selector == "" {
-		return more
+		return extra
 	}
-	return selector + "," + more
+	return selector + "," + extra
 }
 
-// fetched is the object, or the reason why it cannot be read even now.
-func (r *Reflector) fetched(was confined, o *wire.Object, err error) error {
-	r.turn.Lock()
-	defer r.turn.Unlock()
-	if !r.isStill(was) {
+// deliverRefetched passes a refetched object to the sink, unless the result is stale. A non-nil err
+// means that the object still cannot be parsed.
+func (r *Reflector) deliverRefetched(entry quarantineEntry, o *wire.Object, err error) error {
+	r.sinkMu.Lock()
+	defer r.sinkMu.Unlock()
+	if !r.isCurrent(entry) {
 		return nil
 	}
 	if err == nil {
 		err = r.sink.Found(o)
 	}
 	if err != nil {
-		r.refuse(Refusal{Key: was.Key, ResourceVersion: was.ResourceVersion, Err: err})
-		return &refusedAgainError{err}
+		r.reportRejection(Refusal{Key: entry.Key, ResourceVersion: entry.ResourceVersion, Err: err})
+		return &rejectedAgainError{err}
 	}
-	r.release(was.Key)
+	r.releaseFromQuarantine(entry.Key)
 	return nil
 }
 
-// vanished: at the resourceVersion that the stream has reached there is no such
-// object.
-func (r *Reflector) vanished(was confined) {
-	r.turn.Lock()
-	defer r.turn.Unlock()
-	if r.isStill(was) {
-		r.sink.Gone(was.Key)
-		r.release(was.Key)
+// deliverGone reports to the sink that a refetched object does not exist, unless the result is
+// stale.
+func (r *Reflector) deliverGone(entry quarantineEntry) {
+	r.sinkMu.Lock()
+	defer r.sinkMu.Unlock()
+	if r.isCurrent(entry) {
+		r.sink.Gone(entry.Key)
+		r.releaseFromQuarantine(entry.Key)
 	}
 }
 
 var (
-	errStranger = errors.New("the answer is another object")
-	errElsewhen = errors.New("the response is not a complete list at the requested resourceVersion")
+	errWrongObject  = errors.New("the answer is another object")
+	errWrongVersion = errors.New("the response is not a complete list at the requested resourceVersion")
 )
 
-// refusedAgainError is an answer that was no better than what it was to put right.
-type refusedAgainError struct{ error }
+// rejectedAgainError means that a refetch returned the object, but it was rejected again.
+type rejectedAgainError struct{ error }
 
-func (e *refusedAgainError) Unwrap() error { return e.error }
+func (e *rejectedAgainError) Unwrap() error { return e.error }
 
-// notFetched notes what became of the question. A server that does not answer
-// it at all (it has forgotten the resourceVersion, or does not know what is
-// asked) will be asked for a list when the watch ends.
-func (r *Reflector) notFetched(was confined, err error) {
+// recordRefetchFailure schedules a retry. If the server cannot serve the request at all, a relist
+// follows when the watch ends.
+func (r *Reflector) recordRefetchFailure(entry quarantineEntry, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.quarantine.still(was) {
-		r.quarantine.failed(was.Key, err, isNoAnswer(err), retryAfter(err), time.Now())
+	if r.quarantine.isCurrent(entry) {
+		r.quarantine.recordFailure(entry.Key, err, isRefetchUnsupported(err), retryAfter(err), time.Now())
 	}
 }
 
-func isNoAnswer(err error) bool {
-	if _, again := errors.AsType[*refusedAgainError](err); again {
+func isRefetchUnsupported(err error) bool {
+	if _, again := errors.AsType[*rejectedAgainError](err); again {
 		return false
 	}
 	switch classify(err) {
-	case expired, tooLarge, denied, missing, rejected, unacceptable:
+	case endExpired, endVersionTooLarge, endForbidden, endNotFound, endRejected, endNotAcceptable:
 		return true
-	default: // trouble that passes, unless a parameter was passed over
-		return errors.Is(err, errStranger) || errors.Is(err, errElsewhen)
+	default: // The error is temporary, unless the server ignored a parameter.
+		return errors.Is(err, errWrongObject) || errors.Is(err, errWrongVersion)
 	}
 }
 
-func (r *Reflector) isStill(was confined) bool {
+func (r *Reflector) isCurrent(entry quarantineEntry) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.quarantine.still(was)
+	return r.quarantine.isCurrent(entry)
 }

@@ -14,8 +14,8 @@ import (
 	"millrace/wire"
 )
 
-// Reflector keeps one Sink told about one resource. Make it with New, and call
-// Run once.
+// Reflector lists and watches one resource and delivers the results to a Sink. Create it with New,
+// and call Run once.
 type Reflector struct {
 	client   rest.Interface
 	resource string
@@ -24,62 +24,56 @@ type Reflector struct {
 	random   *rand.Rand
 	scanner  *wire.Scanner
 
-	// turn is held by whoever tells the sink something while a watch is on. What
-	// the sink was told, status.ResourceVersion and quarantine belong together,
-	// and change within one turn. It is taken before mu.
-	turn sync.Mutex
-	// confinement wakes the goroutine that asks for what is in quarantine.
-	confinement chan struct{}
-	// soonest is when that goroutine may make its next request. Each watch has one
-	// of its own, after that of the watch before has ended.
-	soonest time.Time
+	// sinkMu serializes the watch and the refetcher. It makes a sink call atomic with the matching
+	// updates of status.ResourceVersion and quarantine. Lock it before mu.
+	sinkMu sync.Mutex
+	// wakeRefetcher is signaled when a key is quarantined.
+	wakeRefetcher chan struct{}
+	// refetchNotBefore rate-limits refetches across watches. Only the running refetcher uses it.
+	refetchNotBefore time.Time
 
-	// Set by Run before it starts a goroutine.
+	// Run sets log and stop before it starts any goroutine.
 	log  klog.Logger
 	stop context.CancelFunc
-	// misconfigured is the error that ends Run: see stopIfMisconfigured.
-	misconfigured atomic.Pointer[error]
+	// fatalErr is the configuration error that ends Run. See stopIfMisconfigured.
+	fatalErr atomic.Pointer[error]
 
-	made     time.Time
-	lastMove atomic.Int64 // the age at which the loop has last taken a step, or read something
+	createdAt    time.Time
+	lastProgress atomic.Int64 // uptime at the last step or read; see Stuck
 
-	mu         sync.Mutex // guards what follows; not held while hooks or the sink are called
+	mu         sync.Mutex // guards the fields below; not held while calling hooks or the sink
 	status     Status
 	quarantine quarantine
 }
 
-// New makes a Reflector for a resource ("pods", "taskruns") of the group and
-// version that client speaks. It starts nothing.
+// New returns a Reflector for a resource, such as "pods", in the client's API group and version. It
+// starts no goroutines.
 //
-// The client's own patience must be off: rest.Config with QPS -1 (its rate
-// limiter would delay a relist behind other requests) and Timeout 0 (it would
-// cut every watch). Its retries are turned off here, request by request: the
-// states decide.
+// Build the client with QPS -1 and Timeout 0: a rate limiter would delay relists, and a timeout
+// would drop every watch. The reflector disables the client's retries and does its own.
 func New(client rest.Interface, resource string, sink Sink, cfg Config) *Reflector {
 	cfg = cfg.withDefaults()
 	scanner := wire.NewScanner(cfg.Facets...)
 	scanner.Only(cfg.Kind)
 	return &Reflector{
-		client:   client,
-		resource: resource,
-		sink:     sink,
-		cfg:      cfg,
-		random:   rand.New(cfg.Rand),
-		scanner:  scanner,
-		made:     time.Now(),
+		client:    client,
+		resource:  resource,
+		sink:      sink,
+		cfg:       cfg,
+		random:    rand.New(cfg.Rand),
+		scanner:   scanner,
+		createdAt: time.Now(),
 
-		confinement: make(chan struct{}, 1),
+		wakeRefetcher: make(chan struct{}, 1),
 	}
 }
 
-// Run lists and watches until ctx ends, which it answers at once whatever it
-// is doing, and then returns nil. It returns an error only when no request can
-// be made at all, as with a resource name that has a slash in it, or when the sink's
-// transform cannot work in protobuf (wire.ErrPath, wire.ErrNoUnmarshal). The list is
-// then not committed, so the cache does not report that it has synced. Server and
-// network errors are always retried.
+// Run lists and watches until ctx is done, and then returns nil. It retries all server and network
+// errors. It returns an error only for a misconfiguration: an invalid resource name, or a transform
+// that cannot work on protobuf (wire.ErrPath, wire.ErrNoUnmarshal). The list is then not committed,
+// so the cache never reports that it has synced.
 func (r *Reflector) Run(ctx context.Context) error {
-	if err := r.request(r.cfg.Namespace, typeJSON).Error(); err != nil {
+	if err := r.newRequest(r.cfg.Namespace, mediaTypeJSON).Error(); err != nil {
 		return fmt.Errorf("reflect %s: %w", r.resource, err)
 	}
 	ctx, stop := context.WithCancel(ctx)
@@ -87,126 +81,129 @@ func (r *Reflector) Run(ctx context.Context) error {
 	r.log, r.stop = klog.FromContext(ctx), stop
 	r.chooseFormat()
 	var resync sync.WaitGroup
-	resync.Go(func() { r.resyncs(ctx) })
+	resync.Go(func() { r.resyncLoop(ctx) })
 	defer resync.Wait()
 
-	p := start(r.cfg)
+	m := newMachine(r.cfg)
 	for ctx.Err() == nil {
-		r.enter(p)
-		p = r.step(ctx, p)
+		r.publishState(m)
+		m = r.step(ctx, m)
 	}
-	return r.finish(p)
+	return r.finish(m)
 }
 
-// step does the one exchange that a position calls for.
-func (r *Reflector) step(ctx context.Context, p position) position {
-	switch p.state {
+// step lists, watches or waits, depending on the state. machine.after then picks the next state:
+// a complete list leads to Watching, and afterWatch below handles the end of a watch.
+func (r *Reflector) step(ctx context.Context, m machine) machine {
+	switch m.state {
 	case Probing:
-		return p.after(r.probe(ctx, p))
+		return m.after(r.probeSharding(ctx, m))
 	case WatchListing:
-		return p.after(r.watchList(ctx, p))
+		return m.after(r.watchList(ctx, m))
 	case Listing:
-		return p.after(r.list(ctx, p))
+		return m.after(r.list(ctx, m))
 	case Watching:
-		o := r.watch(ctx, p)
-		p.stream = nil
-		return p.after(o)
+		o := r.watch(ctx, m)
+		m.stream = nil // watch has closed the stream.
+		return m.after(o)
 	default: // BackingOff, Suspended
-		return p.after(r.wait(ctx, p))
+		return m.after(r.backOff(ctx, m))
 	}
 }
 
-// list reads the resource page by page and gives each object to the sink as it
-// arrives: neither the list nor a page is ever held.
-func (r *Reflector) list(ctx context.Context, p position) outcome {
-	l := listing{r: r, began: time.Now()}
-	opts := r.listOptions(p)
+// list reads the resource page by page. It passes each object to the sink on arrival, so not even
+// one page is held in memory.
+func (r *Reflector) list(ctx context.Context, m machine) outcome {
+	l := listing{reflector: r, startTime: time.Now()}
+	opts := r.firstPageOptions(m)
 	for pages := 1; ; pages++ {
-		meta, err := l.page(ctx, r.requestFrom(p), opts)
+		meta, err := l.readPage(ctx, r.requestFor(m), opts)
 		if err == nil && meta.ResourceVersion == "" {
-			err = errNoRV
+			err = errNoResourceVersion
 		}
 		if err != nil {
 			l.abort()
-			return r.outcomeOf(ctx, outcome{pages: pages - 1}, "list", err)
+			return r.finishOutcome(ctx, outcome{pages: pages - 1}, "list", err)
 		}
 		if meta.Continue == "" {
-			l.commit(meta.ResourceVersion, List{Cause: p.cause, Pages: pages})
-			return outcome{end: complete, now: time.Now(), rv: meta.ResourceVersion, gap: l.gap}
+			l.commit(meta.ResourceVersion, List{Cause: m.relistCause, Pages: pages})
+			return outcome{reason: endComplete, endedAt: time.Now(), rv: meta.ResourceVersion, needsRelist: l.needsRelist}
 		}
-		opts = r.nextPageOptions(p, meta.Continue)
+		opts = r.nextPageOptions(m, meta.Continue)
 	}
 }
 
-// watch follows the changes after p.rv, on the stream that a watch-list left or
-// on one of its own.
-func (r *Reflector) watch(ctx context.Context, p position) outcome {
-	o := outcome{rv: p.rv}
-	s := p.stream
+// watch delivers the changes after m.rv until the stream ends. It continues the stream of a
+// streaming list if there is one, and otherwise opens a new watch.
+func (r *Reflector) watch(ctx context.Context, m machine) outcome {
+	o := outcome{rv: m.rv}
+	s := m.stream
 	if s == nil {
 		var err error
-		if s, err = r.open(ctx, r.requestFrom(p), r.watchOptions(p, p.rv)); err != nil {
-			return r.outcomeOf(ctx, o, "watch", err)
+		if s, err = r.open(ctx, r.requestFor(m), r.watchOptions(m, m.rv)); err != nil {
+			return r.finishOutcome(ctx, o, "watch", err)
 		}
 	}
 	defer s.close()
-	r.opened()
-	o.opened = true
-	mend := newRelistTimer(p, s)
-	defer mend.stop()
-	err := r.attend(ctx, p, s, &o, mend)
-	o.gap = o.gap || r.lacks()
-	o.healthy = time.Since(s.opened) >= r.cfg.HealthyAfter
-	return r.streamEnded(ctx, s, o, "watch", err, errHasty)
+	r.clearError()
+	o.accepted = true
+	relist := newRelistTimer(m, s)
+	defer relist.stop()
+	err := r.consume(ctx, m, s, &o, relist)
+	o.needsRelist = o.needsRelist || r.quarantineNeedsRelist()
+	o.healthy = time.Since(s.openedAt) >= r.cfg.HealthyAfter
+	return r.streamOutcome(ctx, s, o, "watch", err, errShortWatch)
 }
 
-// attend follows a stream, and asks meanwhile for what is in quarantine.
-func (r *Reflector) attend(ctx context.Context, p position, s *stream, o *outcome, mend *mending) error {
-	refetcher := r.startRefetcher(ctx, p)
+// consume reads a watch stream while the refetcher retries quarantined objects.
+func (r *Reflector) consume(ctx context.Context, m machine, s *stream, o *outcome, relist *relistTimer) error {
+	refetcher := r.startRefetcher(ctx, m)
 	defer refetcher.stop()
-	if err := r.beginEvents(s); err != nil {
+	if err := r.initEventReader(s); err != nil {
 		return err
 	}
-	return r.follow(s.events, o, mend)
+	return r.readEvents(s.events, o, relist)
 }
 
-// follow gives events to the sink until the stream ends, and says how it did.
-func (r *Reflector) follow(events *wire.EventReader, o *outcome, mend *mending) error {
+// readEvents delivers events to the sink, and returns the error that ends the stream. It skips
+// events that cannot be parsed.
+func (r *Reflector) readEvents(events *wire.EventReader, o *outcome, relist *relistTimer) error {
 	for {
 		event, err := events.Next()
 		switch {
-		case isUnreadable(err):
-			if r.passOver(unreadable(err), o) {
-				mend.begin()
+		case isParseError(err):
+			if r.skipEvent(parseRefusal(err), o) {
+				relist.start()
 			}
 		case err != nil:
 			return err
 		case event.Type == wire.Error:
-			o.heard = true
+			o.sawEvent = true
 			return statusError(event)
-		case behind(event.Object.ResourceVersion(), o.rv):
-			o.heard = true
-			return errBehind
+		case isOlder(event.Object.ResourceVersion(), o.rv):
+			o.sawEvent = true
+			return errRewound
 		default:
-			r.pass(event, o)
-			r.cfg.Trace.event(event.Type)
+			r.handleEvent(event, o)
+			r.cfg.Trace.onEvent(event.Type)
 		}
 	}
 }
 
-// pass gives one event to the sink.
-func (r *Reflector) pass(event wire.Event, o *outcome) {
-	r.turn.Lock()
-	defer r.turn.Unlock()
-	o.heard = true
-	r.take(event, o)
+// handleEvent delivers one event and advances the resourceVersion.
+func (r *Reflector) handleEvent(event wire.Event, o *outcome) {
+	r.sinkMu.Lock()
+	defer r.sinkMu.Unlock()
+	o.sawEvent = true
+	r.deliver(event, o)
 	if resourceVersion := event.Object.ResourceVersion(); resourceVersion != "" {
 		o.rv = resourceVersion
 	}
-	r.reached(o.rv)
+	r.recordEvent(o.rv)
 }
 
-func (r *Reflector) take(event wire.Event, o *outcome) {
+// deliver calls the sink method for the event's type. A rejected object does not end the watch.
+func (r *Reflector) deliver(event wire.Event, o *outcome) {
 	var err error
 	switch event.Type {
 	case wire.Added:
@@ -216,65 +213,61 @@ func (r *Reflector) take(event wire.Event, o *outcome) {
 	case wire.Deleted:
 		err = r.sink.Delete(event.Object)
 	case wire.Bookmark:
-		o.bookmarked = true
+		o.sawBookmark = true
 		r.sink.Bookmark(event.Object.ResourceVersion())
 		return
 	case wire.Error: // Unreachable: an ERROR event ends the watch.
 	}
-	o.gap = r.updateQuarantine(event.Type, event.Object, err) || o.gap
-	o.progress = o.progress || event.Object.ResourceVersion() != o.rv
+	o.needsRelist = r.updateQuarantine(event.Type, event.Object, err) || o.needsRelist
+	o.progressed = o.progressed || event.Object.ResourceVersion() != o.rv
 }
 
-// afterWatch takes in how a watch ended.
-func (p position) afterWatch(o outcome) position {
-	p = p.recordWatch(o)
-	switch o.end {
-	case stopped:
-		return p
-	case closed, unreachable:
-		return p.afterCut(o)
-	case silent:
-		return p.afterSilence(o)
-	case expired:
-		return p.afterExpiry(o)
-	case tooLarge, rewound:
-		return p.relist(CauseRewound, "", o)
-	case missing:
-		p.cause, p.floor = CauseMissing, ""
-		return p.suspend(o)
-	case rejected:
-		return p.relist(CauseRejected, p.rv, o)
-	case malformed, unavailable:
-		return p.afterFault(o)
+// afterWatch decides whether to resume the watch, back off or relist.
+func (m machine) afterWatch(o outcome) machine {
+	m = m.recordWatch(o)
+	switch o.reason {
+	case endStopped:
+		return m
+	case endClosed, endUnreachable:
+		return m.afterDisconnect(o)
+	case endIdleTimeout:
+		return m.afterSilence(o)
+	case endExpired:
+		return m.afterExpiry(o)
+	case endVersionTooLarge, endRewound:
+		return m.relist(CauseRewound, "", o)
+	case endNotFound:
+		m.relistCause, m.minListRV = CauseMissing, ""
+		return m.suspend(o)
+	case endRejected:
+		return m.relist(CauseRejected, m.rv, o)
+	case endMalformed, endUnavailable:
+		return m.afterWatchError(o)
 	default:
-		return p.backOff(Watching, o)
+		return m.backOff(Watching, o)
 	}
 }
 
-// afterExpiry lists again. If the list's own resourceVersion was forgotten
-// before a watch could begin there, the list was too slow for the server's
-// memory: the next one asks for the newest state in one piece (issue 102718 of
-// kubernetes).
-func (p position) afterExpiry(o outcome) position {
-	floor := p.rv
-	if p.fresh && !o.opened {
-		p.whole, floor = true, ""
+// afterExpiry handles 410 Gone: the server has compacted the history that the watch needs, so the
+// reflector must relist. If the last list's version expired before a watch could even start, that
+// list was too slow, and the next list reads the latest state without paging.
+func (m machine) afterExpiry(o outcome) machine {
+	minRV := m.rv
+	if m.justListed && !o.accepted {
+		m.unpaged, minRV = true, ""
 	}
-	return p.relist(CauseExpired, floor, o)
+	return m.relist(CauseExpired, minRV, o)
 }
 
-// relist lists again; at once, if a watch has been well since the last list, so
-// that no two lists follow each other without a pause. One event is no proof of
-// health here: a server that gives one and then fails would be listed as fast as
-// it can answer. And a server in trouble is left in peace first, unless it has
-// said itself that only a list will do: after a long outage it has forgotten
-// where everybody was, and another pause would help nobody.
-func (p position) relist(cause RelistCause, floor string, o outcome) position {
-	p.cause, p.floor, p.stuck, p.mute = cause, floor, 0, 0
-	saidSo := o.end == expired || o.end == tooLarge || o.end == rewound
-	if !p.fresh && (p.failures == 0 || saidSo) {
-		p.err = o.err
-		return p.to(p.lister(o.now))
+// relist schedules a list. It backs off first unless a watch has been healthy since the last list,
+// so that lists cannot form a hot loop. It also backs off if the server has been failing, unless
+// the server itself requires a relist, as it does after a long outage.
+func (m machine) relist(cause RelistCause, minRV string, o outcome) machine {
+	m.relistCause, m.minListRV, m.failedWatches, m.silentWatches = cause, minRV, 0, 0
+	serverRequiresRelist := o.reason == endExpired || o.reason == endVersionTooLarge || o.reason == endRewound
+	if !m.justListed && (m.failures == 0 || serverRequiresRelist) {
+		m.err = o.err
+		return m.withState(m.listState(o.endedAt))
 	}
-	return p.backOff(p.lister(o.now), o)
+	return m.backOff(m.listState(o.endedAt), o)
 }

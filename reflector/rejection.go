@@ -15,97 +15,92 @@ import (
 func (r *Reflector) updateQuarantine(event wire.EventType, o *wire.Object, err error) (needsRelist bool) {
 	if err != nil {
 		refusal := Refusal{Event: event, Key: o.Key(), ResourceVersion: o.ResourceVersion(), Err: err}
-		r.refuse(refusal)
-		return !r.confine(refusal)
+		r.reportRejection(refusal)
+		return !r.addToQuarantine(refusal)
 	}
-	r.release(o.Key())
+	r.releaseFromQuarantine(o.Key())
 	return false
 }
 
-// passOver goes on past an event that could not be read. Its key goes into
-// quarantine, if its resourceVersion is known: that is the first at which it is
-// of use to ask what the object was. It reports true if nothing is known to ask for.
-func (r *Reflector) passOver(f Refusal, o *outcome) (blind bool) {
-	r.turn.Lock()
-	defer r.turn.Unlock()
-	o.heard = true
-	r.refuse(f)
-	if f.ResourceVersion == "" || behind(f.ResourceVersion, o.rv) {
-		o.gap = true
+// skipEvent quarantines the key of an event that could not be parsed. A refetch needs both the key
+// and the resourceVersion, so skipEvent reports true if either is unknown.
+func (r *Reflector) skipEvent(refusal Refusal, o *outcome) (unidentified bool) {
+	r.sinkMu.Lock()
+	defer r.sinkMu.Unlock()
+	o.sawEvent = true
+	r.reportRejection(refusal)
+	if refusal.ResourceVersion == "" || isOlder(refusal.ResourceVersion, o.rv) {
+		o.needsRelist = true
 		return true
 	}
-	o.gap = !r.confine(f) || o.gap
-	o.rv = f.ResourceVersion
-	r.reached(o.rv)
-	return f.Key.Name == ""
+	o.needsRelist = !r.addToQuarantine(refusal) || o.needsRelist
+	o.rv = refusal.ResourceVersion
+	r.recordEvent(o.rv)
+	return refusal.Key.Name == ""
 }
 
-// unreadable is the refusal of what could not even be read.
-func unreadable(err error) Refusal {
+// parseRefusal builds the Refusal for an object that could not be parsed.
+func parseRefusal(err error) Refusal {
 	refusal := Refusal{Err: err}
-	if bad, ok := errors.AsType[*wire.ScanError](err); ok {
-		refusal.Key, refusal.ResourceVersion = bad.Key, bad.ResourceVersion
+	if scanErr, ok := errors.AsType[*wire.ScanError](err); ok {
+		refusal.Key, refusal.ResourceVersion = scanErr.Key, scanErr.ResourceVersion
 	}
 	return refusal
 }
 
-// refuse counts and tells of an object that was not taken in.
-func (r *Reflector) refuse(f Refusal) {
+// reportRejection counts, logs and traces an object that did not reach the sink's cache.
+func (r *Reflector) reportRejection(refusal Refusal) {
 	r.mu.Lock()
 	r.status.Refused++
 	r.mu.Unlock()
-	r.log.Error(f.Err, "Object rejected; the cache keeps its previous version, if any", "resource", r.resource, "key", f.Key, "resourceVersion", f.ResourceVersion)
-	r.cfg.Trace.refused(f)
-	r.stopIfMisconfigured(f.Err)
+	r.log.Error(refusal.Err, "Object rejected; the cache keeps its previous version, if any", "resource", r.resource, "key", refusal.Key, "resourceVersion", refusal.ResourceVersion)
+	r.cfg.Trace.onRefused(refusal)
+	r.stopIfMisconfigured(refusal.Err)
 }
 
-// confine puts the key of what was refused into quarantine. It reports false if
-// there is no place for it there: then only a list will bring the object.
-func (r *Reflector) confine(f Refusal) bool {
+// addToQuarantine quarantines a rejected key. It returns false if the key is unknown or the
+// quarantine is full.
+func (r *Reflector) addToQuarantine(refusal Refusal) bool {
 	r.mu.Lock()
-	fresh, ok := r.quarantine.put(f, time.Now())
+	added, ok := r.quarantine.add(refusal, time.Now())
 	r.mu.Unlock()
-	if fresh {
-		r.cfg.Trace.quarantined(f)
+	if added {
+		r.cfg.Trace.onQuarantined(refusal)
 		select {
-		case r.confinement <- struct{}{}:
-		default: // it has been woken already
+		case r.wakeRefetcher <- struct{}{}:
+		default: // A signal is already pending.
 		}
 	}
 	return ok
 }
 
-// release lets a key out of quarantine, if it is there.
-func (r *Reflector) release(key types.NamespacedName) {
+func (r *Reflector) releaseFromQuarantine(key types.NamespacedName) {
 	r.mu.Lock()
-	was, ok := r.quarantine.release(key)
+	released, ok := r.quarantine.remove(key)
 	r.mu.Unlock()
 	if ok {
-		r.cfg.Trace.released(was)
+		r.cfg.Trace.onReleased(released)
 	}
 }
 
-// stamp is that of the last refusal so far.
-func (r *Reflector) stamp() uint64 {
+func (r *Reflector) quarantineSeq() uint64 {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.quarantine.stamp
+	return r.quarantine.lastSeq
 }
 
-// releaseBefore lets out whom a complete list has not shown: they are gone.
-func (r *Reflector) releaseBefore(stamp uint64) {
+// releaseUpTo releases the keys that a complete list did not reject again. Those objects are gone.
+func (r *Reflector) releaseUpTo(seq uint64) {
 	r.mu.Lock()
-	keys := r.quarantine.before(stamp)
+	keys := r.quarantine.keysUpTo(seq)
 	r.mu.Unlock()
 	for _, key := range keys {
-		r.release(key)
+		r.releaseFromQuarantine(key)
 	}
 }
 
-// lacks reports whether there is something in quarantine that only a list can
-// bring.
-func (r *Reflector) lacks() bool {
+func (r *Reflector) quarantineNeedsRelist() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.quarantine.unanswered()
+	return r.quarantine.needsRelist()
 }

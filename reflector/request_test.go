@@ -10,7 +10,7 @@ import (
 )
 
 // What is asked, to the letter.
-func TestRequests(t *testing.T) {
+func TestListAndWatchRequestParameters(t *testing.T) {
 	cfg := Config{Namespace: "ci", LabelSelector: "app=x,tier in (a,b)", FieldSelector: "status.phase!=Failed", PageSize: 2}
 	tell(t, cfg, []answer{
 		{fail(422, noWatchList)},
@@ -50,7 +50,7 @@ func TestRequests(t *testing.T) {
 
 // A relist by watch-list names the floor; without a namespace the path has
 // none.
-func TestRequestsOfARelistedWatchList(t *testing.T) {
+func TestStreamingRelistRequestParameters(t *testing.T) {
 	tell(t, Config{}, []answer{
 		synced("9", quiet(1, "15"), event("ERROR", expiredStatus)),
 		synced("20", open),
@@ -65,7 +65,7 @@ func TestRequestsOfARelistedWatchList(t *testing.T) {
 }
 
 // The timeouts of watches are spread over as long again as the shortest.
-func TestWatchTimeoutsAreSpread(t *testing.T) {
+func TestWatchTimeoutsAreJittered(t *testing.T) {
 	hasty := make([]answer, 200)
 	for i := range hasty {
 		hasty[i] = answer{headers}
@@ -101,7 +101,7 @@ func TestPagesShareAConnection(t *testing.T) {
 }
 
 // A whole list has no limit, not even a negative one.
-func TestNegativePageSizeAsksForTheWhole(t *testing.T) {
+func TestNegativePageSizeDisablesPaging(t *testing.T) {
 	tell(t, Config{PagedListOnly: true, PageSize: -1}, []answer{
 		{list("10", "c1", pod("a", "3"))}, // a server may page all the same
 		{list("10", "")},
@@ -115,7 +115,7 @@ func TestNegativePageSizeAsksForTheWhole(t *testing.T) {
 }
 
 // A resource that cannot be asked for ends Run: no server can mend it.
-func TestImpossibleResourceEndsRun(t *testing.T) {
+func TestInvalidResourceNameEndsRun(t *testing.T) {
 	s := &story{t: t}
 	err := New(s.client(), "pods/status", s, Config{}).Run(t.Context())
 	if err == nil {

@@ -5,9 +5,8 @@ import (
 	"time"
 )
 
-// resyncs asks the sink to replay, once in every period, from when there is
-// something to replay.
-func (r *Reflector) resyncs(ctx context.Context) {
+// resyncLoop calls Sink.Resync periodically, once the initial list is complete.
+func (r *Reflector) resyncLoop(ctx context.Context) {
 	if r.cfg.ResyncPeriod <= 0 {
 		return
 	}
@@ -28,5 +27,5 @@ func (r *Reflector) resync() {
 		return
 	}
 	r.sink.Resync()
-	r.cfg.Trace.resynced()
+	r.cfg.Trace.onResynced()
 }

@@ -21,8 +21,9 @@ func oneOf(shardInfo, items string) answer {
 
 var shardInfo = `,"shardInfo":{"selector":"` + half + `"}`
 
+// Guarantee 13: shard support is probed.
 // A server that selects by shard is asked for the shard from then on.
-func TestShardIsAskedForWhereTheServerHasIt(t *testing.T) {
+func TestShardSelectorIsSentIfSupported(t *testing.T) {
 	cfg := Config{ShardSelector: half, LabelSelector: "a=b", Format: wire.Protobuf}
 	tell(t, cfg, []answer{
 		oneOf(shardInfo, pod("a", "5")),
@@ -63,10 +64,11 @@ func TestShardIsAskedForWhereTheServerHasIt(t *testing.T) {
 	})
 }
 
+// Guarantee 13: shard support is probed.
 // A server without the feature, or with its gate off, passes over the parameter
 // in silence. It is not asked again, and nothing is asked of it that it would
 // do to one list and not to the next.
-func TestWithoutShardsEverythingIsStreamed(t *testing.T) {
+func TestShardSelectorIsOmittedIfUnsupported(t *testing.T) {
 	for name, reply := range map[string]answer{
 		"ignored":  oneOf("", pod("a", "5")),
 		"rejected": {fail(400, status(400, "BadRequest", "unknown parameter", ""))},
@@ -99,9 +101,10 @@ func TestWithoutShardsEverythingIsStreamed(t *testing.T) {
 	}
 }
 
+// Guarantee 13: shard support is probed.
 // Custom resources are selected by servers that do not say so. A sink that drops the
 // rest loses nothing if they are not.
-func TestAShardIsAskedForWhereTheSinkFilters(t *testing.T) {
+func TestShardSelectorIsSentIfSinkFilters(t *testing.T) {
 	rejects := answer{fail(400, status(400, "BadRequest", "unknown parameter", ""))}
 	for _, c := range []struct {
 		reply answer
@@ -122,7 +125,7 @@ func TestAShardIsAskedForWhereTheSinkFilters(t *testing.T) {
 
 // Trouble is no answer: the question is asked again, and until it is answered
 // nothing is listed.
-func TestShardQuestionIsAskedUntilItIsAnswered(t *testing.T) {
+func TestShardProbeIsRetried(t *testing.T) {
 	tell(t, Config{ShardSelector: half, PagedListOnly: true}, []answer{
 		{fail(503, "no")},
 		{send("<html>")},
@@ -154,8 +157,9 @@ func TestShardQuestionIsAskedUntilItIsAnswered(t *testing.T) {
 	})
 }
 
+// Guarantee 8: a silent connection is abandoned.
 // A question that went out by a dead connection is not asked by it again.
-func TestShardQuestionLeavesASilentConnection(t *testing.T) {
+func TestShardProbeAbandonsDeadConnection(t *testing.T) {
 	var bids []bool
 	note := func(_ http.ResponseWriter, r *http.Request) { bids = append(bids, r.Close) }
 	tell(t, Config{ShardSelector: half}, []answer{{note, mute}, append(answer{note}, oneOf(shardInfo, "")...), append(answer{note}, synced("9", open)...)}, func(s *story) {

@@ -6,61 +6,43 @@ import (
 	"millrace/wire"
 )
 
-// A Sink is told what the server says. No two of its methods but Resync are
-// called at the same time: Found and Gone come from the goroutine that asks for
-// what is in quarantine, the others from that of Run, and they take turns. Resync
-// is called by a goroutine of its own and may meet any of them, so a sink locks.
+// Sink receives the objects and events that a Reflector reads. The FIFO implements it. Only Resync
+// may be called concurrently with other methods.
 //
-// A list is Begin, any number of Items and Keeps, and either Commit or Abort:
+// A list is Begin, any number of Item and Keep calls, and then Commit or Abort. A streaming list
+// includes concurrent changes, so it may repeat an object (the later version wins) or call Delete.
 //
-//	Begin  Item  Keep  Item  Commit("4711")   what was neither an Item nor a Keep is gone
-//	Begin  Item  Abort                        the Items are true, the rest unknown: nothing is gone
+// Objects are borrowed until the method returns (see wire.Event). To keep an object, call its Own
+// method; its key, UID and resourceVersion are safe to keep.
 //
-// A streaming list shares its connection with the changes that happen
-// meanwhile. So between Begin and Commit an object may come twice, of which the
-// later counts, and Delete may come for one that was an Item.
-//
-// The objects are lent by the stream that they come from: they are the sink's
-// until the method returns, and what it keeps is their Own(), or key, UID and
-// resourceVersion. See wire.Event.
-//
-// An error of Item, Add, Update, Delete or Found means that the sink has not taken
-// the object in. It is traced as a Refusal, and the key goes into quarantine:
-// the object is asked for again; the others go on. An Item that is refused was
-// still there: a Commit must not take it for deleted.
+// An error means that the sink rejected the object. The reflector quarantines the key and
+// continues. A rejected Item still exists, so Commit must not delete it.
 type Sink interface {
-	// Begin starts a list. Never called twice without Commit or Abort between.
+	// Begin starts a list. Lists never overlap.
 	Begin()
-	// Item is one object of the list.
+	// Item delivers one object of the list.
 	Item(*wire.Object) error
-	// Keep is one object of the list that could not be read; what is known of
-	// it is its key. It is there all the same, so Commit must not take it for
-	// deleted. (One whose key could not be read either is traced as a Refusal,
-	// and Commit can only take it for deleted until a later list shows it.)
+	// Keep reports a listed object that could not be parsed, so that Commit does not delete it. If
+	// even the key is unreadable, the object appears deleted until a later list returns it.
 	Keep(key types.NamespacedName)
-	// Commit ends a list that was complete up to resourceVersion.
+	// Commit ends a list that is complete as of resourceVersion. Unlisted objects no longer exist.
 	Commit(resourceVersion string)
-	// Abort ends a list that was not.
+	// Abort ends an incomplete list. Its items are valid, but nothing may be deleted.
 	Abort()
 
-	// Add, Update and Delete are the events of a watch, as the server names
-	// them. After a lost connection they may repeat what is already known.
+	// Add, Update and Delete deliver watch events, which may repeat after a reconnect.
 	Add(*wire.Object) error
 	Update(*wire.Object) error
-	// Delete brings the last state of the object, with the resourceVersion of
-	// its deletion.
+	// Delete receives the object's last state, with the resourceVersion of the deletion.
 	Delete(*wire.Object) error
-	// Bookmark says that everything up to resourceVersion has been told.
+	// Bookmark reports that every change up to resourceVersion has been delivered.
 	Bookmark(resourceVersion string)
 
-	// Found and Gone are the answer for one key from quarantine, never between
-	// Begin and the end of a list: what the object is at the last resourceVersion
-	// that the sink was told of, or that there is none. The resourceVersion of
-	// the object itself may be older, and says nothing about the stream.
+	// Found and Gone deliver the result of refetching a quarantined key, as of the watch's current
+	// resourceVersion. The object's own version may be older. They are never called during a list.
 	Found(*wire.Object) error
 	Gone(key types.NamespacedName)
 
-	// Resync asks for a replay of what is known. It repairs no missed event:
-	// it lets handlers and reconcilers look again at what the cache holds.
+	// Resync requests a replay of the cache to the handlers. It repairs no missed event.
 	Resync()
 }

@@ -2,33 +2,28 @@ package reflector
 
 import "time"
 
-// State is what a Reflector is doing right now.
+// State is a state of the Reflector's state machine.
 type State uint8
 
 const (
-	// Stopped: Run has not been called yet, or has returned.
+	// Stopped means that Run has not started or has returned.
 	Stopped State = iota
-	// WatchListing: one watch request streams the present objects first; the
-	// bookmark that ends them has not come yet (KEP-3157).
+	// WatchListing means that a watch is streaming the existing objects (KEP-3157).
 	WatchListing
-	// Listing: the present objects are read page by page.
+	// Listing means that a paged list is in progress.
 	Listing
-	// Watching: the sink has everything up to a resourceVersion, and changes
-	// are passed on as they come.
+	// Watching means that the list is complete and changes are delivered as they arrive.
 	Watching
-	// BackingOff: the last exchange failed; nothing is asked until a delay is
-	// over.
+	// BackingOff means that the last request failed and the reflector is waiting to retry.
 	BackingOff
-	// Suspended: the server says that the resource does not exist (its CRD was
-	// removed, or is not there yet). It is looked for again at the pace of the
-	// backoff.
+	// Suspended is a backoff after a 404: the resource's CRD is not installed.
 	Suspended
-	// Probing: the server is asked for one object, to see whether it selects by
-	// shard. Only with Config.ShardSelector, and once.
+	// Probing means that the reflector is checking whether the server supports
+	// Config.ShardSelector.
 	Probing
 )
 
-// String gives the state's name as logs, traces and debug pages show it.
+// String returns the name used in logs, traces and debug pages.
 func (s State) String() string {
 	switch s {
 	case WatchListing:
@@ -48,124 +43,104 @@ func (s State) String() string {
 	}
 }
 
-// RelistCause says why a list was made.
+// RelistCause is the reason for a list.
 type RelistCause string
 
 const (
-	// CauseStart: the first list of a Run.
+	// CauseStart is the initial list of a Run.
 	CauseStart RelistCause = "start"
-	// CauseExpired: the server has forgotten the resourceVersion that a watch
-	// was to go on from (410).
+	// CauseExpired means that the watch's resourceVersion is too old (410 Gone).
 	CauseExpired RelistCause = "expired"
-	// CauseRewound: the server's resourceVersions went back, or ours is ahead
-	// of it, as after the restore of a backup.
+	// CauseRewound means that the server's resourceVersions went backward, as after a restore.
 	CauseRewound RelistCause = "rewound"
-	// CauseSilent: a watch was accepted and said nothing until it was cut,
-	// though this server is known to send bookmarks; or several did.
+	// CauseSilent means that the server accepted a watch but sent nothing, not even a bookmark.
 	CauseSilent RelistCause = "silent"
-	// CauseGap: an object could not be read, or the sink refused it, and only a
-	// list can bring it: it has no key, or quarantine has no room or no success.
+	// CauseGap means that an object was skipped and could not be refetched by key.
 	CauseGap RelistCause = "gap"
-	// CauseStuck: watches from one resourceVersion failed again and again.
+	// CauseStuck means that watches from one resourceVersion failed repeatedly.
 	CauseStuck RelistCause = "stuck"
-	// CauseMissing: the resource was gone for a while.
+	// CauseMissing means that the resource did not exist for a while (404).
 	CauseMissing RelistCause = "missing"
-	// CauseRejected: the server refused the watch request itself.
+	// CauseRejected means that the server rejected the watch request as invalid.
 	CauseRejected RelistCause = "rejected"
 )
 
-// position is all that is remembered between two exchanges with the server.
-// It is a value: an exchange is told a position and reports an outcome, and
-// the after… functions, which do no I/O and read no clock, make the next
-// position of the two.
-type position struct {
+// machine is the state that the reflector carries from one request to the next. It is a value: the
+// after methods compute the next machine from an outcome, without I/O or a clock.
+type machine struct {
 	state State
-	// resume is where a pause leads; meaningful in BackingOff and Suspended.
-	resume State
+	// resumeState is the state to enter after BackingOff or Suspended.
+	resumeState State
 
-	// rv is the resourceVersion up to which the sink has been told everything;
-	// empty before the first list.
+	// rv is the resourceVersion that the sink is up to date with. It is empty before the first
+	// list.
 	rv string
-	// floor is the oldest state that the next list may show; empty asks for
-	// the newest there is, which the server confirms with its quorum.
-	floor string
-	// whole asks for the next list in one piece: a continuation expired.
-	whole bool
-	// cause is why the next list is made.
-	cause RelistCause
+	// minListRV is the oldest version that the next list may return. Empty requests a consistent
+	// read.
+	minListRV string
+	// unpaged disables paging for the next list, because a paged list was too slow.
+	unpaged     bool
+	relistCause RelistCause
 
-	// pagesOnly: watch-lists are never tried; pagesUntil is until when they
-	// are not, because one has failed.
-	pagesOnly  bool
-	pagesUntil time.Time
-	// probe: whether this server selects by shard is still to be found out;
-	// sharded is what was found.
-	probe, sharded bool
-	// spellings is how many ways of asking for a format are left, should the
-	// server accept none of this one (406).
-	spellings int
-	// suspect: the last request ended in silence, so its connection may be dead.
-	suspect bool
-	// bookmarked: this server has been seen to send bookmarks.
-	bookmarked bool
-	// gap: the sink lacks something that only a list can bring; gaps counts lists
-	// that were made for that, since a watch was last without.
-	gap  bool
-	gaps int
-	// fresh: no watch since the last list has been well.
-	fresh bool
+	// pagedOnly disables streaming lists permanently, and pagedUntil disables them temporarily.
+	pagedOnly  bool
+	pagedUntil time.Time
+	// needsProbe is true until shard support has been probed, and sharded is the result.
+	needsProbe, sharded bool
+	// acceptFallbacks is the number of Accept headers left to try after a 406.
+	acceptFallbacks int
+	// connSuspect means that the last request timed out, so its connection may be dead.
+	connSuspect bool
+	sawBookmark bool
+	// needsRelist means that the sink lacks an object that only a list can recover. gapRelists
+	// counts the consecutive relists for that reason.
+	needsRelist bool
+	gapRelists  int
+	// justListed means that no watch has been healthy since the last list.
+	justListed bool
 
-	// failures counts failed exchanges since the last sign of health; it
-	// decides the next delay.
+	// failures counts consecutive failed requests, and determines the backoff.
 	failures int
-	// stuck counts watches from this rv that opened and failed, mute those that
-	// opened and said nothing.
-	stuck, mute int
-	// retryAfter is what the server asked us to wait.
-	retryAfter time.Duration
-	// outage: the pause is one because the server did not answer; woken is when
-	// such a pause was last cut short.
-	outage bool
-	woken  time.Time
-	// err is what is wrong, nil when nothing is; failedIn is where it happened.
+	// failedWatches and silentWatches count accepted watches that failed or delivered nothing.
+	failedWatches, silentWatches int
+	retryAfter                   time.Duration
+	// inOutage means that the server was unavailable and sent no Retry-After. lastWoken is when the
+	// Pulse last ended a backoff early.
+	inOutage  bool
+	lastWoken time.Time
+	// err is the current error, if any, and failedIn is the state in which it occurred.
 	err      error
 	failedIn State
 
-	// stream is an open watch that a watch-list leaves to watching. Whoever
-	// takes it out closes it.
+	// stream is the open response of a completed streaming list. The watch continues and closes it.
 	stream *stream
 }
 
-// outcome is what one exchange came to.
+// outcome is the result of one request or backoff.
 type outcome struct {
-	end ending
-	err error
-	// retryAfter is what the server asked for, zero if nothing.
+	reason     endReason
+	err        error
 	retryAfter time.Duration
-	// now is when the exchange ended.
-	now time.Time
+	endedAt    time.Time
 
-	// rv is the resourceVersion reached.
+	// rv is the last resourceVersion that the request delivered.
 	rv string
-	// opened: the server accepted the request and began to answer.
-	opened bool
-	// heard: at least one event came, bookmarks included.
-	heard bool
-	// progress: an event moved the resourceVersion on.
-	progress bool
-	// healthy: the stream lasted long enough to be called well.
-	healthy bool
-	// bookmarked: a bookmark came.
-	bookmarked bool
-	// sharded: the answer was one shard's.
-	sharded bool
-	// gap: the sink lacks something that only a list can bring: what could not be
-	// read had no key, or quarantine has no room or no success.
-	gap bool
-	// pages counts complete pages of a list.
+	// accepted means that the server returned a success status.
+	accepted bool
+	// sawEvent means that at least one event or bookmark arrived.
+	sawEvent bool
+	// progressed means that an object event advanced the resourceVersion.
+	progressed bool
+	// healthy means that the watch lasted at least Config.HealthyAfter.
+	healthy     bool
+	sawBookmark bool
+	sharded     bool
+	// needsRelist means that an object was skipped and cannot be refetched by key.
+	needsRelist bool
+	// pages counts the pages that a failed list completed.
 	pages int
-	// woken is when a pause was cut short; zero if it was not.
-	woken time.Time
-	// stream is left open for watching; only with end == complete.
+	// wokenAt is set if the Pulse ended a backoff early.
+	wokenAt time.Time
+	// stream is the response that a completed streaming list leaves open.
 	stream *stream
 }

@@ -58,9 +58,10 @@ func moments() map[string]moment {
 	}
 }
 
+// Guarantee 9: Run stops promptly.
 // Run returns in no time at all, and leaves nothing behind: at the end of a
 // bubble nobody may be left in it.
-func TestStopsAtOnceInEveryState(t *testing.T) {
+func TestRunStopsPromptlyInEveryState(t *testing.T) {
 	states := map[State]bool{}
 	for name, m := range moments() {
 		states[m.state] = true

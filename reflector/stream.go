@@ -13,105 +13,98 @@ import (
 	"millrace/wire"
 )
 
-// stream is the body of one answer while it is read. It cuts the connection
-// when nothing comes for too long: a peer that vanished without a word looks
-// like one that has nothing to say, and over HTTP/1.1 nothing else would ever
-// tell.
+// stream is a response body with an idle timeout. A vanished peer looks like a quiet one, and over
+// HTTP/1.1 only this timeout detects it. Over HTTP/2, client-go's pings detect it after 45 s
+// (HTTP2_READ_IDLE_TIMEOUT_SECONDS plus HTTP2_PING_TIMEOUT_SECONDS).
 //
-// Its timers call cancel from goroutines of their own; everything else belongs
-// to the goroutine that opened it.
+// Timers may call cancel from other goroutines. Only the opening goroutine may use the other
+// fields.
 type stream struct {
-	detected wire.Format // set by format
+	detectedFormat wire.Format // set by readFormat
 
 	body   io.ReadCloser
-	head   []byte            // read already, to see what the answer is
-	events *wire.EventReader // of a watch; reads through Read below
+	peeked []byte            // bytes that readFormat consumed; Read returns them first
+	events *wire.EventReader // set for a watch; reads through Read
 	cancel context.CancelCauseFunc
-	// cause is why the request was cancelled, nil while it was not.
-	cause func() error
-	// silence cancels when it fires. It runs only while a read waits, so that
-	// a slow sink is not taken for a silent server.
-	silence *time.Timer
-	// patience is how long a read may wait.
-	patience time.Duration
-	opened   time.Time
-	// readErr is what the body itself ended with, nil while it goes on.
+	// cancelCause returns why the request was canceled, or nil.
+	cancelCause func() error
+	// idleTimer cancels the request. It runs only during a read, so a slow sink cannot trigger it.
+	idleTimer   *time.Timer
+	idleTimeout time.Duration
+	openedAt    time.Time
+	// readErr is the error that ended the body, if any.
 	readErr error
-	// moved is told of each piece that came.
-	moved func()
+	onRead  func()
 }
 
-// open makes a request and returns the stream of its answer, to be closed by
-// the caller. The errors are the client's: *errors.StatusError for an answer
-// that was no success.
+// open sends a request and returns the response, which the caller must close. An HTTP error status
+// is returned as *errors.StatusError.
 func (r *Reflector) open(ctx context.Context, request *rest.Request, opts metav1.ListOptions) (*stream, error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	s := &stream{
-		cancel:   cancel,
-		cause:    func() error { return context.Cause(ctx) },
-		silence:  time.AfterFunc(r.cfg.SilenceTimeout, func() { cancel(errSilent) }),
-		patience: r.cfg.SilenceTimeout,
-		moved:    r.moved,
+		cancel:      cancel,
+		cancelCause: func() error { return context.Cause(ctx) },
+		idleTimer:   time.AfterFunc(r.cfg.SilenceTimeout, func() { cancel(errIdleTimeout) }),
+		idleTimeout: r.cfg.SilenceTimeout,
+		onRead:      r.recordProgress,
 	}
 	body, err := request.
 		SpecificallyVersionedParams(&opts, metav1.ParameterCodec, schema.GroupVersion{Version: "v1"}).
 		Stream(ctx)
-	s.silence.Stop()
+	s.idleTimer.Stop()
 	if err != nil {
-		err = s.explain(err)
+		err = s.causeOr(err)
 		cancel(nil)
 		return nil, err
 	}
 	r.cfg.Pulse.Beat()
-	s.body, s.opened = body, time.Now()
+	s.body, s.openedAt = body, time.Now()
 	return s, nil
 }
 
-// Read waits for the next piece, though not for ever.
+// Read reads from the body, and cancels the request if no data arrives within idleTimeout.
 func (s *stream) Read(p []byte) (int, error) {
-	if len(s.head) > 0 {
-		n := copy(p, s.head)
-		s.head = s.head[n:]
+	if len(s.peeked) > 0 {
+		n := copy(p, s.peeked)
+		s.peeked = s.peeked[n:]
 		return n, nil
 	}
-	s.silence.Reset(s.patience)
+	s.idleTimer.Reset(s.idleTimeout)
 	n, err := s.body.Read(p)
-	s.silence.Stop()
-	s.moved()
+	s.idleTimer.Stop()
+	s.onRead()
 	if err != nil {
 		s.readErr = err
 	}
 	return n, err
 }
 
-// explain gives the reason why we cut the connection in place of what the
-// transport says of it: HTTP/1.1 gives the reason itself, HTTP/2 and what wraps
-// a transport say "context canceled".
-func (s *stream) explain(err error) error {
-	if cause := s.cause(); errors.Is(cause, errSilent) || errors.Is(cause, errNoEnd) || errors.Is(cause, errGap) {
+// causeOr returns the reflector's reason for canceling the request, or err if there is none. HTTP/2
+// and wrapped transports report only "context canceled".
+func (s *stream) causeOr(err error) error {
+	if cause := s.cancelCause(); errors.Is(cause, errIdleTimeout) || errors.Is(cause, errWatchListDeadline) || errors.Is(cause, errRelistNeeded) {
 		return cause
 	}
 	return err
 }
 
-// broken tells a stream that was cut from one whose content makes no sense.
-func (s *stream) broken() bool { return s.readErr != nil }
+// readFailed distinguishes a dropped connection from malformed content.
+func (s *stream) readFailed() bool { return s.readErr != nil }
 
 // close ends the request. It never waits for the server.
 func (s *stream) close() {
-	s.silence.Stop()
+	s.idleTimer.Stop()
 	s.cancel(nil)
-	// The error would be about a connection that nobody wants any more.
+	// The connection is being discarded, so the error is irrelevant.
 	_ = s.body.Close()
 }
 
-// beginEvents waits for the first bytes of a stream, which say how it is spelled;
-// a stream that a watch-list left is past them.
-func (r *Reflector) beginEvents(s *stream) error {
+// initEventReader detects the stream's format and creates its event reader, unless it has one.
+func (r *Reflector) initEventReader(s *stream) error {
 	if s.events != nil {
 		return nil
 	}
-	format, err := s.format()
+	format, err := s.readFormat()
 	if err != nil {
 		return err
 	}
@@ -119,22 +112,21 @@ func (r *Reflector) beginEvents(s *stream) error {
 	return nil
 }
 
-// readList reads an answer that is a list, in whatever format it is.
+// readList calls item for each object of a list response, in either format.
 func (r *Reflector) readList(s *stream, item func(*wire.Object, error) error) (wire.ListMeta, error) {
-	format, err := s.format()
+	format, err := s.readFormat()
 	if err != nil {
-		return wire.ListMeta{}, s.explain(err)
+		return wire.ListMeta{}, s.causeOr(err)
 	}
 	meta, err := r.scanner.List(format, s, item)
 	if err != nil {
-		return meta, s.explain(err)
+		return meta, s.causeOr(err)
 	}
 	s.drain()
 	return meta, nil
 }
 
-// drain reads what may follow the list, a line end and the mark of the body's
-// end, so that the connection can serve the next request.
+// drain reads the trailing bytes of a list response, so that the connection can be reused.
 func (s *stream) drain() {
 	_, _ = io.CopyN(io.Discard, s, 512)
 }

@@ -9,38 +9,30 @@ import (
 	"millrace/wire"
 )
 
-// Trace is a set of hooks, each optional, for metrics and debug pages. They are
-// called by the goroutine of Run; Refused and Released also by the one that asks
-// for what is in quarantine, and Resynced by the one that keeps the resync timer.
-// They must not block: the stream waits for them. They may call Status and
-// Quarantine.
+// Trace holds optional hooks for metrics and debug pages. Hooks must not block, and may call Status
+// and Quarantine. They run on Run's goroutine, except that Resynced runs on the resync goroutine,
+// and Refused and Released may also run on the refetcher.
 type Trace struct {
-	// Moved: the state changed.
+	// Moved is called when the state changes.
 	Moved func(from, to State)
-	// Listed: a list was complete and the sink has committed it.
+	// Listed is called after the sink has committed a list.
 	Listed func(List)
-	// Event: an event of a watch was given to the sink, bookmarks included;
-	// the initial events of a streaming list are not among them.
+	// Event is called after each watch event or bookmark, except those within a streaming list.
 	Event func(wire.EventType)
-	// Failed: an exchange failed; called once for each pause.
+	// Failed is called before each backoff.
 	Failed func(Failure)
-	// Refused: an object was not taken in. It is also logged.
+	// Refused is called each time an object cannot be parsed or the sink rejects it.
 	Refused func(Refusal)
-	// Quarantined: the sink lacks the newest state of a key; called once, however
-	// often the object is refused. Released: it has it, or there is no such object
-	// any more. What is in quarantine is what the first was called for and the
-	// second not yet.
+	// Quarantined is called when a key enters quarantine, and Released when the key leaves it.
 	Quarantined func(Refusal)
 	Released    func(Quarantined)
-	// Sharded: whether the server selects by Config.ShardSelector was found out;
-	// called once, before the first list, if there is a selector.
+	// Sharded is called with the result of the shard probe, before the first list.
 	Sharded func(bool)
-	// Resynced: the sink was asked to replay.
+	// Resynced is called after Sink.Resync.
 	Resynced func()
 }
 
-// Then is the Trace of both: each hook of t is called, then that of other. A hook that
-// neither has stays nil.
+// Then returns a Trace that calls each hook of t and then the same hook of other.
 func (t Trace) Then(other Trace) Trace {
 	return Trace{
 		Moved:       hook.Two(t.Moved, other.Moved),
@@ -57,94 +49,86 @@ func (t Trace) Then(other Trace) Trace {
 
 // List describes a complete list.
 type List struct {
-	// Cause is why it was made.
+	// Cause is the reason for the list.
 	Cause RelistCause
-	// Streamed: by a watch-list, not in pages.
+	// Streamed is true for a streaming list (watch-list), and false for a paged list.
 	Streamed bool
-	// Pages is the number of requests, Items the number of objects given to
-	// the sink, refused ones included.
+	// Pages counts the requests. Items counts the objects, including rejected ones.
 	Pages, Items int
 	// Took is the time from the first request to the commit.
 	Took time.Duration
 }
 
-// Failure describes an exchange that failed.
+// Failure describes a failed request.
 type Failure struct {
-	// In is the state in which it happened.
-	In State
-	// Err is what happened.
+	// In is the state in which the request failed.
+	In  State
 	Err error
-	// Failures is how many there have been in a row, this one included.
+	// Failures counts consecutive failures, including this one.
 	Failures int
-	// Wait is the pause that follows.
+	// Wait is the backoff that follows.
 	Wait time.Duration
 }
 
-// Refusal describes an object that the server sent and the sink does not have:
-// it could not be read (then Key may be empty), or the sink returned an error.
-// The watch goes on, and the object is asked for again by its key. Where that
-// could not be read, or too many are in quarantine, a list follows when the watch
-// ends, instead of another watch.
+// Refusal describes an object that could not be parsed or that the sink rejected.
 type Refusal struct {
-	// Event is what the server said of it; empty for an item of a list, and
-	// for an event that could not be read.
+	// Event is the watch event type. It is empty for an item of a paged list and for a parse error.
 	Event wire.EventType
-	// Key and ResourceVersion are the object's, or what could be made out of
-	// them.
+	// Key and ResourceVersion are empty if they could not be parsed.
 	Key             types.NamespacedName
 	ResourceVersion string
 	Err             error
 }
 
-func (t Trace) moved(from, to State) {
+func (t Trace) onStateChange(from, to State) {
 	if t.Moved != nil {
 		t.Moved(from, to)
 	}
 }
 
-func (t Trace) listed(l List) {
+func (t Trace) onListed(l List) {
 	if t.Listed != nil {
 		t.Listed(l)
 	}
 }
 
-func (t Trace) event(e wire.EventType) {
+func (t Trace) onEvent(e wire.EventType) {
 	if t.Event != nil {
 		t.Event(e)
 	}
 }
 
-func (t Trace) failed(f Failure) {
+func (t Trace) onFailure(f Failure) {
 	if t.Failed != nil {
 		t.Failed(f)
 	}
 }
 
-func (t Trace) refused(f Refusal) {
+func (t Trace) onRefused(f Refusal) {
 	if t.Refused != nil {
 		t.Refused(f)
 	}
 }
 
-func (t Trace) quarantined(f Refusal) {
+func (t Trace) onQuarantined(f Refusal) {
 	if t.Quarantined != nil {
 		t.Quarantined(f)
 	}
 }
 
-func (t Trace) released(q Quarantined) {
+func (t Trace) onReleased(q Quarantined) {
 	if t.Released != nil {
 		t.Released(q)
 	}
 }
 
-func (t Trace) sharded(s bool) {
+func (t Trace) onSharded(s bool) {
 	if t.Sharded != nil {
 		t.Sharded(s)
 	}
 }
 
-func (t Trace) resynced() {
+func (t Trace) onResynced() {
 	if t.Resynced != nil {
 		t.Resynced()
 	}

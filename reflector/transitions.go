@@ -3,240 +3,223 @@ package reflector
 import "time"
 
 const (
-	// stuckAfter watches that opened and failed from one resourceVersion, the
-	// next thing to try is a list: an object of the past that the server cannot
-	// decode fails every watch that passes over it, and no list. With the
-	// delays between them, five take about half a minute.
-	stuckAfter = 5
+	// maxFailedWatches is how many accepted watches may fail at one resourceVersion (about 30 s)
+	// before a relist. An old event that the server cannot decode fails every watch, but no list.
+	maxFailedWatches = 5
 
-	// muteAfter watches in a row that were accepted and said nothing until they
-	// were cut, the next thing to try is a list, at a server that was never
-	// seen to send bookmarks; one is enough where it was. A watch from a
-	// resourceVersion of the server's future, as after a restore, is accepted
-	// and stays mute until its numbers have caught up.
-	muteAfter = 3
+	// maxSilentWatches is how many consecutive watches may stay silent before a relist, if the
+	// server has never sent a bookmark. Otherwise one is enough. A restored server accepts a watch
+	// from a future resourceVersion and sends nothing until it catches up.
+	maxSilentWatches = 3
 
-	// reprobeAfter is how long a server that could not serve a watch-list is
-	// asked for pages instead. A server gains the feature by an upgrade, which
-	// cuts the watch and so leads here; half an hour keeps one odd answer from
-	// costing much.
-	reprobeAfter = 30 * time.Minute
+	// watchListRetryInterval is how long paged lists are used after a streaming list fails. The
+	// failure may have been temporary, or the server may be upgraded.
+	watchListRetryInterval = 30 * time.Minute
 )
 
-// start is where a Run begins: with a consistent read. A list at
-// resourceVersion 0 would be cheaper, but a lagging API server could show a
-// state older than one this program has already acted on (issue 59848 of
-// kubernetes).
-func start(c Config) position {
-	p := position{cause: CauseStart, pagesOnly: c.PagedListOnly, probe: c.ShardSelector != "", spellings: len(c.spellings()) - 1}
-	return p.to(p.lister(time.Time{}))
+// newMachine returns the initial state, which starts with a consistent read. A list at
+// resourceVersion 0 would be cheaper, but a lagging API server could return data older than what
+// this controller acted on before a restart.
+func newMachine(c Config) machine {
+	m := machine{relistCause: CauseStart, pagedOnly: c.PagedListOnly, needsProbe: c.ShardSelector != "", acceptFallbacks: len(c.acceptHeaders()) - 1}
+	return m.withState(m.listState(time.Time{}))
 }
 
-// lister is the way of listing that the server is believed to have, after what
-// must be known before a list.
-func (p position) lister(now time.Time) State {
+// listState returns the state in which the next list starts.
+func (m machine) listState(now time.Time) State {
 	switch {
-	case p.probe:
+	case m.needsProbe:
 		return Probing
-	case p.pagesOnly, now.Before(p.pagesUntil):
+	case m.pagedOnly, now.Before(m.pagedUntil):
 		return Listing
 	}
 	return WatchListing
 }
 
-// after takes in how an exchange ended: the whole machine.
-func (p position) after(o outcome) position {
-	pausing := p.state == BackingOff || p.state == Suspended
-	p.suspect = o.end == silent || p.suspect && pausing
-	if o.end == unacceptable {
-		if p.spellings > 0 && !o.opened { // nothing has come that must not be forgotten
-			p.spellings--
-			p.err = o.err
-			return p.to(p.state)
+// after is the transition function: it returns the machine that follows an outcome.
+func (m machine) after(o outcome) machine {
+	backingOff := m.state == BackingOff || m.state == Suspended
+	m.connSuspect = o.reason == endIdleTimeout || m.connSuspect && backingOff
+	if o.reason == endNotAcceptable {
+		if m.acceptFallbacks > 0 && !o.accepted { // No data arrived, so retry with the next Accept header.
+			m.acceptFallbacks--
+			m.err = o.err
+			return m.withState(m.state)
 		}
-		o.end = rejected
+		o.reason = endRejected
 	}
-	switch p.state {
+	switch m.state {
 	case Probing:
-		return p.afterProbe(o)
+		return m.afterProbe(o)
 	case WatchListing:
-		return p.afterWatchList(o)
+		return m.afterWatchList(o)
 	case Listing:
-		return p.afterList(o)
+		return m.afterList(o)
 	case Watching:
-		return p.afterWatch(o)
+		return m.afterWatch(o)
 	default: // BackingOff, Suspended
-		return p.afterWait(o)
+		return m.afterBackoff(o)
 	}
 }
 
-// afterProbe knows whether the server selects by shard. One that rejects the
-// question does not.
-func (p position) afterProbe(o outcome) position {
-	if o.end != complete && o.end != rejected {
-		return p.afterFailedList(o)
+// afterProbe records whether the server supports sharding. A rejected probe means that it does not.
+func (m machine) afterProbe(o outcome) machine {
+	if o.reason != endComplete && o.reason != endRejected {
+		return m.afterFailedList(o)
 	}
-	p.probe, p.sharded = false, o.sharded
-	return p.to(p.lister(o.now))
+	m.needsProbe, m.sharded = false, o.sharded
+	return m.withState(m.listState(o.endedAt))
 }
 
-// afterList takes in how a paged list ended.
-func (p position) afterList(o outcome) position {
+func (m machine) afterList(o outcome) machine {
 	switch {
-	case o.end == complete:
-		return p.committed(o)
-	case o.end == expired && o.pages > 0 && !p.whole:
-		// The list took longer than the server keeps history. One piece has no
-		// continuation to expire.
-		p.whole = true
-		return p.to(Listing)
+	case o.reason == endComplete:
+		return m.afterCommit(o)
+	case o.reason == endExpired && o.pages > 0 && !m.unpaged:
+		// The continue token expired. An unpaged list needs no token.
+		m.unpaged = true
+		return m.withState(Listing)
 	}
-	return p.afterFailedList(o)
+	return m.afterFailedList(o)
 }
 
-// afterWatchList takes in how a watch-list ended.
-func (p position) afterWatchList(o outcome) position {
-	switch o.end {
-	case complete:
-		return p.committed(o)
-	case rejected:
-		return p.pagesInstead(o.now).to(Listing)
-	case closed, silent, malformed:
-		// No bookmark came. client-go asked again at once, 230,226 times in a
-		// second (issue 140890 of kubernetes); a list can do without it. It is a
-		// failure all the same: if the watch after the list closes as early, the
-		// server has had its three requests of this second.
-		p.failures++
-		p.err = o.err
-		return p.pagesInstead(o.now).to(Listing)
-	case unreachable, unavailable:
-		if o.opened {
-			p = p.pagesInstead(o.now)
+func (m machine) afterWatchList(o outcome) machine {
+	switch o.reason {
+	case endComplete:
+		return m.afterCommit(o)
+	case endRejected:
+		return m.fallBackToPaging(o.endedAt).withState(Listing)
+	case endClosed, endIdleTimeout, endMalformed:
+		// The final bookmark never came, so fall back to a paged list at once. Count a failure, so
+		// that the backoff applies if the following watch also closes early.
+		m.failures++
+		m.err = o.err
+		return m.fallBackToPaging(o.endedAt).withState(Listing)
+	case endUnreachable, endUnavailable:
+		if o.accepted {
+			m = m.fallBackToPaging(o.endedAt)
 		}
-		return p.afterFailedList(o)
+		return m.afterFailedList(o)
 	default:
-		return p.afterFailedList(o)
+		return m.afterFailedList(o)
 	}
 }
 
-// afterFailedList is what both ways of listing do about the same troubles.
-func (p position) afterFailedList(o outcome) position {
-	lister := p.lister(o.now)
+// afterFailedList handles the failures common to paged and streaming lists.
+func (m machine) afterFailedList(o outcome) machine {
+	listState := m.listState(o.endedAt)
 	switch {
-	case o.end == stopped:
-		return p
-	case o.end == missing:
-		return p.suspend(o)
-	case p.floor != "" && (o.end == expired || o.end == tooLarge):
-		// Whoever has no state at or after the floor has a newest state still.
-		p.floor = ""
-		return p.to(lister)
+	case o.reason == endStopped:
+		return m
+	case o.reason == endNotFound:
+		return m.suspend(o)
+	case m.minListRV != "" && (o.reason == endExpired || o.reason == endVersionTooLarge):
+		// The server cannot serve minListRV, so request its latest state.
+		m.minListRV = ""
+		return m.withState(listState)
 	default:
-		return p.backOff(lister, o)
+		return m.backOff(listState, o)
 	}
 }
 
-// recordWatch copies the progress of a finished watch into the position. A watch
+// recordWatch copies the progress of a finished watch into the machine. A watch
 // that was healthy or delivered a change resets the backoff.
-func (p position) recordWatch(o outcome) position {
-	p.rv = o.rv
-	p.gap = p.gap || o.gap
-	if !p.gap {
-		p.gaps = 0
+func (m machine) recordWatch(o outcome) machine {
+	m.rv = o.rv
+	m.needsRelist = m.needsRelist || o.needsRelist
+	if !m.needsRelist {
+		m.gapRelists = 0
 	}
-	p.bookmarked = p.bookmarked || o.bookmarked
-	p.fresh = p.fresh && !o.healthy
-	if o.heard {
-		p.mute = 0
+	m.sawBookmark = m.sawBookmark || o.sawBookmark
+	m.justListed = m.justListed && !o.healthy
+	if o.sawEvent {
+		m.silentWatches = 0
 	}
-	if o.healthy || o.progress {
-		p.failures, p.stuck = 0, 0
+	if o.healthy || o.progressed {
+		m.failures, m.failedWatches = 0, 0
 	}
-	return p
+	return m
 }
 
-// afterCut goes on from the last resourceVersion; at once if the watch had
-// been well, so that the ordinary end every few minutes costs no news.
-func (p position) afterCut(o outcome) position {
+// afterDisconnect resumes from the last resourceVersion. It does so at once after a healthy watch,
+// so that the routine timeout every few minutes delays no events.
+func (m machine) afterDisconnect(o outcome) machine {
 	switch {
-	case p.gap && o.opened:
-		p.gaps++
-		return p.relist(CauseGap, p.rv, o)
+	case m.needsRelist && o.accepted:
+		m.gapRelists++
+		return m.relist(CauseGap, m.rv, o)
 	case o.healthy:
-		p.err = nil
-		return p.to(Watching)
+		m.err = nil
+		return m.withState(Watching)
 	}
-	return p.backOff(Watching, o)
+	return m.backOff(Watching, o)
 }
 
-// afterSilence tells a watch whose peer has vanished from one that will never
-// say anything.
-func (p position) afterSilence(o outcome) position {
-	if !o.opened || o.heard {
-		return p.afterCut(o)
+// afterSilence distinguishes a dead connection from a watch that will never deliver an event.
+func (m machine) afterSilence(o outcome) machine {
+	if !o.accepted || o.sawEvent {
+		return m.afterDisconnect(o)
 	}
-	p.mute++
-	if p.bookmarked || p.mute >= muteAfter {
-		return p.relist(CauseSilent, p.rv, o)
+	m.silentWatches++
+	if m.sawBookmark || m.silentWatches >= maxSilentWatches {
+		return m.relist(CauseSilent, m.rv, o)
 	}
-	return p.afterCut(o)
+	return m.afterDisconnect(o)
 }
 
-// afterFault tries the same watch again, though not for ever.
-func (p position) afterFault(o outcome) position {
-	if o.opened {
-		p.stuck++
+// afterWatchError retries the watch, and relists after maxFailedWatches attempts.
+func (m machine) afterWatchError(o outcome) machine {
+	if o.accepted {
+		m.failedWatches++
 	}
-	if p.stuck >= stuckAfter {
-		return p.relist(CauseStuck, p.rv, o)
+	if m.failedWatches >= maxFailedWatches {
+		return m.relist(CauseStuck, m.rv, o)
 	}
-	return p.backOff(Watching, o)
+	return m.backOff(Watching, o)
 }
 
-// afterWait goes where the pause led.
-func (p position) afterWait(o outcome) position {
-	if o.end == stopped {
-		return p
+func (m machine) afterBackoff(o outcome) machine {
+	if o.reason == endStopped {
+		return m
 	}
-	if !o.woken.IsZero() {
-		p.woken = o.woken
+	if !o.wokenAt.IsZero() {
+		m.lastWoken = o.wokenAt
 	}
-	return p.to(p.resume)
+	return m.withState(m.resumeState)
 }
 
-// committed goes on to watch what a list ended with. It does not reset the
-// backoff: a list that works and a watch that never does would be a hot loop.
-func (p position) committed(o outcome) position {
-	p.rv, p.floor, p.whole, p.cause = o.rv, "", false, ""
-	p.gap, p.fresh, p.stuck, p.err = o.gap, true, 0, nil
-	p.bookmarked = p.bookmarked || o.bookmarked
-	p.stream = o.stream
-	return p.to(Watching)
+// afterCommit starts watching from the list's resourceVersion. It does not reset the backoff,
+// because working lists and failing watches would then form a hot loop.
+func (m machine) afterCommit(o outcome) machine {
+	m.rv, m.minListRV, m.unpaged, m.relistCause = o.rv, "", false, ""
+	m.needsRelist, m.justListed, m.failedWatches, m.err = o.needsRelist, true, 0, nil
+	m.sawBookmark = m.sawBookmark || o.sawBookmark
+	m.stream = o.stream
+	return m.withState(Watching)
 }
 
-func (p position) backOff(resume State, o outcome) position {
-	return p.pause(BackingOff, resume, o)
+func (m machine) backOff(resume State, o outcome) machine {
+	return m.enterBackoff(BackingOff, resume, o)
 }
 
-func (p position) suspend(o outcome) position {
-	return p.pause(Suspended, p.lister(o.now), o)
+func (m machine) suspend(o outcome) machine {
+	return m.enterBackoff(Suspended, m.listState(o.endedAt), o)
 }
 
-func (p position) pause(in, resume State, o outcome) position {
-	p.failures++
-	p.failedIn = p.state
-	p.resume, p.retryAfter, p.err = resume, o.retryAfter, o.err
-	p.outage = (o.end == unreachable || o.end == unavailable) && o.retryAfter == 0
-	return p.to(in)
+func (m machine) enterBackoff(state, resume State, o outcome) machine {
+	m.failures++
+	m.failedIn = m.state
+	m.resumeState, m.retryAfter, m.err = resume, o.retryAfter, o.err
+	m.inOutage = (o.reason == endUnreachable || o.reason == endUnavailable) && o.retryAfter == 0
+	return m.withState(state)
 }
 
-// pagesInstead leaves watch-lists alone for a while.
-func (p position) pagesInstead(now time.Time) position {
-	p.pagesUntil = now.Add(reprobeAfter)
-	return p
+func (m machine) fallBackToPaging(now time.Time) machine {
+	m.pagedUntil = now.Add(watchListRetryInterval)
+	return m
 }
 
-func (p position) to(s State) position {
-	p.state = s
-	return p
+func (m machine) withState(s State) machine {
+	m.state = s
+	return m
 }

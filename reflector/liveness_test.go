@@ -9,7 +9,7 @@ import (
 )
 
 // Whatever the server does or does not do, and for how long: the loop is alive.
-func TestNoServerMakesALoopLookDead(t *testing.T) {
+func TestServerFailuresDoNotTriggerStuck(t *testing.T) {
 	for name, m := range moments() {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -38,7 +38,7 @@ type wall struct {
 func (w wall) Update(o *wire.Object) error { <-w.fallen; return w.story.Update(o) }
 
 // A loop that is dead is told from one that waits.
-func TestASinkThatDoesNotReturnLeavesADeadLoop(t *testing.T) {
+func TestBlockedSinkTriggersStuck(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		// The pause lets whoever asks for single objects go to rest: where it meets the turn
 		// that the event holds, it waits for a mutex, and the bubble's clock with it.

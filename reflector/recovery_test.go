@@ -6,9 +6,10 @@ import (
 	"time"
 )
 
+// Guarantee 14: a Pulse ends every backoff.
 // After an outage the first reflector that is answered wakes the others; none
 // waits out its own pause.
-func TestPulseEndsAnOutageForAll(t *testing.T) {
+func TestPulseEndsBackoffAfterOutage(t *testing.T) {
 	pulse := &Pulse{}
 	tell(t, Config{Pulse: pulse}, []answer{synced("9", quiet(1, "15"), reset), {open}}, func(s *story) {
 		s.pass(30 * time.Second)
@@ -20,7 +21,7 @@ func TestPulseEndsAnOutageForAll(t *testing.T) {
 		`)
 		s.setDown(false)
 		s.pass(3 * time.Second)
-		heard := pulse.beat()
+		heard := pulse.nextBeat()
 		pulse.Beat() // by another one
 		s.after(0, `1m42.8s WATCH rv=15`)
 		<-heard
@@ -31,12 +32,12 @@ func TestPulseEndsAnOutageForAll(t *testing.T) {
 }
 
 // Whoever is answered says so.
-func TestReflectorBeatsWhenItIsAnswered(t *testing.T) {
+func TestSuccessfulRequestSignalsPulse(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pulse := &Pulse{}
 		s := serve(t, []answer{broken, {fail(403, status(403, "Forbidden", "no", ""))}, synced("9", open)})
 		s.begin(Config{Pulse: pulse})
-		heard := pulse.beat()
+		heard := pulse.nextBeat()
 		s.pass(time.Second)
 		select {
 		case <-heard:
@@ -49,9 +50,10 @@ func TestReflectorBeatsWhenItIsAnswered(t *testing.T) {
 	})
 }
 
+// Guarantee 14: a Pulse ends every backoff.
 // Beats that do not help are no reason to ask more often: where the server
 // answers others and not us, the pauses grow as ever.
-func TestPulseWakesOnceInTheLongestPause(t *testing.T) {
+func TestPulseWakesOncePerMaxBackoff(t *testing.T) {
 	pulse := &Pulse{}
 	tell(t, Config{Pulse: pulse}, []answer{{mute}}, func(s *story) {
 		s.setDown(true)
@@ -76,7 +78,7 @@ func TestPulseWakesOnceInTheLongestPause(t *testing.T) {
 
 // A pause that the server asked for, or that has another reason, is not cut
 // short.
-func TestPulseDoesNotEndOtherPauses(t *testing.T) {
+func TestPulseDoesNotEndOtherBackoffs(t *testing.T) {
 	for name, first := range map[string]answer{
 		"Retry-After": {fail(503, status(503, "ServiceUnavailable", "", `{"retryAfterSeconds":5}`))},
 		"denied":      {fail(403, status(403, "Forbidden", "no", ""))},

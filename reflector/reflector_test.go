@@ -54,7 +54,7 @@ func TestColdStartIsOneConsistentStream(t *testing.T) {
 }
 
 // Changes that happen while the initial events flow are part of the list.
-func TestChangesDuringTheInitialEvents(t *testing.T) {
+func TestChangesDuringStreamingListArePartOfIt(t *testing.T) {
 	tell(t, Config{}, []answer{
 		{event("ADDED", pod("a", "5")), event("ADDED", pod("b", "7")), event("MODIFIED", pod("a", "8")), event("DELETED", pod("b", "9")),
 			event("BOOKMARK", bookmark("9")), endOfInitial("9"), open},
@@ -71,9 +71,10 @@ func TestChangesDuringTheInitialEvents(t *testing.T) {
 	})
 }
 
+// Guarantee 5: a healthy watch resumes at once.
 // The end that the server makes every few minutes is followed by another watch
 // at once, and by no list.
-func TestCleanCloseWatchesOnFromTheLastVersion(t *testing.T) {
+func TestCleanCloseResumesFromLastVersion(t *testing.T) {
 	tell(t, Config{}, []answer{
 		synced("9", quiet(2, "15")),
 		{event("ADDED", pod("a", "16")), pause(time.Minute), event("MODIFIED", pod("a", "17"))},
@@ -119,7 +120,7 @@ func TestPagesAreOneList(t *testing.T) {
 
 // A sink that has no room is waited for with each object of a list, as long as it takes,
 // and that is not taken for the server's silence.
-func TestAListWaitsForRoom(t *testing.T) {
+func TestListWaitsForSinkBackpressure(t *testing.T) {
 	patience := Config{SilenceTimeout: 5 * time.Second, Room: func(context.Context) { time.Sleep(20 * time.Second) }}
 	tell(t, patience, []answer{
 		{event("ADDED", pod("a", "5")), event("ADDED", pod("b", "7")), endOfInitial("9"), event("ADDED", pod("c", "11")), open},
@@ -174,7 +175,7 @@ func TestAListWaitsForRoom(t *testing.T) {
 
 // How long a server takes to accept a watch-list is not taken from the time that the list
 // has; one that does not end by then is asked for pages, which may take as long as they do.
-func TestASlowServerIsNotCutOffEverAgain(t *testing.T) {
+func TestWatchListDeadlineStartsAtAcceptance(t *testing.T) {
 	slow := func(items int, every time.Duration, then ...act) (all answer) {
 		all = answer{pause(30 * time.Second)}
 		for i := range items {
@@ -236,7 +237,7 @@ func TestVersionOfTheListComesFromItsLastPage(t *testing.T) {
 }
 
 // A server without watch-lists is asked once, and again after half an hour.
-func TestWithoutWatchListsPagesAreRemembered(t *testing.T) {
+func TestFallbackToPagingIsRemembered(t *testing.T) {
 	gone := event("ERROR", expiredStatus)
 	tell(t, Config{}, []answer{
 		{fail(422, noWatchList)},
@@ -272,10 +273,11 @@ func TestWithoutWatchListsPagesAreRemembered(t *testing.T) {
 	})
 }
 
+// Guarantee 6: there are no hot loops.
 // Issue 140890 of kubernetes: streams that close before their initial events
 // have ended made 230,226 requests in a second. Three are enough, though here
 // the watch after the list closes too.
-func TestInitialEventsWithoutEndFallBack(t *testing.T) {
+func TestWatchListClosedEarlyFallsBackToPaging(t *testing.T) {
 	hasty := answer{event("ADDED", pod("a", "5"))}
 	tell(t, Config{}, []answer{
 		hasty,
@@ -303,7 +305,7 @@ func TestInitialEventsWithoutEndFallBack(t *testing.T) {
 
 // Issue 135895 of kubernetes: a proxy or an aggregated API that never sends
 // the bookmark, first on a quiet resource, then on a busy one.
-func TestInitialEventsWithoutBookmarkFallBack(t *testing.T) {
+func TestWatchListWithoutBookmarkFallsBackToPaging(t *testing.T) {
 	t.Run("silence", func(t *testing.T) {
 		tell(t, Config{}, []answer{
 			{event("ADDED", pod("a", "5")), open},
@@ -342,8 +344,9 @@ func TestInitialEventsWithoutBookmarkFallBack(t *testing.T) {
 	})
 }
 
+// Guarantee 7: a 410 causes a relist, and an outage does not.
 // Expired, the first place: an event of a watch.
-func TestExpiredAsEventListsAgainAtOnce(t *testing.T) {
+func TestExpiredEventRelistsImmediately(t *testing.T) {
 	tell(t, Config{}, []answer{
 		synced("9", quiet(1, "15"), event("ERROR", expiredStatus)),
 		{event("ADDED", pod("b", "17")), endOfInitial("20"), event("ADDED", pod("c", "21")), open},
@@ -363,8 +366,9 @@ func TestExpiredAsEventListsAgainAtOnce(t *testing.T) {
 	})
 }
 
+// Guarantee 7: a 410 causes a relist, and an outage does not.
 // Expired, the second place: the answer to a watch request.
-func TestExpiredAsAnswerListsAgainAtOnce(t *testing.T) {
+func TestExpiredResponseRelistsImmediately(t *testing.T) {
 	tell(t, Config{}, []answer{
 		synced("9", quiet(1, "15")),
 		{fail(410, expiredStatus)},
@@ -385,7 +389,7 @@ func TestExpiredAsAnswerListsAgainAtOnce(t *testing.T) {
 }
 
 // Expired, the third place: a continuation. One piece has none.
-func TestExpiredContinuationListsAfreshInOnePiece(t *testing.T) {
+func TestExpiredContinueTokenRelistsUnpaged(t *testing.T) {
 	tell(t, Config{PagedListOnly: true}, []answer{
 		{list("10", "c1", pod("a", "3"))},
 		{fail(410, status(410, "Expired", "The provided continue parameter is too old", ""))},
@@ -416,7 +420,7 @@ func TestExpiredContinuationListsAfreshInOnePiece(t *testing.T) {
 }
 
 // Issue 102718 of kubernetes: a list slower than the server forgets.
-func TestListThatIsExpiredWhenItEndsChangesItsWay(t *testing.T) {
+func TestListExpiredOnCompletionRelistsUnpaged(t *testing.T) {
 	gone := answer{fail(410, expiredStatus)}
 	tell(t, Config{PagedListOnly: true}, []answer{
 		{list("10", "")}, gone,
@@ -451,8 +455,9 @@ func TestListThatIsExpiredWhenItEndsChangesItsWay(t *testing.T) {
 	})
 }
 
+// Guarantee 3: lists never go back in time.
 // A server that does not reach our resourceVersion has a newest state still.
-func TestRefusedFloorAsksForTheNewest(t *testing.T) {
+func TestUnavailableMinimumVersionFallsBackToConsistentRead(t *testing.T) {
 	older := func(name string, code int, text string) {
 		t.Run(name, func(t *testing.T) {
 			tell(t, Config{}, []answer{
@@ -499,9 +504,11 @@ func TestRefusedFloorAsksForTheNewest(t *testing.T) {
 	older("too large, as a message (1.16)", 504, status(504, "Timeout", "Timeout: Too large resource version: 15, current: 7", `{"retryAfterSeconds":1}`))
 }
 
+// Guarantee 6: there are no hot loops.
+// Guarantee 7: a 410 causes a relist, and an outage does not.
 // An outage: pauses grow to their limit, the watch goes on where it was, and
 // health starts the pauses over.
-func TestOutage(t *testing.T) {
+func TestOutageBacksOffAndResumesWatch(t *testing.T) {
 	tell(t, Config{}, []answer{
 		synced("9", quiet(1, "15"), reset),
 		{event("ADDED", pod("a", "16")), quiet(1, "17"), reset},
@@ -551,9 +558,10 @@ func TestOutage(t *testing.T) {
 	})
 }
 
+// Guarantee 6: there are no hot loops.
 // Upstream's clock starts its delays over two minutes into an outage, and every
 // two minutes again; ours go on as they were.
-func TestBackoffDoesNotStartOverInAnOutage(t *testing.T) {
+func TestBackoffDoesNotResetDuringOutage(t *testing.T) {
 	var waits []time.Duration
 	cfg := Config{Trace: Trace{Failed: func(f Failure) { waits = append(waits, f.Wait) }}}
 	tell(t, cfg, []answer{synced("9", quiet(1, "15"), reset), {open}}, func(s *story) {
@@ -573,8 +581,9 @@ func TestBackoffDoesNotStartOverInAnOutage(t *testing.T) {
 	})
 }
 
+// Guarantee 6: there are no hot loops.
 // Retry-After is honoured wherever it stands.
-func TestRetryAfter(t *testing.T) {
+func TestRetryAfterIsHonored(t *testing.T) {
 	busy := func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Retry-After", "7")
 		http.Error(w, "Too many requests, please try again later.", http.StatusTooManyRequests)
@@ -605,7 +614,7 @@ func TestRetryAfter(t *testing.T) {
 
 // Trouble of the server is no reason to list; but where a watch fails from one
 // version again and again, a list may pass.
-func TestServerErrorsWatchOnAndThenList(t *testing.T) {
+func TestRepeatedWatchErrorsCauseRelist(t *testing.T) {
 	trouble := answer{event("ERROR", status(500, "InternalError", "etcdserver: leader changed", "")), open}
 	tell(t, Config{}, []answer{
 		synced("9", quiet(1, "15"), event("ERROR", status(500, "InternalError", "unable to decode", ""))),
@@ -638,7 +647,7 @@ func TestServerErrorsWatchOnAndThenList(t *testing.T) {
 
 // A frame that is too long for anybody ends its stream. It comes again from
 // the same version, so in the end a list goes around it.
-func TestFrameWithoutEnd(t *testing.T) {
+func TestOversizedFrameCausesRelist(t *testing.T) {
 	huge := answer{func(w http.ResponseWriter, r *http.Request) {
 		send(`{"type":"ADDED","object":{"metadata":{"name":"`)(w, r)
 		for block := strings.Repeat("x", 1<<20); r.Context().Err() == nil; {
@@ -673,7 +682,7 @@ func TestFrameWithoutEnd(t *testing.T) {
 }
 
 // An error among the initial events: pages may do better, after a pause.
-func TestErrorInTheInitialEvents(t *testing.T) {
+func TestWatchListErrorFallsBackToPaging(t *testing.T) {
 	tell(t, Config{}, []answer{
 		{event("ADDED", pod("a", "5")), event("ERROR", status(500, "InternalError", "", "")), open},
 		{list("10", "", pod("a", "5"))},
@@ -713,7 +722,7 @@ func TestMissingResourceSuspends(t *testing.T) {
 		if got := s.r.State(); got != Suspended {
 			s.t.Errorf("state is %v", got)
 		}
-		if err := s.r.LastError(); classify(err) != missing {
+		if err := s.r.LastError(); classify(err) != endNotFound {
 			s.t.Errorf("LastError is %v", err)
 		}
 		s.after(2*time.Minute, `
@@ -737,7 +746,7 @@ func TestMissingResourceSuspends(t *testing.T) {
 }
 
 // A grant that is missing shows, and is noticed when it comes.
-func TestDeniedShowsInLastError(t *testing.T) {
+func TestForbiddenIsReportedByLastError(t *testing.T) {
 	const text = `pods is forbidden: User "millrace" cannot list resource "pods"`
 	no := answer{fail(403, status(403, "Forbidden", text, ""))}
 	tell(t, Config{}, []answer{no, no, synced("9", open)}, func(s *story) {
@@ -761,9 +770,10 @@ func TestDeniedShowsInLastError(t *testing.T) {
 	})
 }
 
+// Guarantee 8: a silent connection is abandoned.
 // A connection whose peer is gone says nothing, as one with nothing to say
 // does; but for a minute only.
-func TestSilenceIsCut(t *testing.T) {
+func TestIdleWatchTimesOut(t *testing.T) {
 	tell(t, Config{}, []answer{
 		synced("9", quiet(1, "15"), open),
 		{event("ADDED", pod("a", "16")), open},
@@ -793,8 +803,9 @@ func TestSilenceIsCut(t *testing.T) {
 	})
 }
 
+// Guarantee 4: lists are not buffered.
 // A list that stops in the middle is cut as well.
-func TestSilentListIsCut(t *testing.T) {
+func TestStalledListTimesOut(t *testing.T) {
 	var reasons []error
 	trace := Trace{Failed: func(f Failure) { reasons = append(reasons, f.Err) }}
 	tell(t, Config{PagedListOnly: true, Trace: trace}, []answer{
@@ -813,14 +824,14 @@ func TestSilentListIsCut(t *testing.T) {
 			1m30.8s commit 11
 			1m30.8s WATCH rv=11
 		`)
-		if len(reasons) != 1 || !errors.Is(reasons[0], errSilent) {
+		if len(reasons) != 1 || !errors.Is(reasons[0], errIdleTimeout) {
 			s.t.Errorf("reasons are %v", reasons)
 		}
 	})
 }
 
 // After the restore of a backup the numbers go back. To go on would be blind.
-func TestVersionsThatGoBackListAgain(t *testing.T) {
+func TestRewoundVersionsCauseRelist(t *testing.T) {
 	tell(t, Config{}, []answer{
 		synced("99", quiet(1, "100"), event("MODIFIED", pod("a", "50"))),
 		synced("51", event("MODIFIED", pod("a", "52")), open),
@@ -840,7 +851,7 @@ func TestVersionsThatGoBackListAgain(t *testing.T) {
 }
 
 // A frame that was cut is not half an event.
-func TestCutInTheMiddleOfAFrame(t *testing.T) {
+func TestTruncatedFrameIsNotDelivered(t *testing.T) {
 	for name, cut := range map[string]act{"reset": reset, "closed": func(http.ResponseWriter, *http.Request) {}} {
 		t.Run(name, func(t *testing.T) {
 			tell(t, Config{}, []answer{
@@ -861,8 +872,9 @@ func TestCutInTheMiddleOfAFrame(t *testing.T) {
 	}
 }
 
+// Guarantee 2: incomplete data deletes nothing.
 // A list that was cut deletes nothing.
-func TestCutListIsAborted(t *testing.T) {
+func TestTruncatedListIsAborted(t *testing.T) {
 	tell(t, Config{PagedListOnly: true}, []answer{
 		{list("10", "c1", pod("a", "3"))},
 		{send(`{"kind":"PodList","apiVersion":"v1","metadata":{"resourceVersion":"10"},"items":[` + pod("b", "4") + `,{"meta`), reset},
@@ -886,9 +898,10 @@ func TestCutListIsAborted(t *testing.T) {
 	})
 }
 
+// Guarantee 6: there are no hot loops.
 // Watches that end at once are not asked for in a loop; those that bring
 // something keep to the shortest pause.
-func TestHastyWatchesBackOff(t *testing.T) {
+func TestShortWatchesBackOff(t *testing.T) {
 	tell(t, Config{}, []answer{
 		synced("9"), {headers}, {headers},
 		{event("ADDED", pod("a", "10"))},
@@ -920,7 +933,7 @@ func TestHastyWatchesBackOff(t *testing.T) {
 }
 
 // Resyncs begin when there is something to replay.
-func TestResync(t *testing.T) {
+func TestResyncStartsAfterInitialList(t *testing.T) {
 	tell(t, Config{ResyncPeriod: time.Hour, SilenceTimeout: 10 * time.Hour}, []answer{
 		{mute},
 	}, func(s *story) {
@@ -1012,6 +1025,7 @@ func lagging(w http.ResponseWriter, r *http.Request) {
 	open(w, r)
 }
 
+// Guarantee 3: lists never go back in time.
 // After a start, nobody is shown what an earlier process has seen the end of.
 func TestFirstReadIsConsistent(t *testing.T) {
 	tell(t, Config{}, []answer{{lagging}}, func(s *story) {
@@ -1037,6 +1051,7 @@ func TestFirstReadIsConsistent(t *testing.T) {
 	})
 }
 
+// Guarantee 7: a 410 causes a relist, and an outage does not.
 // A server that was away for long enough to forget where we were: one attempt to
 // go on, one list.
 func TestCompactionDuringAnOutage(t *testing.T) {

@@ -1,0 +1,196 @@
+package reflector
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/wire"
+)
+
+// endReason classifies how a request or a backoff ended.
+type endReason uint8
+
+const (
+	endComplete        endReason = iota // the list or the backoff finished
+	endStopped                          // the context is done
+	endClosed                           // the stream ended between events, as it does every few minutes
+	endUnreachable                      // the connection failed or was dropped
+	endIdleTimeout                      // no data arrived in time
+	endMalformed                        // the stream cannot be split into events
+	endExpired                          // 410: the server has compacted the requested history
+	endVersionTooLarge                  // the server has not reached the requested resourceVersion
+	endRewound                          // resourceVersions went backward within a watch
+	endUnavailable                      // 429 or 5xx
+	endForbidden                        // 401 or 403
+	endNotFound                         // 404: the resource does not exist
+	endRejected                         // any other 4xx: the same request would fail again
+	endNotAcceptable                    // 406: the server supports none of the requested formats
+)
+
+var (
+	errIdleTimeout       = errors.New("timed out waiting for data from the API server")
+	errWatchListDeadline = errors.New("the initial events did not end in time")
+	errWatchListClosed   = errors.New("the server closed the watch before the initial events ended")
+	errShortWatch        = errors.New("the server closed the watch soon after it began")
+	errRewound           = errors.New("the server's resourceVersions went back")
+	errNoResourceVersion = errors.New("the answer has no resourceVersion")
+)
+
+// classify maps a request error, or the Status of an ERROR event, to an endReason.
+func classify(err error) endReason {
+	switch {
+	case errors.Is(err, errIdleTimeout), errors.Is(err, errWatchListDeadline):
+		return endIdleTimeout
+	case errors.Is(err, errRewound):
+		return endRewound
+	case errors.Is(err, errRelistNeeded):
+		return endClosed
+	case apierrors.IsResourceExpired(err), apierrors.IsGone(err):
+		return endExpired
+	case isTooLarge(err):
+		return endVersionTooLarge
+	}
+	status, ok := errors.AsType[*apierrors.StatusError](err)
+	if !ok {
+		return endUnreachable
+	}
+	return classifyCode(statusCode(status.Status()))
+}
+
+func classifyCode(code int32) endReason {
+	switch {
+	case code == http.StatusTooManyRequests, code >= 500:
+		return endUnavailable
+	case code == http.StatusUnauthorized, code == http.StatusForbidden:
+		return endForbidden
+	case code == http.StatusNotFound:
+		return endNotFound
+	case code == http.StatusNotAcceptable:
+		return endNotAcceptable
+	case code >= 400:
+		return endRejected
+	}
+	// Assume that a failure without a code is temporary.
+	return endUnavailable
+}
+
+// statusCode falls back to the reason, because the Status of an ERROR event may have no code.
+func statusCode(s metav1.Status) int32 {
+	if s.Code != 0 {
+		return s.Code
+	}
+	switch s.Reason {
+	case metav1.StatusReasonUnauthorized, metav1.StatusReasonForbidden:
+		return http.StatusForbidden
+	case metav1.StatusReasonNotFound:
+		return http.StatusNotFound
+	case metav1.StatusReasonNotAcceptable:
+		return http.StatusNotAcceptable
+	case metav1.StatusReasonBadRequest, metav1.StatusReasonInvalid, metav1.StatusReasonMethodNotAllowed:
+		return http.StatusBadRequest
+	}
+	return 0
+}
+
+// tooLargeText identifies the error in a cause's message before Kubernetes 1.18.6, and in the
+// Status message before 1.17.
+const tooLargeText = "Too large resource version"
+
+// isTooLarge reports whether the server has not reached the requested resourceVersion, because it
+// is a lagging replica or was restored from a backup.
+func isTooLarge(err error) bool {
+	if apierrors.HasStatusCause(err, metav1.CauseTypeResourceVersionTooLarge) {
+		return true
+	}
+	status, ok := errors.AsType[*apierrors.StatusError](err)
+	if !ok || !apierrors.IsTimeout(err) {
+		return false
+	}
+	if details := status.Status().Details; details != nil {
+		for _, cause := range details.Causes {
+			if cause.Message == tooLargeText {
+				return true
+			}
+		}
+	}
+	return strings.Contains(status.Status().Message, tooLargeText)
+}
+
+// maxRetryAfter caps the delay that a server or proxy can impose.
+const maxRetryAfter = 5 * time.Minute
+
+// retryAfter returns the server's Retry-After, or zero. Both client-go errors and ERROR events
+// carry it in the Status details.
+func retryAfter(err error) time.Duration {
+	status, ok := errors.AsType[*apierrors.StatusError](err)
+	if !ok || status.Status().Details == nil {
+		return 0
+	}
+	requested := time.Duration(status.Status().Details.RetryAfterSeconds) * time.Second
+	return min(max(requested, 0), maxRetryAfter)
+}
+
+// finishOutcome classifies the error that ended a request and records it in o. Errors are ignored
+// once ctx is done, because the server did not cause them.
+func (r *Reflector) finishOutcome(ctx context.Context, o outcome, operation string, err error) outcome {
+	o.endedAt = time.Now()
+	if ctx.Err() != nil {
+		o.reason = endStopped
+		return o
+	}
+	if err == nil {
+		o.reason = endComplete
+		return o
+	}
+	o.reason = classify(err)
+	o.err = fmt.Errorf("%s %s: %w", operation, r.resource, err)
+	o.retryAfter = retryAfter(err)
+	return o
+}
+
+// streamOutcome classifies the end of an accepted stream. eofErr is the error to report for a clean
+// close.
+func (r *Reflector) streamOutcome(ctx context.Context, s *stream, o outcome, operation string, err, eofErr error) outcome {
+	err = s.causeOr(err)
+	if isEOF(err) {
+		o = r.finishOutcome(ctx, o, operation, eofErr)
+	} else {
+		o = r.finishOutcome(ctx, o, operation, err)
+	}
+	switch {
+	case o.reason != endUnreachable:
+	case isEOF(err):
+		o.reason = endClosed
+	case !s.readFailed():
+		o.reason = endMalformed
+	}
+	return o
+}
+
+func statusError(event wire.Event) error {
+	return &apierrors.StatusError{ErrStatus: *event.Status}
+}
+
+// isParseError reports whether err concerns a single object, so that the stream can continue.
+func isParseError(err error) bool {
+	_, ok := errors.AsType[*wire.ScanError](err)
+	return ok
+}
+
+// isOlder reports whether resourceVersion precedes last. It returns false if they are not
+// comparable.
+func isOlder(resourceVersion, last string) bool {
+	order, err := wire.CompareResourceVersions(resourceVersion, last)
+	return err == nil && order < 0
+}
+
+// isEOF reports whether a stream ended cleanly between two events.
+func isEOF(err error) bool { return errors.Is(err, io.EOF) }

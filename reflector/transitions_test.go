@@ -1,0 +1,253 @@
+package reflector
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"millrace/wire"
+)
+
+// Every state has an answer to every ending: it waits, or it goes to another
+// exchange. The table is the drawing of the package doc, complete.
+func TestTransitionForEveryStateAndEndReason(t *testing.T) {
+	noon := time.Unix(0, 0)
+	for _, c := range []struct {
+		in   State
+		end  endReason
+		how  string // what else is true of the exchange
+		want string
+	}{
+		{Probing, endComplete, "", "watch-listing"},
+		{Probing, endComplete, "pages", "listing"},
+		{Probing, endStopped, "", "probing"},
+		{Probing, endRejected, "", "watch-listing"},
+		{Probing, endNotAcceptable, "", "watch-listing"},
+		{Probing, endUnreachable, "", "backing-off, then probing"},
+		{Probing, endIdleTimeout, "", "backing-off, then probing"},
+		{Probing, endUnavailable, "", "backing-off, then probing"},
+		{Probing, endForbidden, "", "backing-off, then probing"},
+		{Probing, endNotFound, "", "suspended, then probing"},
+
+		{WatchListing, endComplete, "", "watching"},
+		{WatchListing, endStopped, "", "watch-listing"},
+		{WatchListing, endClosed, "opened", "listing"},
+		{WatchListing, endUnreachable, "", "backing-off, then watch-listing"},
+		{WatchListing, endUnreachable, "opened", "backing-off, then listing"},
+		{WatchListing, endIdleTimeout, "", "listing"},
+		{WatchListing, endIdleTimeout, "opened", "listing"},
+		{WatchListing, endMalformed, "opened", "listing"},
+		{WatchListing, endExpired, "", "backing-off, then watch-listing"},
+		{WatchListing, endExpired, "floor", "watch-listing"},
+		{WatchListing, endVersionTooLarge, "", "backing-off, then watch-listing"},
+		{WatchListing, endVersionTooLarge, "floor", "watch-listing"},
+		{WatchListing, endUnavailable, "", "backing-off, then watch-listing"},
+		{WatchListing, endUnavailable, "opened", "backing-off, then listing"},
+		{WatchListing, endForbidden, "", "backing-off, then watch-listing"},
+		{WatchListing, endNotFound, "", "suspended, then watch-listing"},
+		{WatchListing, endRejected, "", "listing"},
+		{WatchListing, endNotAcceptable, "", "listing"},
+		{WatchListing, endNotAcceptable, "spellings", "watch-listing"},
+
+		{Listing, endComplete, "", "watching"},
+		{Listing, endStopped, "", "listing"},
+		{Listing, endUnreachable, "", "backing-off, then watch-listing"},
+		{Listing, endUnreachable, "pages", "backing-off, then listing"},
+		{Listing, endIdleTimeout, "pages", "backing-off, then listing"},
+		{Listing, endExpired, "pages", "backing-off, then listing"},
+		{Listing, endExpired, "pages floor", "listing"},
+		{Listing, endExpired, "pages second", "listing whole"},
+		{Listing, endExpired, "pages second whole", "backing-off, then listing whole"},
+		{Listing, endVersionTooLarge, "pages floor", "listing"},
+		{Listing, endUnavailable, "pages", "backing-off, then listing"},
+		{Listing, endForbidden, "pages", "backing-off, then listing"},
+		{Listing, endNotFound, "pages", "suspended, then listing"},
+		{Listing, endRejected, "pages", "backing-off, then listing"},
+		{Listing, endNotAcceptable, "pages", "backing-off, then listing"},
+		{Listing, endNotAcceptable, "pages spellings", "listing"},
+
+		{Watching, endStopped, "opened", "watching"},
+		{Watching, endClosed, "opened healthy", "watching"},
+		{Watching, endClosed, "opened", "backing-off, then watching"},
+		{Watching, endClosed, "opened healthy gap", "watch-listing: gap"},
+		{Watching, endClosed, "opened gap", "watch-listing: gap"},
+		{Watching, endClosed, "opened gap fresh", "backing-off, then watch-listing: gap"},
+		{Watching, endUnreachable, "", "backing-off, then watching"},
+		{Watching, endUnreachable, "gap", "backing-off, then watching"},
+		{Watching, endUnreachable, "opened healthy", "watching"},
+		{Watching, endIdleTimeout, "opened healthy", "watching"},
+		{Watching, endIdleTimeout, "opened healthy bookmarked heard", "watching"},
+		{Watching, endIdleTimeout, "opened healthy bookmarked", "watch-listing: silent"},
+		{Watching, endIdleTimeout, "opened healthy mute", "watch-listing: silent"},
+		{Watching, endIdleTimeout, "opened healthy mute heard", "watching"},
+		{Watching, endIdleTimeout, "bookmarked", "backing-off, then watching"},
+		{Watching, endMalformed, "opened", "backing-off, then watching"},
+		{Watching, endMalformed, "opened stuck", "watch-listing: stuck"},
+		{Watching, endExpired, "", "watch-listing: expired"},
+		{Watching, endExpired, "opened healthy", "watch-listing: expired"},
+		{Watching, endExpired, "opened healthy pages", "listing: expired"},
+		{Watching, endExpired, "opened fresh", "backing-off, then watch-listing: expired"},
+		{Watching, endExpired, "fresh", "backing-off, then watch-listing whole: expired"},
+		{Watching, endExpired, "failures", "watch-listing: expired"},
+		{Watching, endExpired, "opened failures fresh", "backing-off, then watch-listing: expired"},
+		{Watching, endVersionTooLarge, "", "watch-listing: rewound"},
+		{Watching, endVersionTooLarge, "failures", "watch-listing: rewound"},
+		{Watching, endRewound, "opened healthy", "watch-listing: rewound"},
+		{Watching, endRewound, "opened fresh", "backing-off, then watch-listing: rewound"},
+		{Watching, endUnavailable, "", "backing-off, then watching"},
+		{Watching, endUnavailable, "stuck", "backing-off, then watching"},
+		{Watching, endUnavailable, "opened stuck", "watch-listing: stuck"},
+		{Watching, endForbidden, "", "backing-off, then watching"},
+		{Watching, endNotFound, "", "suspended, then watch-listing: missing"},
+		{Watching, endRejected, "", "watch-listing: rejected"},
+		{Watching, endNotAcceptable, "", "watch-listing: rejected"},
+		{Watching, endNotAcceptable, "spellings", "watching"},
+		{Watching, endNotAcceptable, "opened spellings", "watch-listing: rejected"},
+		{Watching, endRejected, "failures", "backing-off, then watch-listing: rejected"},
+		{Watching, endRejected, "fresh", "backing-off, then watch-listing: rejected"},
+	} {
+		p, o := arrange(c.in, c.end, c.how, noon)
+		if got := p.after(o); describePosition(got) != c.want {
+			t.Errorf("%v, %d %q: got %q, want %q", c.in, c.end, c.how, describePosition(got), c.want)
+		}
+	}
+}
+
+// Guarantee 6: there are no hot loops.
+// A clean close opens no hot loop, whatever the order of the endings: between
+// two exchanges without a pause there is health, or another way is tried, and
+// of those there are few.
+func TestNoOutcomeSequenceCausesHotLoop(t *testing.T) {
+	endings := []endReason{endComplete, endClosed, endUnreachable, endIdleTimeout, endMalformed, endExpired, endVersionTooLarge, endRewound, endUnavailable, endForbidden, endNotFound, endRejected, endNotAcceptable}
+	for first := range endings {
+		for second := range endings {
+			for third := range endings {
+				p := newMachine(Config{ShardSelector: "some", Format: wire.Protobuf, DropManagedFields: true})
+				script := []endReason{endings[first], endings[second], endings[third]}
+				atOnce := 0
+				for i := range 300 {
+					if p.state == BackingOff || p.state == Suspended {
+						atOnce = 0
+						p = p.after(outcome{reason: endComplete})
+						continue
+					}
+					if atOnce++; atOnce > 12 {
+						t.Fatalf("endings %v: %d exchanges without a pause", script, atOnce)
+					}
+					o := outcome{reason: script[i%3], rv: "10", endedAt: time.Unix(0, 0), accepted: script[i%3] != endNotAcceptable, sawEvent: true, progressed: i%2 == 0}
+					p = p.after(o)
+				}
+			}
+		}
+	}
+}
+
+func arrange(in State, end endReason, how string, now time.Time) (machine, outcome) {
+	p, o := machine{state: in, rv: "10", needsProbe: in == Probing}, outcome{reason: end, rv: "10", endedAt: now}
+	for word := range strings.FieldsSeq(how) {
+		switch word {
+		case "opened":
+			o.accepted = true
+		case "healthy":
+			o.healthy = true
+		case "heard":
+			o.sawEvent = true
+		case "gap":
+			o.needsRelist = true
+		case "second":
+			o.pages = 1
+		case "floor":
+			p.minListRV = "9"
+		case "whole":
+			p.unpaged = true
+		case "pages":
+			p.pagedUntil = now.Add(time.Minute)
+		case "fresh":
+			p.justListed = true
+		case "spellings":
+			p.acceptFallbacks = 2
+		case "failures":
+			p.failures = 1
+		case "mute":
+			p.silentWatches = maxSilentWatches - 1
+		case "bookmarked":
+			p.sawBookmark = true
+		case "stuck":
+			p.failedWatches = maxFailedWatches - 1
+		default:
+			panic(word)
+		}
+	}
+	return p, o
+}
+
+func describePosition(p machine) string {
+	text := p.state.String()
+	if p.state == BackingOff || p.state == Suspended {
+		text += ", then " + p.resumeState.String()
+	}
+	if p.unpaged {
+		text += " whole"
+	}
+	if p.relistCause != "" {
+		text += ": " + string(p.relistCause)
+	}
+	return text
+}
+
+// Guarantee 3: lists never go back in time.
+// The floor of the next list is where the sink stands, so that it never goes
+// back; but nothing, where the server's numbers have.
+func TestMinimumVersionOfRelist(t *testing.T) {
+	for end, want := range map[endReason]string{endExpired: "10", endRewound: "", endVersionTooLarge: "", endRejected: "10", endNotFound: ""} {
+		p, o := arrange(Watching, end, "opened healthy", time.Unix(0, 0))
+		if got := p.after(o).minListRV; got != want {
+			t.Errorf("after ending %d the floor is %q, want %q", end, got, want)
+		}
+	}
+}
+
+// Three mute watches in a row lead to a list where bookmarks are unheard of;
+// one word between them, and the count begins anew.
+func TestConsecutiveSilentWatchesCauseRelist(t *testing.T) {
+	mute := outcome{reason: endIdleTimeout, rv: "10", accepted: true, healthy: true}
+	word := mute
+	word.sawEvent = true
+	p := machine{state: Watching, rv: "10"}
+	for i, o := range []outcome{mute, mute, word, mute, mute} {
+		if p = p.afterWatch(o); p.state != Watching {
+			t.Fatalf("after watch %d the state is %v", i, p.state)
+		}
+	}
+	if p = p.afterWatch(mute); p.state != WatchListing || p.relistCause != CauseSilent {
+		t.Errorf("after three mute watches: %s", describePosition(p))
+	}
+}
+
+// A list alone is no health: else lists that work and watches that never do
+// would take turns without pause.
+func TestCommitDoesNotResetBackoff(t *testing.T) {
+	p := machine{state: Listing, failures: 3, failedWatches: 2, unpaged: true, minListRV: "9", relistCause: CauseGap, needsRelist: true, rv: "9"}
+	got := p.afterList(outcome{reason: endComplete, rv: "10"})
+	want := machine{state: Watching, failures: 3, justListed: true, rv: "10"}
+	if diff := cmp.Diff(want, got, cmp.AllowUnexported(machine{})); diff != "" {
+		t.Error(diff)
+	}
+}
+
+// A connection that was silent is left by the next request, with a pause before
+// it or without, and by no other.
+func TestRequestAfterIdleTimeoutClosesConnection(t *testing.T) {
+	p := machine{state: Watching, rv: "10"}.after(outcome{reason: endIdleTimeout, rv: "10", accepted: true})
+	if p.state != BackingOff || !p.connSuspect {
+		t.Fatalf("after silence: %v, suspect is %v", p.state, p.connSuspect)
+	}
+	if p = p.after(outcome{reason: endComplete}); p.state != Watching || !p.connSuspect {
+		t.Fatalf("after the pause: %v, suspect is %v", p.state, p.connSuspect)
+	}
+	if p = p.after(outcome{reason: endClosed, rv: "10", accepted: true}); p.connSuspect {
+		t.Error("suspect for ever")
+	}
+}
