@@ -5,24 +5,19 @@ import (
 	"errors"
 	"fmt"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/reconcile"
 	"millrace/reconcile/call"
+	"millrace/reconcile/pipelinerun/internal/dag"
+	"millrace/reconcile/pipelinerun/internal/planner"
 )
 
-// answer fetches what a plan lacks. again requests a new plan.
-func (r *Reconciler) answer(ctx context.Context, key types.NamespacedName, o *observation, p Plan) (again bool, result reconcile.Result, err error) {
-	if p.Confirm {
-		return r.confirm(ctx, key, o)
-	}
-	return true, result, r.find(ctx, key, o, p)
-}
-
+// verb names an action in error messages.
 func verb(action Action) string {
 	switch a := action.(type) {
 	case PatchMetadata:
@@ -36,7 +31,8 @@ func verb(action Action) string {
 	}
 }
 
-func (r *Reconciler) do(ctx context.Context, key types.NamespacedName, o *observation, action Action) (again bool, err error) {
+// perform carries out one action. It returns replan if the response changed the observation.
+func (r *Reconciler) perform(ctx context.Context, key types.NamespacedName, o *observation, action Action) (replan bool, err error) {
 	switch a := action.(type) {
 	case PatchMetadata:
 		err := r.runs.PatchMetadata(ctx, key, o.Run, a.Labels, a.Annotations)
@@ -45,117 +41,117 @@ func (r *Reconciler) do(ctx context.Context, key types.NamespacedName, o *observ
 	case PatchStatus:
 		return call.Judged(&o.Unstorable, r.patchStatus(ctx, key, o, a))
 	case CreateClaim:
-		return o.created(a.Claim.Name, r.parts.Client.CreateClaim(ctx, a.Claim))
+		return o.noteCreate(a.Claim.Name, r.parts.Client.CreateClaim(ctx, a.Claim))
 	case CreateRequest:
 		err := r.parts.Client.CreateRequest(ctx, a.Request)
-		if apierrors.IsAlreadyExists(err) { // and it was not found to be ours: its name says nothing of the UID
-			err = notGone(a.Request.Kind, a.Request.Name)
+		if apierrors.IsAlreadyExists(err) { // the lookup did not find it, so it belongs to an earlier run of this name
+			err = errNameInUse(a.Request.Kind, a.Request.Name)
 		}
-		return o.created(a.Request.Name, err)
+		return o.noteCreate(a.Request.Name, err)
 	case CreateTaskRun:
-		return r.createChild(ctx, key, o, ofTaskRun(a.Run), func() (string, error) { return r.parts.Client.CreateTaskRun(ctx, a.Run) })
+		return r.createChild(ctx, key, o, summarizeTaskRun(a.Run), func() (string, error) { return r.parts.Client.CreateTaskRun(ctx, a.Run) })
 	case CreateCustomRun:
-		return r.createChild(ctx, key, o, ofCustomRun(a.Run), func() (string, error) { return r.parts.Client.CreateCustomRun(ctx, a.Run) })
+		return r.createChild(ctx, key, o, summarizeCustomRun(a.Run), func() (string, error) { return r.parts.Client.CreateCustomRun(ctx, a.Run) })
 	case CreatePipelineRun:
-		return r.createChild(ctx, key, o, ofPipelineRun(a.Run), func() (string, error) { return r.parts.Client.CreatePipelineRun(ctx, a.Run) })
+		return r.createChild(ctx, key, o, summarizePipelineRun(a.Run), func() (string, error) { return r.parts.Client.CreatePipelineRun(ctx, a.Run) })
 	case CancelChild:
 		return false, r.cancel(ctx, key, a)
-	case createAssistant:
-		return r.createAssistant(ctx, o, a.Set)
-	case createPin:
-		return o.created(a.Pin.Name, r.createPin(ctx, a.Pin))
-	case shareClaim:
-		return r.shareClaim(ctx, o, a.Claim)
-	case deleteObject:
+	case planner.CreateAssistant:
+		return r.objects.createAssistant(ctx, o, a.Set)
+	case planner.CreatePin:
+		return o.noteCreate(a.Pin.Name, r.definitions.createPin(ctx, a.Pin))
+	case planner.ShareClaim:
+		return r.objects.shareClaim(ctx, o, a.Claim)
+	case planner.DeleteObject:
 		return false, r.cleanUp(ctx, o.Run, a)
 	default:
 		panic(fmt.Sprintf("action %T", action))
 	}
 }
 
-// created takes a refusal to create into the observation, likewise. What is there
-// already under a name that has the run's UID in it, the run has made itself.
-func (o *observation) created(name string, err error) (again bool, _ error) {
+// noteCreate records a rejected create for the next plan. AlreadyExists counts as success,
+// because the object's name derives from the run's UID.
+func (o *observation) noteCreate(name string, err error) (replan bool, _ error) {
 	switch {
 	case err == nil, apierrors.IsAlreadyExists(err):
 		return false, nil
 	case call.IsAnswer(err), call.WebhookAway(err):
-		o.Refused[name] = err
+		o.reject(name, err)
 		return true, nil
 	default:
 		return false, err
 	}
 }
 
-// createChild creates a child, or finds that it already exists. An object of that name
-// with another owner is a refusal.
-func (r *Reconciler) createChild(ctx context.Context, key types.NamespacedName, o *observation, c child, create func() (string, error)) (again bool, _ error) {
+func (o *observation) reject(name string, err error) {
+	o.Rejected[name] = planner.Rejection{Err: err, Retryable: call.MayBeLifted(err), WebhookUnavailable: call.WebhookAway(err)}
+}
+
+func (r *Reconciler) createChild(ctx context.Context, key types.NamespacedName, o *observation, c dag.Child, create func() (string, error)) (replan bool, _ error) {
 	r.unrecorded.attempt(key, o.Run.UID, c) // first, because the watch event can precede the response
 	version, err := create()
 	if err != nil && !call.InDoubt(err) {
-		r.unrecorded.rejected(key, c.called())
+		r.unrecorded.drop(key, c.ID())
 	}
 	switch {
 	case err == nil:
-		r.parts.Gate.Wrote(key, r.cacheOf(c.Kind), version)
-		r.unrecorded.confirm(key, o.Run.UID, c.called())
-		o.Children = append(o.Children, &c) // another plan of this reconcile does not make it again
-		o.ChildrenSought = false            // nobody asks it to stop, should the run end now, without its UID
+		r.parts.Gate.Wrote(key, r.parts.Caches.forKind(c.Kind), version)
+		r.unrecorded.confirm(key, o.Run.UID, c.ID())
+		o.Children = append(o.Children, &c) // so that the next plan does not create it again
+		o.ChildrenListed = false            // cancelling it needs its UID, which a list supplies
 		return false, nil
 	case apierrors.IsAlreadyExists(err):
 		return true, r.adopt(ctx, key, o, c, err)
 	case call.IsAnswer(err) && !call.MayBeLifted(err):
-		if there, trouble := r.madeBefore(ctx, key, o, c); there || trouble != nil {
-			return there, trouble
+		if exists, getErr := r.alreadyCreated(ctx, key, o, c); exists || getErr != nil {
+			return exists, getErr
 		}
 	}
-	return o.created(c.Name, err)
+	return o.noteCreate(c.Name, err)
 }
 
-// madeBefore looks for a child before its refusal ends the run: who judges a creation,
-// a webhook say, does so before the server knows whether the name is taken.
-func (r *Reconciler) madeBefore(ctx context.Context, key types.NamespacedName, o *observation, c child) (bool, error) {
-	there, err := r.getChild(ctx, beside(key, c.Name), c.Kind)
+// alreadyCreated checks for an existing child before a rejected create fails the run. Admission
+// runs before the API server checks the name, so a webhook can reject a duplicate.
+func (r *Reconciler) alreadyCreated(ctx context.Context, key types.NamespacedName, o *observation, c dag.Child) (bool, error) {
+	live, err := getChild(ctx, r.parts.Client, sibling(key, c.Name), c.Kind)
 	switch {
 	case apierrors.IsNotFound(err):
 		return false, nil
 	case err != nil:
 		return false, fmt.Errorf("get %s: %w", c.Kind, err)
-	case !metav1.IsControlledBy(there.object, o.Run) || !there.mayBeOf(c.PipelineTask):
+	case !metav1.IsControlledBy(live.object, o.Run) || !live.MayBelongTo(c.PipelineTask):
 		return false, nil
 	}
-	r.found(key, o, there)
+	r.noteChild(key, o, live)
 	return true, nil
 }
 
-// adopt looks at a child that is there already: by the owner's UID it is the one that
-// was to be made, or it is not. One that is about to go leaves its name to us, and so
-// does the child of a deleted PipelineRun of our name, once the garbage collector comes
-// to it: that is waited for.
-func (r *Reconciler) adopt(ctx context.Context, key types.NamespacedName, o *observation, c child, exists error) error {
-	there, err := r.getChild(ctx, beside(key, c.Name), c.Kind)
+// adopt handles AlreadyExists. It accepts an object that the run controls. It waits for one
+// that is being deleted, or that belongs to an earlier PipelineRun of the same name.
+func (r *Reconciler) adopt(ctx context.Context, key types.NamespacedName, o *observation, c dag.Child, existsErr error) error {
+	live, err := getChild(ctx, r.parts.Client, sibling(key, c.Name), c.Kind)
 	switch {
 	case apierrors.IsNotFound(err):
-		return nil // it has gone meanwhile: the next plan makes it
+		return nil // deleted meanwhile; the next plan creates it
 	case err != nil:
 		return fmt.Errorf("get %s: %w", c.Kind, err)
 	}
-	switch controller := metav1.GetControllerOf(there.object); {
-	case controller != nil && controller.UID == o.Run.UID && !there.mayBeOf(c.PipelineTask):
-		o.Refused[c.Name] = fmt.Errorf("the name collides with a child of pipeline task %q; rename one of the two tasks: %w", there.PipelineTask, exists)
+	switch controller := metav1.GetControllerOf(live.object); {
+	case controller != nil && controller.UID == o.Run.UID && !live.MayBelongTo(c.PipelineTask):
+		o.reject(c.Name, fmt.Errorf("the name collides with a child of pipeline task %q; rename one of the two tasks: %w", live.PipelineTask, existsErr))
 	case controller != nil && controller.UID == o.Run.UID:
-		r.found(key, o, there)
-	case there.object.GetDeletionTimestamp() != nil,
+		r.noteChild(key, o, live)
+	case live.object.GetDeletionTimestamp() != nil,
 		controller != nil && controller.Kind == crds.KindPipelineRun && controller.Name == o.Run.Name:
-		o.Refused[c.Name] = notGone(c.Kind, c.Name)
+		o.reject(c.Name, errNameInUse(c.Kind, c.Name))
 	default:
-		o.Refused[c.Name] = exists
+		o.reject(c.Name, existsErr)
 	}
 	return nil
 }
 
-// notGone is for a name that will be free, and is not yet.
-func notGone(kind, name string) error {
+// errNameInUse returns a retryable error for a name that garbage collection will free.
+func errNameInUse(kind, name string) error {
 	return apierrors.NewConflict(schema.GroupResource{Group: crds.Group, Resource: kind}, name,
 		errors.New("an object of this name belongs to another run; waiting for its deletion"))
 }
@@ -172,9 +168,9 @@ func (r *Reconciler) patchStatus(ctx context.Context, key types.NamespacedName, 
 	return nil
 }
 
-// writeStatus sends references to new children without those that the server has, where
-// it can: else a chain of two hundred tasks would send its list two hundred times. One
-// refusal has two meanings then, of which the other patch tells which.
+// writeStatus appends to childReferences with a JSON patch if it can, so that a chain of 200
+// tasks does not send the list 200 times. Invalid can mean a stale version or an invalid
+// status, and the merge patch tells the two apart.
 func (r *Reconciler) writeStatus(ctx context.Context, key types.NamespacedName, run *crds.PipelineRun, to crds.PipelineRunStatus) (version string, err error) {
 	appends, err := call.StatusAppend(run.Status, to, run.ResourceVersion)
 	if err != nil {
@@ -193,9 +189,8 @@ func (r *Reconciler) writeStatus(ctx context.Context, key types.NamespacedName, 
 	return r.parts.Client.PatchPipelineRunStatus(ctx, key, types.MergePatchType, patch)
 }
 
-// cancel asks a child to stop. That it is gone, or another by now, is no error: then
-// there is nothing to stop, and the cache will say so. That it has changed is a
-// conflict, after which it is looked at again.
+// cancel stops a child. A deleted or recreated child is not an error. A changed child is a
+// conflict, because it may have completed.
 func (r *Reconciler) cancel(ctx context.Context, key types.NamespacedName, a CancelChild) error {
 	patch := r.parts.Client.CancelTaskRun
 	switch a.Kind {
@@ -206,10 +201,10 @@ func (r *Reconciler) cancel(ctx context.Context, key types.NamespacedName, a Can
 			return r.parts.Client.EndPipelineRun(ctx, key, uid, version, a.As, message)
 		}
 	}
-	version, err := patch(ctx, beside(key, a.Name), a.UID, a.Version, a.Message)
+	version, err := patch(ctx, sibling(key, a.Name), a.UID, a.Version, a.Message)
 	switch {
 	case err == nil:
-		r.parts.Gate.Wrote(key, r.cacheOf(a.Kind), version)
+		r.parts.Gate.Wrote(key, r.parts.Caches.forKind(a.Kind), version)
 		return nil
 	case apierrors.IsConflict(err):
 		return err
@@ -218,21 +213,15 @@ func (r *Reconciler) cancel(ctx context.Context, key types.NamespacedName, a Can
 	}
 }
 
-func (r *Reconciler) completed(key types.NamespacedName, after *crds.PipelineRun) {
-	if now := after.Succeeded(); r.parts.Trace.Done != nil {
-		r.parts.Trace.Done(Done{
-			Key:      key,
-			Pipeline: refName(after),
-			Status:   now.Status,
-			Reason:   now.Reason,
-			Duration: after.Status.CompletionTime.Sub(after.Status.StartTime.Time),
-		})
+// cleanUp reports a rejected deletion in an event, so that the run still completes.
+func (r *Reconciler) cleanUp(ctx context.Context, run *crds.PipelineRun, a planner.DeleteObject) error {
+	switch err := r.objects.delete(ctx, run, a); {
+	case err == nil, apierrors.IsNotFound(err):
+		return nil
+	case call.IsAnswer(err) && !apierrors.IsConflict(err) && !apierrors.IsUnauthorized(err):
+		r.runs.Event(run, corev1.EventTypeWarning, "CleanupFailed", fmt.Sprintf("cannot %s: %v; delete it manually", a, err))
+		return nil
+	default:
+		return err
 	}
-}
-
-func refName(run *crds.PipelineRun) string {
-	if run.Spec.PipelineRef == nil {
-		return ""
-	}
-	return run.Spec.PipelineRef.Name
 }

@@ -91,7 +91,7 @@ func (c *cluster) settle(crash func()) {
 func (c *cluster) run() *crds.PipelineRun {
 	c.t.Helper()
 	run := &crds.PipelineRun{}
-	check(json.Unmarshal(c.Objects[crds.ResourcePipelineRuns]["run"], run))
+	mustSucceed(json.Unmarshal(c.Objects[crds.ResourcePipelineRuns]["run"], run))
 	return run
 }
 
@@ -102,7 +102,7 @@ func (c *cluster) taskRun(name string) *crds.TaskRun {
 	if raw == nil {
 		c.t.Fatalf("there is no TaskRun %s", name)
 	}
-	check(json.Unmarshal(raw, run))
+	mustSucceed(json.Unmarshal(raw, run))
 	return run
 }
 
@@ -311,7 +311,7 @@ func TestAnUnreadableRunIsToldSo(t *testing.T) {
 		c := newCluster(t, strings.Replace(oneTask, "spec:", "spec:\n  timeouts: {pipeline: soon}", 1))
 		c.settle(nil)
 		var head Head
-		check(json.Unmarshal(c.Objects[crds.ResourcePipelineRuns]["run"], &head))
+		mustSucceed(json.Unmarshal(c.Objects[crds.ResourcePipelineRuns]["run"], &head))
 		if condition, ok := head.Status.Conditions.Get("Succeeded"); !ok || condition.Status != "False" || !strings.Contains(condition.Message, "soon") {
 			t.Errorf("the run is at %+v", condition)
 		}
@@ -425,7 +425,7 @@ func TestARunIsDecodedOnce(t *testing.T) {
 		if c.decodedPRs != 3 { // and once when it was done, and forgotten
 			t.Errorf("the run was decoded %d times", c.decodedPRs)
 		}
-		if n := len(c.rec.memory.runs); n != 0 {
+		if n := len(c.rec.decoded.runs); n != 0 {
 			t.Errorf("%d runs are remembered that have ended", n)
 		}
 	})
@@ -604,7 +604,7 @@ func TestARunOfAnotherControllerIsNotRemembered(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, strings.Replace(oneTask, "spec:", "spec:\n  managedBy: example.dev/other", 1))
 		c.settle(nil)
-		if n := len(c.rec.memory.runs); n > 0 || len(c.Calls) > 0 {
+		if n := len(c.rec.decoded.runs); n > 0 || len(c.Calls) > 0 {
 			t.Errorf("%d runs are remembered, after %v", n, c.Calls)
 		}
 	})

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"millrace/crds"
+	"millrace/reconcile/pipelinerun/internal/dag"
 )
 
 const artifactsRun = `
@@ -22,7 +23,7 @@ func TestArtifactsOfAMatrixReachLaterTasks(t *testing.T) {
 	w.reconcile()
 	for name, uri := range map[string]string{"run-a-0": "first", "run-a-1": "$(context.pipelineRun.name)"} {
 		artifacts := &crds.Artifacts{Outputs: []crds.Artifact{{Name: "o", Values: []crds.ArtifactValue{{URI: uri}}}, {Name: "second"}}}
-		w.end(name, "Succeeded", taskResults(&crds.TaskRun{Status: crds.TaskRunStatus{Artifacts: artifacts}})...)
+		w.end(name, "Succeeded", dag.TaskRunResults(&crds.TaskRun{Status: crds.TaskRunStatus{Artifacts: artifacts}})...)
 	}
 	w.reconcile()
 	const want = `[{"uri":"first"},{"uri":"$(context.pipelineRun.name)"}]`

@@ -6,6 +6,9 @@ import (
 
 	"millrace/crds"
 	"millrace/reconcile/call"
+	"millrace/reconcile/pipelinerun/internal/dag"
+	"millrace/reconcile/pipelinerun/internal/planner"
+	"millrace/reconcile/pipelinerun/internal/runinfo"
 )
 
 // shapes of pipelines whose whole life is measured: each task refers to a result of
@@ -68,9 +71,9 @@ func live(b *testing.B, run *crds.PipelineRun) {
 
 // runPlain is reconcile without the checks.
 func (w *world) runPlain() {
-	o := observation{
+	o := planner.Observation{
 		Run: w.run, Children: pointers(w.children),
-		Tasks: map[string]taskAnswer{}, Gone: map[string]bool{}, Results: map[string][]crds.TaskRunResult{}, Refused: map[string]error{},
+		Gone: map[string]bool{}, Results: map[string][]crds.TaskRunResult{}, Rejected: planner.Rejections{},
 	}
 	for {
 		p := plan(o, w.now, w.config)
@@ -82,10 +85,10 @@ func (w *world) runPlain() {
 				w.run.Labels = call.Merged(w.run.Labels, a.Labels)
 			case CreateTaskRun:
 				w.created = append(w.created, a.Run.Name)
-				w.children = append(w.children, child{Kind: crds.KindTaskRun, Name: a.Run.Name, PipelineTask: a.Run.Labels[labelPipelineTask]})
+				w.children = append(w.children, dag.Child{Kind: crds.KindTaskRun, Name: a.Run.Name, PipelineTask: a.Run.Labels[runinfo.LabelPipelineTask]})
 			}
 		}
-		if !p.asks() {
+		if !p.HasLookups() {
 			return
 		}
 		w.answer(&o, p)

@@ -14,54 +14,56 @@ import (
 	"millrace/crds"
 	"millrace/indexer"
 	"millrace/reconcile/call"
+	"millrace/reconcile/pipelinerun/internal/dag"
+	"millrace/reconcile/pipelinerun/internal/planner"
+	"millrace/reconcile/pipelinerun/internal/runinfo"
 	"millrace/wire"
 )
 
-// Children are the runs of one kind that PipelineRuns have made, as summaries: a run
-// of two hundred tasks looks at two hundred lines, and decodes none of them.
+// Children gives access to the cached child runs of one kind. It returns summaries, so a run
+// of 200 tasks decodes none of its children.
 type Children struct {
 	kind   string
 	facets Facets
 	cache  *indexer.Indexer
 	index  *indexer.Index[types.UID]
-	decode func(*wire.Object) (child, error) // of one whose facets are not known
-	served func(context.Context, Client, *crds.PipelineRun) ([]child, error)
+	decode func(*wire.Object) (dag.Child, error) // for a child whose facets are unavailable
+	list   func(context.Context, Client, *crds.PipelineRun) ([]dag.Child, error)
 }
 
-// TaskRunsOf adds an index to the cache of TaskRuns, whose source has to be given the
-// facets.
+// TaskRunsOf indexes the TaskRun cache by parent. The cache's source must extract the facets.
 func TaskRunsOf(cache *indexer.Indexer, facets Facets) Children {
-	return childrenOf(crds.KindTaskRun, cache, facets, ofTaskRun, Client.ListTaskRuns)
+	return childrenOf(crds.KindTaskRun, cache, facets, summarizeTaskRun, Client.ListTaskRuns)
 }
 
 // CustomRunsOf is TaskRunsOf for CustomRuns.
 func CustomRunsOf(cache *indexer.Indexer, facets Facets) Children {
-	return childrenOf(crds.KindCustomRun, cache, facets, ofCustomRun, Client.ListCustomRuns)
+	return childrenOf(crds.KindCustomRun, cache, facets, summarizeCustomRun, Client.ListCustomRuns)
 }
 
-// PipelineRunsOf is TaskRunsOf for PipelineRuns, which may be made by others.
+// PipelineRunsOf is TaskRunsOf for nested PipelineRuns.
 func PipelineRunsOf(cache *indexer.Indexer, facets Facets) Children {
-	return childrenOf(crds.KindPipelineRun, cache, facets, ofPipelineRun, Client.ListPipelineRuns)
+	return childrenOf(crds.KindPipelineRun, cache, facets, summarizePipelineRun, Client.ListPipelineRuns)
 }
 
-// lists is a method of Client.
-type lists[T any] func(c Client, ctx context.Context, run types.NamespacedName) ([]T, error)
+// A listFunc is a List method of Client.
+type listFunc[T any] func(c Client, ctx context.Context, run types.NamespacedName) ([]T, error)
 
 func childrenOf[T any, P interface {
 	*T
 	metav1.Object
-}](kind string, cache *indexer.Indexer, facets Facets, summary func(*T) child, list lists[T]) Children {
+}](kind string, cache *indexer.Indexer, facets Facets, summary func(*T) dag.Child, list listFunc[T]) Children {
 	return Children{
 		kind: kind, facets: facets, cache: cache,
 		index: indexer.AddIndex(cache, "controller", controllerUID),
-		decode: func(o *wire.Object) (child, error) {
+		decode: func(o *wire.Object) (dag.Child, error) {
 			run, err := wire.Decode[T](o)
 			if err != nil {
-				return child{}, err
+				return dag.Child{}, err
 			}
 			return summary(&run), nil
 		},
-		served: func(ctx context.Context, client Client, run *crds.PipelineRun) (children []child, err error) {
+		list: func(ctx context.Context, client Client, run *crds.PipelineRun) (children []dag.Child, err error) {
 			all, err := list(client, ctx, types.NamespacedName{Namespace: run.Namespace, Name: run.Name})
 			for i := range all {
 				if metav1.IsControlledBy(P(&all[i]), run) {
@@ -73,28 +75,27 @@ func childrenOf[T any, P interface {
 	}
 }
 
-// settle is what there is of a run's children where the cache cannot be trusted: what
-// the server has, and what only the cache has, which has gone since, or has lost the
-// label by which it is asked for.
-func (c Children) settle(ctx context.Context, client Client, run *crds.PipelineRun, cached []*child) ([]*child, error) {
-	served, err := c.served(ctx, client, run) // of one that is damaged the cache reads what can be read
+// listLive returns the children on the API server, plus the cached ones that it did not list
+// because they were deleted, lost their label or cannot be decoded.
+func (c Children) listLive(ctx context.Context, client Client, run *crds.PipelineRun, cached []*dag.Child) ([]*dag.Child, error) {
+	live, err := c.list(ctx, client, run)
 	if unreadable := new(call.UnreadableError); err != nil && !errors.As(err, &unreadable) {
 		return nil, fmt.Errorf("list %ss: %w", c.kind, err)
 	}
-	settled, of := make([]*child, len(served), len(served)+len(cached)), map[string]bool{}
-	for i := range served {
-		settled[i], of[served[i].Name] = &served[i], true
+	all, listed := make([]*dag.Child, len(live), len(live)+len(cached)), map[string]bool{}
+	for i := range live {
+		all[i], listed[live[i].Name] = &live[i], true
 	}
-	for _, one := range cached {
-		if !of[one.Name] {
-			settled = append(settled, one)
+	for _, summary := range cached {
+		if !listed[summary.Name] {
+			all = append(all, summary)
 		}
 	}
-	slices.SortFunc(settled, func(a, b *child) int { return strings.Compare(a.Name, b.Name) })
-	return settled, nil
+	slices.SortFunc(all, func(a, b *dag.Child) int { return strings.Compare(a.Name, b.Name) })
+	return all, nil
 }
 
-// controllerUID is that of the PipelineRun that made the object. Other owners have not.
+// controllerUID indexes an object by the PipelineRun that controls it.
 func controllerUID(o *wire.Object, add func(types.UID)) {
 	for _, owner := range o.Owners() {
 		if owner.Controller && owner.Kind == crds.KindPipelineRun {
@@ -103,78 +104,82 @@ func controllerUID(o *wire.Object, add func(types.UID)) {
 	}
 }
 
-// A sight is what the cache had of a run's children, in the order of their names.
-type sight struct {
+// A childSnapshot holds a run's cached children of one kind, in name order.
+type childSnapshot struct {
 	glances  []indexer.Glance
-	children []*child
+	children []*dag.Child
 }
 
-// of is what the cache has of a run's children. What has not changed since an earlier
-// sight of them is not looked at again: of two hundred children that is one, or two.
-func (c Children) of(run types.UID, before sight) (sight, error) {
-	now := sight{glances: c.index.Glances(run)}
-	now.children = make([]*child, len(now.glances))
-	at := 0
-	for i, g := range now.glances {
-		if at < len(before.glances) && before.glances[at] == g {
-			now.children[i] = before.children[at]
-			at++
+// snapshot returns the run's cached children. It reuses the unchanged summaries of before.
+func (c Children) snapshot(run types.UID, before childSnapshot) (childSnapshot, error) {
+	current := childSnapshot{glances: c.index.Glances(run)}
+	current.children = make([]*dag.Child, len(current.glances))
+	old := 0
+	for i, g := range current.glances {
+		if old < len(before.glances) && before.glances[old] == g {
+			current.children[i] = before.children[old]
+			old++
 			continue
 		}
-		one, err := c.summary(g)
+		summary, err := c.summary(g)
 		if err != nil {
-			return sight{}, err
+			return childSnapshot{}, err
 		}
-		now.children[i] = &one
-		for at < len(before.children) && before.children[at].Name <= one.Name {
-			at++
+		current.children[i] = &summary
+		for old < len(before.children) && before.children[old].Name <= summary.Name {
+			old++
 		}
 	}
-	return now, nil
+	return current, nil
 }
 
-// someGoOn tells whether the cache has a child of the run that has not ended. One of
-// which that cannot be seen may not have.
-func (c Children) someGoOn(run types.UID) bool {
+// anyRunning reports whether a cached child has not completed or has unavailable facets.
+func (c Children) anyRunning(run types.UID) bool {
 	return slices.ContainsFunc(c.index.Glances(run), func(g indexer.Glance) bool {
-		one, known := c.facets.summary(c.kind, g)
-		return !known || !one.done()
+		summary, known := c.facets.summary(c.kind, g)
+		return !known || !summary.Done()
 	})
 }
 
-func (c Children) summary(g indexer.Glance) (child, error) {
-	if one, known := c.facets.summary(c.kind, g); known {
-		return one, nil
+func (c Children) summary(g indexer.Glance) (dag.Child, error) {
+	if summary, known := c.facets.summary(c.kind, g); known {
+		return summary, nil
 	}
 	o, ok := c.cache.Object(g.Key())
-	if !ok { // gone since the glance
-		return child{Kind: c.kind, Name: g.Key().Name, UID: g.UID(), Deleting: true}, nil
+	if !ok { // deleted since the index was read
+		return dag.Child{Kind: c.kind, Name: g.Key().Name, UID: g.UID(), Deleting: true}, nil
 	}
-	one, err := c.decode(o)
+	summary, err := c.decode(o)
 	if err != nil {
-		return child{}, fmt.Errorf("read %s: %w", c.kind, err)
+		return dag.Child{}, fmt.Errorf("read %s: %w", c.kind, err)
 	}
-	return one, nil
+	return summary, nil
 }
 
-// summary is the child, unless its facets are not known: they are too long together, or
-// the object was damaged.
-func (f Facets) summary(kind string, g indexer.Glance) (c child, known bool) {
-	var v [facetsAtMost]string
-	if !g.Facets(f.list, v[:]) {
-		return c, false
-	}
-	return child{
-		Kind: kind, Name: g.Key().Name, UID: g.UID(), Version: g.ResourceVersion(), PipelineTask: v[atTask],
-		Status: corev1.ConditionStatus(v[atStatus]), Reason: v[atReason],
-		Cancelled: isCancel(v[atAsked]), TimedOut: isTimeout(v[atAsked], v[atMessage]), Deleting: v[atDeleting] != "",
-		Ending: endingOf(kind, v[atAsked]),
-	}, true
+func summarizeTaskRun(run *crds.TaskRun) dag.Child {
+	return summarize(crds.KindTaskRun, run, run.Succeeded(), string(run.Spec.Status), string(run.Spec.StatusMessage))
 }
 
-// isCancel tells whether spec.status asks a child to stop, in the words of its kind.
-func isCancel(asked string) bool {
-	switch asked {
+func summarizeCustomRun(run *crds.CustomRun) dag.Child {
+	return summarize(crds.KindCustomRun, run, run.Succeeded(), string(run.Spec.Status), string(run.Spec.StatusMessage))
+}
+
+func summarizePipelineRun(run *crds.PipelineRun) dag.Child {
+	return summarize(crds.KindPipelineRun, run, run.Succeeded(), string(run.Spec.Status), run.Annotations[runinfo.AnnotationStatusMessage])
+}
+
+func summarize(kind string, run metav1.Object, succeeded crds.Condition, specStatus, message string) dag.Child {
+	return dag.Child{
+		Kind: kind, Name: run.GetName(), UID: run.GetUID(), Version: run.GetResourceVersion(), PipelineTask: run.GetLabels()[runinfo.LabelPipelineTask],
+		Status: succeeded.Status, Reason: succeeded.Reason,
+		Cancelled: isCancel(specStatus), TimedOut: isTimeout(specStatus, message), Deleting: run.GetDeletionTimestamp() != nil,
+		SpecStatus: nestedSpecStatus(kind, specStatus),
+	}
+}
+
+// isCancel reports whether a spec.status of any kind of child requests cancellation.
+func isCancel(specStatus string) bool {
+	switch specStatus {
 	case string(crds.TaskRunSpecStatusCancelled), string(crds.CustomRunSpecStatusCancelled), string(crds.PipelineRunSpecStatusCancelled):
 		return true
 	default:
@@ -182,104 +187,99 @@ func isCancel(asked string) bool {
 	}
 }
 
-// endingOf is how a PipelineRun is asked to end.
-func endingOf(kind, asked string) crds.PipelineRunSpecStatus {
+func isTimeout(specStatus, message string) bool {
+	return isCancel(specStatus) && strings.HasSuffix(message, planner.TimedOutSuffix)
+}
+
+func nestedSpecStatus(kind, specStatus string) crds.PipelineRunSpecStatus {
 	if kind != crds.KindPipelineRun {
 		return ""
 	}
-	return crds.PipelineRunSpecStatus(asked)
+	return crds.PipelineRunSpecStatus(specStatus)
 }
 
-// isTimeout tells whether it is because its time is up, by the end of our words for that.
-func isTimeout(asked, message string) bool {
-	return isCancel(asked) && strings.HasSuffix(message, timedOutSuffix)
+// Facets are the fields of a child run that the scanner extracts for its parent. They have few
+// distinct values, so children share their storage. A timestamp would double the cost.
+type Facets struct {
+	list []wire.Facet // indexed by the constants below
 }
 
-// timedOutSuffix ends what a child is told that is stopped because the time of its
-// PipelineRun is up: "TaskRun cancelled " comes before it. The words are Tekton's.
-const timedOutSuffix = "as the PipelineRun it belongs to has timed out."
+const (
+	facetStatus = iota
+	facetReason
+	facetSpecStatus
+	facetMessage
+	facetTask
+	facetDeleting
+	facetCount
+)
 
-func ofTaskRun(run *crds.TaskRun) child {
-	return summaryOf(crds.KindTaskRun, run, run.Succeeded(), string(run.Spec.Status), string(run.Spec.StatusMessage))
+// TaskRunFacets returns the facets of TaskRuns.
+func TaskRunFacets() Facets {
+	return Facets{[]wire.Facet{
+		facetStatus:     wire.NewFacet("status.conditions[type=Succeeded].status"),
+		facetReason:     wire.NewFacet("status.conditions[type=Succeeded].reason"),
+		facetSpecStatus: wire.NewFacet("spec.status"),
+		facetMessage:    wire.NewFacet("spec.statusMessage"),
+		facetTask:       wire.NewFacet(`metadata.labels["tekton.dev/pipelineTask"]`),
+		facetDeleting:   wire.NewFacet("metadata.deletionTimestamp"),
+	}}
 }
 
-func ofCustomRun(run *crds.CustomRun) child {
-	return summaryOf(crds.KindCustomRun, run, run.Succeeded(), string(run.Spec.Status), string(run.Spec.StatusMessage))
+// CustomRunFacets returns the facets of CustomRuns.
+func CustomRunFacets() Facets { return TaskRunFacets() }
+
+// InnerFacets returns the facets of nested PipelineRuns, which have no spec.statusMessage.
+func InnerFacets() Facets {
+	list := TaskRunFacets().list
+	list[facetMessage] = wire.NewFacet(`metadata.annotations["` + runinfo.AnnotationStatusMessage + `"]`)
+	return Facets{list}
 }
 
-func ofPipelineRun(run *crds.PipelineRun) child {
-	return summaryOf(crds.KindPipelineRun, run, run.Succeeded(), string(run.Spec.Status), run.Annotations[annotationMessage])
-}
+// List returns the facets to pass to the scanner.
+func (f Facets) List() []wire.Facet { return slices.Clone(f.list) }
 
-func summaryOf(kind string, run metav1.Object, succeeded crds.Condition, asked, message string) child {
-	return child{
-		Kind: kind, Name: run.GetName(), UID: run.GetUID(), Version: run.GetResourceVersion(), PipelineTask: run.GetLabels()[labelPipelineTask],
-		Status: succeeded.Status, Reason: succeeded.Reason,
-		Cancelled: isCancel(asked), TimedOut: isTimeout(asked, message), Deleting: run.GetDeletionTimestamp() != nil,
-		Ending: endingOf(kind, asked),
+// summary builds a child from its facets. known is false if they are too long or the object is malformed.
+func (f Facets) summary(kind string, g indexer.Glance) (c dag.Child, known bool) {
+	var v [facetCount]string
+	if !g.Facets(f.list, v[:]) {
+		return c, false
 	}
+	return dag.Child{
+		Kind: kind, Name: g.Key().Name, UID: g.UID(), Version: g.ResourceVersion(), PipelineTask: v[facetTask],
+		Status: corev1.ConditionStatus(v[facetStatus]), Reason: v[facetReason],
+		Cancelled: isCancel(v[facetSpecStatus]), TimedOut: isTimeout(v[facetSpecStatus], v[facetMessage]), Deleting: v[facetDeleting] != "",
+		SpecStatus: nestedSpecStatus(kind, v[facetSpecStatus]),
+	}, true
 }
 
-// results are those that a child has left. One that is gone has left none; one that
-// cannot be decoded neither, for what is in it nobody can say.
-func (r *Reconciler) results(ctx context.Context, key types.NamespacedName, kind, name string) ([]crds.TaskRunResult, error) {
-	at := beside(key, name)
-	switch kind {
-	case crds.KindCustomRun:
-		run, err := whole(ctx, at, r.parts.Caches.CustomRun, r.parts.Client.GetCustomRun)
-		if run == nil || err != nil {
-			return nil, err
-		}
-		return customResults(run), nil
-	case crds.KindPipelineRun:
-		run, err := whole(ctx, at, r.parts.Caches.PipelineRun, r.parts.Client.GetPipelineRun)
-		if run == nil || err != nil {
-			return nil, err
-		}
-		return pipelineResults(run), nil
-	default:
-		run, err := whole(ctx, at, r.parts.Caches.TaskRun, r.parts.Client.GetTaskRun)
-		if run == nil || err != nil {
-			return nil, err
-		}
-		return taskResults(run), nil
+// IsNews is a predicate that passes a child's completion and deletion. Other updates do not
+// affect the task graph, and each would cost a reconcile of the parent. For the creation of a
+// child after its parent has completed, see HasUnended.
+func (f Facets) IsNews(c indexer.Change) bool {
+	if c.New == nil {
+		return true
 	}
+	if c.Old == nil {
+		return f.progressOf(c.New) != progress{}
+	}
+	return f.progressOf(c.Old) != f.progressOf(c.New)
 }
 
-func customResults(run *crds.CustomRun) []crds.TaskRunResult {
-	results := make([]crds.TaskRunResult, 0, len(run.Status.Results))
-	for _, result := range run.Status.Results {
-		results = append(results, crds.TaskRunResult{Name: result.Name, Type: crds.ParamTypeString, Value: crds.NewString(result.Value)})
-	}
-	return results
+// progress is the part of a child's state that matters to the task graph.
+type progress struct {
+	outcome            string
+	deleting, noFacets bool
 }
 
-func pipelineResults(run *crds.PipelineRun) []crds.TaskRunResult {
-	results := make([]crds.TaskRunResult, 0, len(run.Status.Results))
-	for _, result := range run.Status.Results {
-		results = append(results, crds.TaskRunResult{Name: result.Name, Type: result.Value.Type, Value: result.Value})
+func (f Facets) progressOf(o *wire.Object) progress {
+	var v [facetCount]string
+	if !o.Facets(f.list, v[:]) {
+		return progress{outcome: o.ResourceVersion(), noFacets: true} // any update may matter
 	}
-	return results
-}
-
-// whole is a child that has ended and is to be read: from the cache, or from the server
-// where the cache has not come to it, or to its end, yet. That it has ended the server may
-// have told itself, to a run in doubt, and a cache that stands still shows no results
-// (seed 1270).
-func whole[T any, P interface {
-	*T
-	IsDone() bool
-}](
-	ctx context.Context, key types.NamespacedName,
-	cache func(types.NamespacedName) (T, bool, error), server func(context.Context, types.NamespacedName) (*T, error),
-) (*T, error) {
-	ended := func(key types.NamespacedName) (T, bool, error) {
-		run, ok, err := cache(key)
-		return run, ok && (err != nil || P(&run).IsDone()), err
+	p := progress{deleting: v[facetDeleting] != ""}
+	if v[facetStatus] == "True" || v[facetStatus] == "False" {
+		p.outcome = v[facetStatus]
 	}
-	run, _, err := call.Find(ctx, key, ended, server)
-	if err != nil {
-		return nil, fmt.Errorf("read the results of %s: %w", key.Name, err)
-	}
-	return run, nil
+	return p
 }

@@ -11,6 +11,9 @@ import (
 	"millrace/crds"
 	"millrace/fifo"
 	"millrace/indexer"
+	"millrace/reconcile/pipelinerun/internal/dag"
+	"millrace/reconcile/pipelinerun/internal/planner"
+	"millrace/reconcile/pipelinerun/internal/runinfo"
 	"millrace/wire"
 )
 
@@ -22,8 +25,8 @@ func states() map[string]string {
 		"done":      `"spec":{},"status":{"startTime":"2026-01-02T03:04:05Z","conditions":[{"type":"Other","status":"False"},{"type":"Succeeded","status":"True","reason":"Succeeded"}]}`,
 		"failed":    `"status":{"conditions":[{"type":"Succeeded","status":"False","reason":"StepFailed"}],"retriesStatus":[{}]}`,
 		"cancelled": `"spec":{"status":"TaskRunCancelled","statusMessage":"TaskRun cancelled as somebody said so."}`,
-		"late":      `"spec":{"status":"TaskRunCancelled","statusMessage":"TaskRun cancelled ` + timedOutSuffix + `"}`,
-		"custom":    `"spec":{"status":"RunCancelled","statusMessage":"CustomRun cancelled ` + timedOutSuffix + `"}`,
+		"late":      `"spec":{"status":"TaskRunCancelled","statusMessage":"TaskRun cancelled ` + planner.TimedOutSuffix + `"}`,
+		"custom":    `"spec":{"status":"RunCancelled","statusMessage":"CustomRun cancelled ` + planner.TimedOutSuffix + `"}`,
 		"ending":    `"spec":{"status":"CancelledRunFinally"}`,
 		"ended":     `"spec":{"status":"Cancelled"},"status":{"conditions":[{"type":"Succeeded","status":"False","reason":"Cancelled"}]}`,
 		"wordy":     `"spec":{"statusMessage":"` + strings.Repeat("why ", 400) + `"},"status":{"conditions":[{"type":"Succeeded","status":"True","reason":"Succeeded"}]}`,
@@ -45,20 +48,20 @@ func childObject(t *testing.T, facets Facets, state, more string) *wire.Object {
 // whatever state the child is in; where it cannot tell, the child is decoded.
 func TestASummaryIsWhatDecodingTells(t *testing.T) {
 	for name, state := range states() {
-		for _, more := range []string{"", `,"deletionTimestamp":"2026-01-02T03:04:05Z"`, `,"annotations":{"` + annotationMessage + `":"PipelineRun cancelled ` + timedOutSuffix + `"}`} {
+		for _, more := range []string{"", `,"deletionTimestamp":"2026-01-02T03:04:05Z"`, `,"annotations":{"` + runinfo.AnnotationStatusMessage + `":"PipelineRun cancelled ` + planner.TimedOutSuffix + `"}`} {
 			for kind, facets := range map[string]Facets{crds.KindTaskRun: TaskRunFacets(), crds.KindCustomRun: CustomRunFacets(), crds.KindPipelineRun: InnerFacets()} {
 				o := childObject(t, facets, state, more)
 				cache := indexer.New("children")
-				of, want := TaskRunsOf, func() child { return ofTaskRun(decodeTo[crds.TaskRun](t, o)) }
+				of, want := TaskRunsOf, func() dag.Child { return summarizeTaskRun(decodeTo[crds.TaskRun](t, o)) }
 				switch kind {
 				case crds.KindCustomRun:
-					of, want = CustomRunsOf, func() child { return ofCustomRun(decodeTo[crds.CustomRun](t, o)) }
+					of, want = CustomRunsOf, func() dag.Child { return summarizeCustomRun(decodeTo[crds.CustomRun](t, o)) }
 				case crds.KindPipelineRun:
-					of, want = PipelineRunsOf, func() child { return ofPipelineRun(decodeTo[crds.PipelineRun](t, o)) }
+					of, want = PipelineRunsOf, func() dag.Child { return summarizePipelineRun(decodeTo[crds.PipelineRun](t, o)) }
 				}
 				children := of(cache, facets)
 				cache.Apply(fifo.Entry{Key: o.Key(), Deltas: []fifo.Delta{{Type: fifo.Added, Object: o, UID: o.UID()}}})
-				seen, err := children.of("u-run", sight{})
+				seen, err := children.snapshot("u-run", childSnapshot{})
 				got := seen.children
 				if err != nil || len(got) != 1 {
 					t.Fatalf("%s: %+v %v", name, got, err)
@@ -98,7 +101,7 @@ func TestChildrenAreThoseThatItControls(t *testing.T) {
 		o := must(wire.NewScanner(TaskRunFacets().List()...).Scan(wire.JSON, fmt.Appendf(nil, `{"metadata":{"namespace":"n","name":%q,"uid":%q,"ownerReferences":[%s]}}`, name, name, owner))).Own()
 		cache.Apply(fifo.Entry{Key: o.Key(), Deltas: []fifo.Delta{{Type: fifo.Added, Object: o, UID: o.UID()}}})
 	}
-	got := must(children.of("u-run", sight{})).children
+	got := must(children.snapshot("u-run", childSnapshot{})).children
 	if len(got) != 1 || got[0].Name != "mine" {
 		t.Errorf("%+v", got)
 	}

@@ -6,54 +6,64 @@ import (
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
-	restclient "k8s.io/client-go/rest" // rest is a word of the graph here
+	restclient "k8s.io/client-go/rest"
 
 	"millrace/crds"
 	"millrace/reconcile/call"
+	"millrace/reconcile/pipelinerun/internal/planner"
+	"millrace/reconcile/pipelinerun/internal/runinfo"
 	"millrace/reconcile/resolution"
 )
 
-// Client makes the API calls of this package, each of them safe to repeat.
-// Errors are those of apimachinery's api/errors, wrapped at most; an object that
-// does not decode is a *call.UnreadableError.
+// Client makes this package's API calls, all of which are idempotent. Errors are, or wrap,
+// apimachinery status errors. An object that cannot be decoded gives a *call.UnreadableError.
 type Client interface {
-	// GetPipelineRun and the like read what the server holds now.
+	// The Get methods read from the API server.
 	GetPipelineRun(ctx context.Context, key types.NamespacedName) (*crds.PipelineRun, error)
 	GetPipeline(ctx context.Context, key types.NamespacedName) (*crds.Pipeline, error)
 	GetTask(ctx context.Context, key types.NamespacedName) (*crds.Task, error)
 	GetTaskRun(ctx context.Context, key types.NamespacedName) (*crds.TaskRun, error)
 	GetCustomRun(ctx context.Context, key types.NamespacedName) (*crds.CustomRun, error)
-	// ListTaskRuns and the like read what the server holds now of the runs that have the
-	// label of a PipelineRun. Those that decode are returned beside the error of one that
-	// does not.
+	// The List methods select by a PipelineRun's label. If some items cannot be decoded,
+	// they return the others along with the error.
 	ListTaskRuns(ctx context.Context, run types.NamespacedName) ([]crds.TaskRun, error)
 	ListCustomRuns(ctx context.Context, run types.NamespacedName) ([]crds.CustomRun, error)
 	ListPipelineRuns(ctx context.Context, run types.NamespacedName) ([]crds.PipelineRun, error)
-	// PatchPipelineRun applies a JSON merge patch, PatchPipelineRunStatus one or a JSON
-	// patch; they return the resource version that came of it.
+	// PatchPipelineRun applies a JSON merge patch. PatchPipelineRunStatus also takes a JSON patch.
 	PatchPipelineRun(ctx context.Context, key types.NamespacedName, patch []byte) (resourceVersion string, err error)
 	PatchPipelineRunStatus(ctx context.Context, key types.NamespacedName, kind types.PatchType, patch []byte) (resourceVersion string, err error)
-	// CreateTaskRun and the like make a child, and return its resource version.
 	CreateTaskRun(ctx context.Context, run *crds.TaskRun) (resourceVersion string, err error)
 	CreateCustomRun(ctx context.Context, run *crds.CustomRun) (resourceVersion string, err error)
 	CreatePipelineRun(ctx context.Context, run *crds.PipelineRun) (resourceVersion string, err error)
-	// GetRequest reads a ResolutionRequest, and CreateRequest creates one.
 	GetRequest(ctx context.Context, key types.NamespacedName) (*crds.ResolutionRequest, error)
 	CreateRequest(ctx context.Context, request *crds.ResolutionRequest) error
-	// CreateClaim creates a PersistentVolumeClaim.
 	CreateClaim(ctx context.Context, claim *corev1.PersistentVolumeClaim) error
-	// CancelTaskRun and the like ask the child of that UID and version to stop, and say
-	// why. One that is gone, is another one by now, or has changed is an error: NotFound,
-	// Invalid, Conflict.
+	// The Cancel and End methods set a child's spec.status and message. They return NotFound if
+	// the child is gone, Invalid if it has another UID, and Conflict if it has another version.
 	CancelTaskRun(ctx context.Context, key types.NamespacedName, uid types.UID, version, message string) (resourceVersion string, err error)
 	CancelCustomRun(ctx context.Context, key types.NamespacedName, uid types.UID, version, message string) (resourceVersion string, err error)
-	// EndPipelineRun does so in one of the three ways in which a PipelineRun can end.
 	EndPipelineRun(ctx context.Context, key types.NamespacedName, uid types.UID, version string, as crds.PipelineRunSpecStatus, message string) (resourceVersion string, err error)
 }
 
-// APIClient is the Client that talks to a server. It does not try again by itself.
+// ObjectClient manages the uncached objects of a run. The kind is PersistentVolumeClaim
+// or StatefulSet. *APIClient implements it.
+type ObjectClient interface {
+	GetObject(ctx context.Context, kind string, key types.NamespacedName) (*metav1.PartialObjectMetadata, error)
+	CreateObject(ctx context.Context, kind string, object metav1.Object) error
+	// PatchObject and DeleteObject fail with a conflict if the object has changed.
+	PatchObject(ctx context.Context, object *metav1.PartialObjectMetadata, metadata map[string]any) error
+	DeleteObject(ctx context.Context, object *metav1.PartialObjectMetadata) error
+}
+
+// PinClient completes a pin that Client.CreateRequest has created. *APIClient implements it.
+type PinClient interface {
+	PatchRequestStatus(ctx context.Context, request *crds.ResolutionRequest) error
+}
+
+// APIClient implements Client with REST calls. It does not retry.
 type APIClient struct {
 	tekton restclient.Interface // tekton.dev/v1
 	beta   restclient.Interface // tekton.dev/v1beta1
@@ -62,87 +72,93 @@ type APIClient struct {
 
 var _ Client = (*APIClient)(nil)
 
-// NewAPIClient takes clients of tekton.dev/v1, of tekton.dev/v1beta1 for CustomRuns,
-// and of the core group, which may speak protobuf.
+// NewAPIClient takes clients for tekton.dev/v1, tekton.dev/v1beta1 and the core group.
+// The core client may use protobuf.
 func NewAPIClient(tekton, beta restclient.Interface, core typedcorev1.CoreV1Interface) *APIClient {
 	return &APIClient{tekton: tekton, beta: beta, core: core.RESTClient()}
 }
 
-func at(request *restclient.Request, resource string, key types.NamespacedName) *restclient.Request {
+func named(request *restclient.Request, resource string, key types.NamespacedName) *restclient.Request {
 	return request.Namespace(key.Namespace).Resource(resource).Name(key.Name)
+}
+
+func labelledWith(request *restclient.Request, resource string, run types.NamespacedName) *restclient.Request {
+	return request.Namespace(run.Namespace).Resource(resource).Param("labelSelector", runinfo.LabelPipelineRun+"="+run.Name)
+}
+
+func forKind(request *restclient.Request, kind, namespace string) *restclient.Request {
+	if kind == planner.KindStatefulSet {
+		return request.AbsPath("/apis/apps/v1").Namespace(namespace).Resource("statefulsets")
+	}
+	return request.AbsPath("/api/v1").Namespace(namespace).Resource("persistentvolumeclaims")
 }
 
 // GetPipelineRun reads a PipelineRun.
 func (c *APIClient) GetPipelineRun(ctx context.Context, key types.NamespacedName) (*crds.PipelineRun, error) {
-	return call.Get[crds.PipelineRun](ctx, at(c.tekton.Get(), crds.ResourcePipelineRuns, key), crds.KindPipelineRun)
+	return call.Get[crds.PipelineRun](ctx, named(c.tekton.Get(), crds.ResourcePipelineRuns, key), crds.KindPipelineRun)
 }
 
 // GetPipeline reads a Pipeline.
 func (c *APIClient) GetPipeline(ctx context.Context, key types.NamespacedName) (*crds.Pipeline, error) {
-	return call.Get[crds.Pipeline](ctx, at(c.tekton.Get(), crds.ResourcePipelines, key), crds.KindPipeline)
+	return call.Get[crds.Pipeline](ctx, named(c.tekton.Get(), crds.ResourcePipelines, key), crds.KindPipeline)
 }
 
 // GetTask reads a Task.
 func (c *APIClient) GetTask(ctx context.Context, key types.NamespacedName) (*crds.Task, error) {
-	return call.Get[crds.Task](ctx, at(c.tekton.Get(), crds.ResourceTasks, key), crds.KindTask)
+	return call.Get[crds.Task](ctx, named(c.tekton.Get(), crds.ResourceTasks, key), crds.KindTask)
 }
 
 // GetTaskRun reads a TaskRun.
 func (c *APIClient) GetTaskRun(ctx context.Context, key types.NamespacedName) (*crds.TaskRun, error) {
-	return call.Get[crds.TaskRun](ctx, at(c.tekton.Get(), crds.ResourceTaskRuns, key), crds.KindTaskRun)
+	return call.Get[crds.TaskRun](ctx, named(c.tekton.Get(), crds.ResourceTaskRuns, key), crds.KindTaskRun)
 }
 
 // GetCustomRun reads a CustomRun.
 func (c *APIClient) GetCustomRun(ctx context.Context, key types.NamespacedName) (*crds.CustomRun, error) {
-	return call.Get[crds.CustomRun](ctx, at(c.beta.Get(), crds.ResourceCustomRuns, key), crds.KindCustomRun)
+	return call.Get[crds.CustomRun](ctx, named(c.beta.Get(), crds.ResourceCustomRuns, key), crds.KindCustomRun)
 }
 
-// ListTaskRuns reads the TaskRuns that have the label of a PipelineRun.
+// ListTaskRuns lists the TaskRuns that have a PipelineRun's label.
 func (c *APIClient) ListTaskRuns(ctx context.Context, run types.NamespacedName) ([]crds.TaskRun, error) {
-	return call.List[crds.TaskRun](ctx, of(c.tekton.Get(), crds.ResourceTaskRuns, run), crds.KindTaskRun)
+	return call.List[crds.TaskRun](ctx, labelledWith(c.tekton.Get(), crds.ResourceTaskRuns, run), crds.KindTaskRun)
 }
 
-// ListCustomRuns reads the CustomRuns that do.
+// ListCustomRuns lists the CustomRuns that have a PipelineRun's label.
 func (c *APIClient) ListCustomRuns(ctx context.Context, run types.NamespacedName) ([]crds.CustomRun, error) {
-	return call.List[crds.CustomRun](ctx, of(c.beta.Get(), crds.ResourceCustomRuns, run), crds.KindCustomRun)
+	return call.List[crds.CustomRun](ctx, labelledWith(c.beta.Get(), crds.ResourceCustomRuns, run), crds.KindCustomRun)
 }
 
-// ListPipelineRuns reads the PipelineRuns that do.
+// ListPipelineRuns lists the nested PipelineRuns that have a PipelineRun's label.
 func (c *APIClient) ListPipelineRuns(ctx context.Context, run types.NamespacedName) ([]crds.PipelineRun, error) {
-	return call.List[crds.PipelineRun](ctx, of(c.tekton.Get(), crds.ResourcePipelineRuns, run), crds.KindPipelineRun)
+	return call.List[crds.PipelineRun](ctx, labelledWith(c.tekton.Get(), crds.ResourcePipelineRuns, run), crds.KindPipelineRun)
 }
 
-// of selects what has the label of a PipelineRun.
-func of(request *restclient.Request, resource string, run types.NamespacedName) *restclient.Request {
-	return request.Namespace(run.Namespace).Resource(resource).Param("labelSelector", labelPipelineRun+"="+run.Name)
-}
-
-// PatchPipelineRun patches metadata.
+// PatchPipelineRun applies a JSON merge patch to a PipelineRun.
 func (c *APIClient) PatchPipelineRun(ctx context.Context, key types.NamespacedName, patch []byte) (string, error) {
-	return call.Write(ctx, at(c.tekton.Patch(types.MergePatchType), crds.ResourcePipelineRuns, key), patch)
+	return call.Write(ctx, named(c.tekton.Patch(types.MergePatchType), crds.ResourcePipelineRuns, key), patch)
 }
 
-// PatchPipelineRunStatus patches the status, and nothing but the status.
+// PatchPipelineRunStatus patches the status subresource.
 func (c *APIClient) PatchPipelineRunStatus(ctx context.Context, key types.NamespacedName, kind types.PatchType, patch []byte) (string, error) {
-	return call.Write(ctx, at(c.tekton.Patch(kind), crds.ResourcePipelineRuns, key).SubResource("status"), patch)
+	return call.Write(ctx, named(c.tekton.Patch(kind), crds.ResourcePipelineRuns, key).SubResource("status"), patch)
 }
 
 // CreateTaskRun creates a TaskRun.
 func (c *APIClient) CreateTaskRun(ctx context.Context, run *crds.TaskRun) (string, error) {
-	return create(ctx, c.tekton.Post().Namespace(run.Namespace).Resource(crds.ResourceTaskRuns), run)
+	return post(ctx, c.tekton.Post().Namespace(run.Namespace).Resource(crds.ResourceTaskRuns), run)
 }
 
 // CreateCustomRun creates a CustomRun.
 func (c *APIClient) CreateCustomRun(ctx context.Context, run *crds.CustomRun) (string, error) {
-	return create(ctx, c.beta.Post().Namespace(run.Namespace).Resource(crds.ResourceCustomRuns), run)
+	return post(ctx, c.beta.Post().Namespace(run.Namespace).Resource(crds.ResourceCustomRuns), run)
 }
 
 // CreatePipelineRun creates a PipelineRun.
 func (c *APIClient) CreatePipelineRun(ctx context.Context, run *crds.PipelineRun) (string, error) {
-	return create(ctx, c.tekton.Post().Namespace(run.Namespace).Resource(crds.ResourcePipelineRuns), run)
+	return post(ctx, c.tekton.Post().Namespace(run.Namespace).Resource(crds.ResourcePipelineRuns), run)
 }
 
-func create(ctx context.Context, request *restclient.Request, object any) (string, error) {
+func post(ctx context.Context, request *restclient.Request, object any) (string, error) {
 	raw, err := json.Marshal(object)
 	if err != nil {
 		return "", fmt.Errorf("encode: %w", err)
@@ -157,7 +173,16 @@ func (c *APIClient) GetRequest(ctx context.Context, key types.NamespacedName) (*
 
 // CreateRequest creates a ResolutionRequest.
 func (c *APIClient) CreateRequest(ctx context.Context, request *crds.ResolutionRequest) error {
-	_, err := create(ctx, c.tekton.Post().AbsPath(resolution.RequestPath(request.Namespace, "")), request)
+	_, err := post(ctx, c.tekton.Post().AbsPath(resolution.RequestPath(request.Namespace, "")), request)
+	return err
+}
+
+// PatchRequestStatus writes the status of a ResolutionRequest.
+func (c *APIClient) PatchRequestStatus(ctx context.Context, request *crds.ResolutionRequest) error {
+	patch, err := json.Marshal(map[string]any{"status": request.Status})
+	if err == nil {
+		_, err = call.Write(ctx, c.tekton.Patch(types.MergePatchType).AbsPath(resolution.RequestPath(request.Namespace, request.Name), "status"), patch)
+	}
 	return err
 }
 
@@ -166,20 +191,20 @@ func (c *APIClient) CreateClaim(ctx context.Context, claim *corev1.PersistentVol
 	return c.core.Post().MaxRetries(0).Namespace(claim.Namespace).Resource("persistentvolumeclaims").Body(claim).Do(ctx).Error()
 }
 
-// CancelTaskRun asks a TaskRun to stop.
+// CancelTaskRun cancels a TaskRun.
 func (c *APIClient) CancelTaskRun(ctx context.Context, key types.NamespacedName, uid types.UID, version, message string) (string, error) {
-	return cancel(ctx, at(c.tekton.Patch(types.MergePatchType), crds.ResourceTaskRuns, key), uid, version, string(crds.TaskRunSpecStatusCancelled), message)
+	return patchCancel(ctx, named(c.tekton.Patch(types.MergePatchType), crds.ResourceTaskRuns, key), uid, version, string(crds.TaskRunSpecStatusCancelled), message)
 }
 
-// CancelCustomRun asks a CustomRun to stop.
+// CancelCustomRun cancels a CustomRun.
 func (c *APIClient) CancelCustomRun(ctx context.Context, key types.NamespacedName, uid types.UID, version, message string) (string, error) {
-	return cancel(ctx, at(c.beta.Patch(types.MergePatchType), crds.ResourceCustomRuns, key), uid, version, string(crds.CustomRunSpecStatusCancelled), message)
+	return patchCancel(ctx, named(c.beta.Patch(types.MergePatchType), crds.ResourceCustomRuns, key), uid, version, string(crds.CustomRunSpecStatusCancelled), message)
 }
 
-// EndPipelineRun asks a PipelineRun to end. It has no field for the reason.
+// EndPipelineRun sets a PipelineRun's spec.status, and stores the message in an annotation.
 func (c *APIClient) EndPipelineRun(ctx context.Context, key types.NamespacedName, uid types.UID, version string, as crds.PipelineRunSpecStatus, message string) (string, error) {
 	patch, err := json.Marshal(map[string]any{
-		"metadata": map[string]any{"uid": uid, "resourceVersion": version, "annotations": map[string]string{annotationMessage: message}},
+		"metadata": map[string]any{"uid": uid, "resourceVersion": version, "annotations": map[string]string{runinfo.AnnotationStatusMessage: message}},
 		"spec":     map[string]any{"status": as},
 	})
 	if err != nil {
@@ -188,10 +213,8 @@ func (c *APIClient) EndPipelineRun(ctx context.Context, key types.NamespacedName
 	return c.PatchPipelineRun(ctx, key, patch)
 }
 
-// cancel insists on the UID, since a child that was made anew under the name, by
-// whomever, is not ours to stop, and on the version, since one that has ended is not
-// written any more.
-func cancel(ctx context.Context, request *restclient.Request, uid types.UID, version, status, message string) (string, error) {
+// patchCancel uses preconditions so that it never writes a recreated or completed child.
+func patchCancel(ctx context.Context, request *restclient.Request, uid types.UID, version, status, message string) (string, error) {
 	patch, err := json.Marshal(map[string]map[string]string{
 		"metadata": {"uid": string(uid), "resourceVersion": version},
 		"spec":     {"status": status, "statusMessage": message},
@@ -200,4 +223,35 @@ func cancel(ctx context.Context, request *restclient.Request, uid types.UID, ver
 		return "", fmt.Errorf("encode patch: %w", err)
 	}
 	return call.Write(ctx, request, patch)
+}
+
+// GetObject reads the metadata of an object.
+func (c *APIClient) GetObject(ctx context.Context, kind string, key types.NamespacedName) (*metav1.PartialObjectMetadata, error) {
+	return call.Get[metav1.PartialObjectMetadata](ctx, forKind(c.tekton.Get(), kind, key.Namespace).Name(key.Name), kind)
+}
+
+// CreateObject creates an object.
+func (c *APIClient) CreateObject(ctx context.Context, kind string, object metav1.Object) error {
+	_, err := post(ctx, forKind(c.tekton.Post(), kind, object.GetNamespace()), object)
+	return err
+}
+
+// PatchObject replaces fields of an object's metadata.
+func (c *APIClient) PatchObject(ctx context.Context, object *metav1.PartialObjectMetadata, metadata map[string]any) error {
+	metadata["resourceVersion"] = object.ResourceVersion
+	patch, err := json.Marshal(map[string]any{"metadata": metadata})
+	if err == nil {
+		_, err = call.Write(ctx, forKind(c.tekton.Patch(types.MergePatchType), object.Kind, object.Namespace).Name(object.Name), patch)
+	}
+	return err
+}
+
+// DeleteObject deletes an object.
+func (c *APIClient) DeleteObject(ctx context.Context, object *metav1.PartialObjectMetadata) error {
+	options, err := json.Marshal(metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &object.UID, ResourceVersion: &object.ResourceVersion}})
+	if err != nil {
+		return err
+	}
+	return forKind(c.tekton.Delete(), object.Kind, object.Namespace).Name(object.Name).MaxRetries(0).
+		SetHeader("Content-Type", "application/json").Body(options).Do(ctx).Error()
 }

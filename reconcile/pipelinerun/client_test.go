@@ -38,7 +38,7 @@ func (w *endpoint) client(t *testing.T) *APIClient {
 		w.seen = append(w.seen, strings.TrimSpace(fmt.Sprintf("%s %s %s %s", r.Method, r.URL.RequestURI(), r.Header.Get("Content-Type"), body)))
 		out.Header().Set("Content-Type", "application/json")
 		out.WriteHeader(w.status)
-		check(json.NewEncoder(out).Encode(w.answer))
+		mustSucceed(json.NewEncoder(out).Encode(w.answer))
 	}))
 	t.Cleanup(server.Close)
 	raw := func(version string) restclient.Interface {

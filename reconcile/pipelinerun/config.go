@@ -1,45 +1,42 @@
 package pipelinerun
 
 import (
-	"slices"
+	"cmp"
 	"time"
 
 	"millrace/crds"
 	"millrace/crds/defaulting"
+	"millrace/crds/validation"
+	"millrace/reconcile/concurrency"
 	"millrace/reconcile/coschedule"
+	"millrace/reconcile/pipelinerun/internal/check"
+	"millrace/reconcile/pipelinerun/internal/children"
+	"millrace/reconcile/pipelinerun/internal/planner"
 	"millrace/reconcile/resolution"
 )
 
-// Config is what an administrator decides about all runs. Its zero value is Tekton's
-// default configuration.
+// Config holds the administrator's settings. Its zero value is Tekton's default configuration.
 type Config struct {
-	// ManagedBy are the values of spec.managedBy that make a run ours; a run without
-	// one is ours if crds.ManagedBy is among them. Default: crds.ManagedBy.
+	// ManagedBy lists the values of spec.managedBy to reconcile. Default: crds.ManagedBy,
+	// which also stands for an unset field.
 	ManagedBy []string
-	// ManagedByLabel is app.kubernetes.io/managed-by for TaskRuns that inherit no such
-	// label. Default: tekton-pipelines.
+	// ManagedByLabel is the default app.kubernetes.io/managed-by of TaskRuns. Default: tekton-pipelines.
 	ManagedByLabel string
 	// Release is the annotation pipeline.tekton.dev/release of child TaskRuns. Default: none.
 	Release string
-	// DefaultTimeout is for runs that name none, and what a TaskRun gets that names
-	// none. Default: one hour; negative: none.
+
+	// DefaultTimeout applies to runs and children without a timeout. Default: one hour; negative: none.
 	DefaultTimeout time.Duration
-	// MaxMatrix is how many runs one task may fan out to. Default: 256.
+	// MaxMatrix limits the number of combinations of one task. Default: 256.
 	MaxMatrix int
-	// ParamEnum has runs held to the enum lists of parameters. Default: a pipeline that
-	// has one is refused.
-	ParamEnum bool
-	// Alpha allows pipelines to be tasks of others, as Tekton's feature flag
-	// enable-api-fields: alpha does. Default: a pipeline that has one is refused.
-	Alpha bool
-	// CEL allows conditions of tasks in CEL. Default: a pipeline that has one is refused.
-	CEL bool
-	// Stable rejects beta fields: enable-api-fields: stable.
-	Stable bool
-	// Artifacts enables artifact variables and status: enable-artifacts.
-	Artifacts bool
-	// DisableInlineSpec lists the kinds that may not embed a spec: disable-inline-spec.
-	DisableInlineSpec []string
+
+	ParamEnum         bool     // enable-param-enum
+	Alpha             bool     // enable-api-fields: alpha, which allows nested pipelines
+	CEL               bool     // enable-cel-in-whenexpression
+	Stable            bool     // enable-api-fields: stable, which rejects beta fields
+	Artifacts         bool     // enable-artifacts
+	DisableInlineSpec []string // disable-inline-spec: the kinds that may not embed a spec
+
 	// Resolver selects the external resolvers, which are called through a
 	// ResolutionRequest even if one of that name is built in. Default: none.
 	Resolver func(name string) bool
@@ -47,55 +44,49 @@ type Config struct {
 	DefaultResolver string
 	// ResolutionTimeout limits the resolution of one reference. Default: one minute.
 	ResolutionTimeout time.Duration
-	// canFetch is set if Parts.Resolution has the built-in remote resolvers.
-	canFetch bool
-	// Namespace is the only one whose Pipelines runs may be made of. Default: all are.
+	// Namespace restricts references to Pipelines to one namespace. Default: all namespaces.
 	Namespace string
-	// Provenance goes into the status of every run that starts. Default: nothing.
+
+	// Provenance is copied into the status of every run that starts. Default: none.
 	Provenance *crds.Provenance
 	// OmitRefSource keeps the source of a resolved definition out of status.provenance.
 	OmitRefSource bool
+
 	// Coschedule places the pods of a run. Default: pods that share a PVC share a node.
 	Coschedule coschedule.Config
-	// hasObjects is set if Parts.Objects is.
-	hasObjects bool
-	// canPin is set if Parts.Pins is.
-	canPin bool
+
+	// These fields record whether Parts has Resolution.Fetch, Objects and Pins.
+	canFetch, hasObjects, canPin bool
 }
 
-func (c Config) maxMatrix() int {
-	if c.MaxMatrix == 0 {
-		return 256
+func (c *Config) canResolve(resolver string) bool {
+	return resolver == resolution.ClusterResolver || c.canFetch && resolution.IsRemote(resolver) || c.Resolver != nil && c.Resolver(resolver)
+}
+
+// rules returns the validation rules of admission.
+func (c *Config) rules() validation.Options {
+	return validation.Options{
+		Strict: true, Alpha: c.Alpha, ParamEnum: c.ParamEnum, CEL: c.CEL, MaxMatrix: c.MaxMatrix,
+		Stable: c.Stable, Artifacts: c.Artifacts, DisableInlineSpec: c.DisableInlineSpec,
+		Defaults: defaulting.Defaults{Timeout: c.DefaultTimeout, Resolver: c.DefaultResolver},
 	}
-	return c.MaxMatrix
 }
 
-// defaultTimeout is 0 for ever.
-func (c Config) defaultTimeout() time.Duration {
-	return defaulting.Defaults{Timeout: c.DefaultTimeout}.RunTimeout()
-}
-
-func (c Config) mayResolve(resolver string) bool { return c.external(resolver) || c.builtin(resolver) }
-
-func (c Config) external(resolver string) bool { return c.Resolver != nil && c.Resolver(resolver) }
-
-func (c Config) builtin(resolver string) bool {
-	return resolver == resolution.ClusterResolver || c.canFetch && resolution.IsRemote(resolver) && !c.external(resolver)
-}
-
-// manager is who executes the run.
-func manager(run *crds.PipelineRun) string {
-	if run.Spec.ManagedBy == nil || *run.Spec.ManagedBy == "" {
-		return crds.ManagedBy
+// forPlanner applies the defaults and passes in the pure functions of coschedule and concurrency.
+func (c *Config) forPlanner() *planner.Config {
+	timeout := defaulting.Defaults{Timeout: c.DefaultTimeout}.RunTimeout()
+	return &planner.Config{
+		ManagedBy: c.ManagedBy, Namespace: c.Namespace, DefaultTimeout: timeout, MaxMatrix: cmp.Or(c.MaxMatrix, 256),
+		Provenance: c.Provenance, OmitRefSource: c.OmitRefSource, CanPin: c.canPin, CanManageObjects: c.hasObjects,
+		Check:       check.Options{Rules: c.rules(), CanResolve: c.canResolve},
+		Concurrency: planner.Concurrency{Joined: concurrency.Joined, Join: concurrency.Join, WithArrival: concurrency.WithArrival},
+		Children: children.Config{
+			ManagedByLabel: c.ManagedByLabel, Release: c.Release, DefaultTimeout: timeout, Inherit: concurrency.Inherit,
+			Coschedule: children.Coschedule{
+				Disabled: c.Coschedule.Mode == coschedule.Disabled, PerRun: c.Coschedule.PerRun(),
+				LabelGroup: coschedule.LabelGroup, AnnotationAssistant: coschedule.AnnotationAssistant, AnnotationSeveralPVCs: coschedule.AnnotationSeveralPVCs,
+				Group: coschedule.Group, ClaimName: coschedule.ClaimName, AssistantName: coschedule.AssistantName, Assistant: c.Coschedule.Assistant,
+			},
+		},
 	}
-	return *run.Spec.ManagedBy
-}
-
-// ours tells whether the run is for this controller.
-func (c Config) ours(run *crds.PipelineRun) bool {
-	by := manager(run)
-	if len(c.ManagedBy) == 0 {
-		return by == crds.ManagedBy
-	}
-	return slices.Contains(c.ManagedBy, by)
 }

@@ -12,6 +12,8 @@ import (
 	"millrace/crds"
 	"millrace/internal/testing/fakeapi"
 	"millrace/reconcile/coschedule"
+	"millrace/reconcile/pipelinerun/internal/planner"
+	"millrace/reconcile/pipelinerun/internal/runinfo"
 )
 
 func TestStartedRunKeepsItsClaim(t *testing.T) {
@@ -30,24 +32,24 @@ func TestStartedRunKeepsItsClaim(t *testing.T) {
 			c := newObjectCluster(t, "", withClaim)
 			c.patch(crds.ResourcePipelineRuns, "run", fmt.Sprintf(`{"status":{"startTime":%s,"pipelineSpec":%s,"provenance":{"featureFlags":%s}}}`,
 				text(metav1.Now()), text(c.run().Spec.PipelineSpec), tc.flags))
-			check(c.CreateClaim(t.Context(), &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: tc.claim}}))
+			mustSucceed(c.CreateClaim(t.Context(), &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: tc.claim}}))
 			if tc.assistant != "" {
-				meta := metav1.ObjectMeta{Name: tc.assistant, OwnerReferences: []metav1.OwnerReference{owner(c.run())}}
-				check(c.CreateObject(t.Context(), kindStatefulSet, &metav1.PartialObjectMetadata{ObjectMeta: meta}))
+				meta := metav1.ObjectMeta{Name: tc.assistant, OwnerReferences: []metav1.OwnerReference{runinfo.OwnerReference(c.run())}}
+				mustSucceed(c.CreateObject(t.Context(), planner.KindStatefulSet, &metav1.PartialObjectMetadata{ObjectMeta: meta}))
 			}
 			must(c.rec.Reconcile(t.Context(), runKey))
 			c.restart()
 			must(c.rec.Reconcile(t.Context(), runKey))
 			child := c.taskRun("run-a")
-			if got := child.Spec.Workspaces[0].PersistentVolumeClaim.ClaimName; got != tc.claim || len(c.names(kindClaim)) != 1 {
-				t.Errorf("the task mounts %s of %v, want only %s", got, c.names(kindClaim), tc.claim)
+			if got := child.Spec.Workspaces[0].PersistentVolumeClaim.ClaimName; got != tc.claim || len(c.names(planner.KindPVC)) != 1 {
+				t.Errorf("the task mounts %s of %v, want only %s", got, c.names(planner.KindPVC), tc.claim)
 			}
-			if got := child.Annotations[coschedule.AnnotationAssistant]; got != tc.assistant || isLegacy(c.run()) != tc.legacy {
-				t.Errorf("assistant %q, legacy %t", got, isLegacy(c.run()))
+			if got := child.Annotations[coschedule.AnnotationAssistant]; got != tc.assistant || runinfo.IsLegacy(c.run()) != tc.legacy {
+				t.Errorf("assistant %q, legacy %t", got, runinfo.IsLegacy(c.run()))
 			}
 			c.ends("run-a", corev1.ConditionTrue, "Succeeded")
 			c.settle(nil)
-			if sets, claims := c.names(kindStatefulSet), c.names(kindClaim); len(sets) > 0 || (len(claims) == 0) != tc.deleted {
+			if sets, claims := c.names(planner.KindStatefulSet), c.names(planner.KindPVC); len(sets) > 0 || (len(claims) == 0) != tc.deleted {
 				t.Errorf("left %v and %v", sets, claims)
 			}
 		})
@@ -71,10 +73,10 @@ func TestCleanupSurvivesACrashAtAnyCall(t *testing.T) {
 			c.patch(crds.ResourcePipelineRuns, "run", fmt.Sprintf(`{"metadata":{"annotations":{%q:%q}}}`, crds.AnnotationAutoCleanupPVC, tc.annotation))
 			c.Faults[call/2] = []fakeapi.Fault{fakeapi.LostRequest, fakeapi.LostReply}[call%2]
 			c.settle(c.restart)
-			got := []int{len(c.names(kindStatefulSet)), len(c.names(kindClaim))}
+			got := []int{len(c.names(planner.KindStatefulSet)), len(c.names(planner.KindPVC))}
 			c.ends("run-a", corev1.ConditionTrue, "Succeeded")
 			c.settle(c.restart)
-			got = append(got, len(c.names(kindStatefulSet)), len(c.names(kindClaim)))
+			got = append(got, len(c.names(planner.KindStatefulSet)), len(c.names(planner.KindPVC)))
 			if want := []int{tc.sets, 1, 0, tc.claimsLeft}; !slices.Equal(got, want) || !c.run().IsSuccessful() {
 				t.Fatalf("%+v, fault %d: StatefulSets and PVCs during and after the run: %v, want %v", tc, call, got, want)
 			}
@@ -146,7 +148,7 @@ pipelineSpec:
   - {name: b, runAfter: [a], workspaces: [{name: one}, {name: two}], taskSpec: {steps: [{image: x}]}}`)
 		w.reconcile()
 		if inFlight {
-			delete(w.run.Status.Annotations, annotationOnePVC)
+			delete(w.run.Status.Annotations, runinfo.AnnotationOnePVC)
 		}
 		w.end("r-a", "Succeeded")
 		w.reconcile()

@@ -11,6 +11,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/reconcile/pipelinerun/internal/check"
+	"millrace/reconcile/pipelinerun/internal/planner"
 )
 
 // crafted are runs of many parts of two kinds, whose product would keep a worker for
@@ -54,7 +56,7 @@ func TestACraftedRunDoesNotKeepAWorker(t *testing.T) {
 				run := &crds.PipelineRun{Spec: crds.PipelineRunSpec{PipelineSpec: &crds.PipelineSpec{}}}
 				run.Name = "run"
 				craft(n, run, run.Spec.PipelineSpec)
-				o := observation{Run: run, Tasks: map[string]taskAnswer{"x": {Spec: &crds.TaskSpec{Steps: []crds.Step{{Image: "x"}}}}}}
+				o := planner.Observation{Run: run, Definitions: check.Definitions{Tasks: map[string]check.LocalTask{"x": {Spec: &crds.TaskSpec{Steps: []crds.Step{{Image: "x"}}}}}}}
 				best := time.Hour
 				for range 3 {
 					from := threadTime()
@@ -88,7 +90,7 @@ func TestAMatrixThatDoesNotFitIntoMemoryIsRefused(t *testing.T) {
 	for name, matrix := range map[string]*crds.Matrix{"include": included, "product": product} {
 		run := &crds.PipelineRun{Spec: crds.PipelineRunSpec{PipelineSpec: &crds.PipelineSpec{Tasks: []crds.PipelineTask{{Name: "a", TaskSpec: embedded, Matrix: matrix}}}}}
 		run.Name = "run"
-		if p := plan(observation{Run: run}, time.Unix(1, 0), Config{}); !strings.Contains(p.String(), "too large") {
+		if p := plan(planner.Observation{Run: run}, time.Unix(1, 0), Config{}); !strings.Contains(p.String(), "too large") {
 			t.Errorf("%s: %s", name, p)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/reconcile/pipelinerun/internal/dag"
 )
 
 // For every graph and every pattern of results, failures, skips, retries and
@@ -186,7 +187,7 @@ func (g *gamble) reconcile() {
 		o := g.w.observe()
 		for range 3 {
 			p := plan(o, g.w.now, g.w.config)
-			if p.asks() {
+			if p.HasLookups() {
 				g.w.answer(&o, p)
 				continue
 			}
@@ -202,9 +203,9 @@ func (g *gamble) reconcile() {
 
 // event ends one child, or has a user end the run. It tells whether there was one.
 func (g *gamble) event() bool {
-	var open []*child
+	var open []*dag.Child
 	for i := range g.w.children {
-		if !g.w.children[i].done() {
+		if !g.w.children[i].Done() {
 			open = append(open, &g.w.children[i])
 		}
 	}
@@ -217,7 +218,7 @@ func (g *gamble) event() bool {
 	}
 	for range 1 + g.r.IntN(2) {
 		c := open[g.r.IntN(len(open))]
-		if c.done() {
+		if c.Done() {
 			continue
 		}
 		f := g.by[c.PipelineTask]
@@ -286,7 +287,7 @@ func (g *gamble) stateOfRuns(f *fate) string {
 			continue
 		}
 		found++
-		if !c.done() {
+		if !c.Done() {
 			return "running"
 		}
 		failed = failed || c.Status == corev1.ConditionFalse

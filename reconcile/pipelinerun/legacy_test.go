@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/reconcile/pipelinerun/internal/dag"
 	"millrace/reconcile/variables"
 )
 
@@ -49,7 +50,7 @@ status:
       taskSpec: {steps: [{image: x, script: $(params.greeting), args: ["$(tasks.mmmmmmmmmmmmmmmmmmmmmmmmmmmmmm.results.r[*])"]}]}
 `))
 		for _, name := range names[:existing] {
-			w.children = append(w.children, child{Kind: crds.KindTaskRun, Name: name, UID: types.UID(name), PipelineTask: w.run.Status.PipelineSpec.Tasks[0].Name})
+			w.children = append(w.children, dag.Child{Kind: crds.KindTaskRun, Name: name, UID: types.UID(name), PipelineTask: w.run.Status.PipelineSpec.Tasks[0].Name})
 		}
 		w.reconcile()
 		if !slices.Equal(w.created, names[existing:]) {

@@ -15,6 +15,8 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/defaulting"
+	"millrace/reconcile/pipelinerun/internal/check"
+	"millrace/reconcile/pipelinerun/internal/runinfo"
 )
 
 // settleAll reconciles every PipelineRun that there is until none has anything to do.
@@ -41,7 +43,7 @@ func (c *cluster) pipelineRun(name string) *crds.PipelineRun {
 	if raw == nil {
 		c.t.Fatalf("there is no PipelineRun %s among %v", name, slices.Sorted(maps.Keys(c.Objects[crds.ResourcePipelineRuns])))
 	}
-	check(json.Unmarshal(raw, run))
+	mustSucceed(json.Unmarshal(raw, run))
 	return run
 }
 
@@ -66,12 +68,12 @@ func TestAPipelineWithinAPipeline(t *testing.T) {
 			outerRun)
 		c.settleAll()
 		inner := c.pipelineRun("run-a")
-		for label, want := range map[string]string{labelPipeline: "inner", labelPipelineRun: "run", labelPipelineTask: "a", labelMemberOf: "tasks"} {
+		for label, want := range map[string]string{crds.LabelPipeline: "inner", runinfo.LabelPipelineRun: "run", runinfo.LabelPipelineTask: "a", "tekton.dev/memberOf": "tasks"} {
 			if got := inner.Labels[label]; got != want {
 				t.Errorf("%s is %q, want %q", label, got, want)
 			}
 		}
-		if got := c.taskRun("run-a-c").Labels; got[labelPipelineRun] != "run-a" || got[labelPipeline] != "inner" || got[labelPipelineTask] != "c" || got[defaulting.LabelManagedBy] != "tekton-pipelines" {
+		if got := c.taskRun("run-a-c").Labels; got[runinfo.LabelPipelineRun] != "run-a" || got[crds.LabelPipeline] != "inner" || got[runinfo.LabelPipelineTask] != "c" || got[defaulting.LabelManagedBy] != "tekton-pipelines" {
 			t.Errorf("labels of the TaskRun: %v", got)
 		}
 		c.patch(crds.ResourceTaskRuns, "run-a-c", `{"status":{"results":[{"name":"r","type":"string","value":"x"}]}}`)
@@ -144,7 +146,7 @@ func TestAPipelineWithinItselfEnds(t *testing.T) {
 // Embedded pipelines have no names to tell them apart: what is within itself there would
 // have no end as a document, and is as deep as it is.
 func TestPipelinesAreWithinEachOtherSoDeepAndNoDeeper(t *testing.T) {
-	for depth, want := range map[int]corev1.ConditionStatus{maxNesting: corev1.ConditionUnknown, maxNesting + 1: corev1.ConditionFalse} {
+	for depth, want := range map[int]corev1.ConditionStatus{check.MaxNesting: corev1.ConditionUnknown, check.MaxNesting + 1: corev1.ConditionFalse} {
 		synctest.Test(t, func(t *testing.T) {
 			inner := "{tasks: [{name: t, taskSpec: {steps: [{image: x}]}}]}"
 			for range depth {

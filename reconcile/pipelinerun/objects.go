@@ -2,78 +2,38 @@ package pipelinerun
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
+	"slices"
+	"strings"
 
+	appsv1 "k8s.io/api/apps/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/validation"
-	restclient "k8s.io/client-go/rest"
+	utilvalidation "k8s.io/apimachinery/pkg/util/validation"
 
+	"millrace/crds"
 	"millrace/reconcile/call"
+	"millrace/reconcile/coschedule"
+	"millrace/reconcile/pipelinerun/internal/failure"
+	"millrace/reconcile/pipelinerun/internal/planner"
+	"millrace/reconcile/pipelinerun/internal/runinfo"
+	"millrace/reconcile/rerun"
 )
 
-const (
-	kindClaim       = "PersistentVolumeClaim"
-	kindStatefulSet = "StatefulSet"
-)
+// claimProtection keeps a deleted PVC for as long as a pod refers to it, even a completed one.
+const claimProtection = "kubernetes.io/pvc-protection"
 
-// ObjectClient manages the uncached objects of a run. The kind is PersistentVolumeClaim
-// or StatefulSet. *APIClient implements it.
-type ObjectClient interface {
-	GetObject(ctx context.Context, kind string, key types.NamespacedName) (*metav1.PartialObjectMetadata, error)
-	CreateObject(ctx context.Context, kind string, object metav1.Object) error
-	// PatchObject and DeleteObject fail with a conflict if the object has changed.
-	PatchObject(ctx context.Context, object *metav1.PartialObjectMetadata, metadata map[string]any) error
-	DeleteObject(ctx context.Context, object *metav1.PartialObjectMetadata) error
-}
+// An objectManager handles a run's PVCs and affinity assistants, which are not cached.
+type objectManager struct{ parts *Parts }
 
-func ofKind(request *restclient.Request, kind, namespace string) *restclient.Request {
-	if kind == kindStatefulSet {
-		return request.AbsPath("/apis/apps/v1").Namespace(namespace).Resource("statefulsets")
-	}
-	return request.AbsPath("/api/v1").Namespace(namespace).Resource("persistentvolumeclaims")
-}
-
-// GetObject reads the metadata of an object.
-func (c *APIClient) GetObject(ctx context.Context, kind string, key types.NamespacedName) (*metav1.PartialObjectMetadata, error) {
-	return call.Get[metav1.PartialObjectMetadata](ctx, ofKind(c.tekton.Get(), kind, key.Namespace).Name(key.Name), kind)
-}
-
-// CreateObject creates an object.
-func (c *APIClient) CreateObject(ctx context.Context, kind string, object metav1.Object) error {
-	_, err := create(ctx, ofKind(c.tekton.Post(), kind, object.GetNamespace()), object)
-	return err
-}
-
-// PatchObject replaces fields of an object's metadata.
-func (c *APIClient) PatchObject(ctx context.Context, object *metav1.PartialObjectMetadata, metadata map[string]any) error {
-	metadata["resourceVersion"] = object.ResourceVersion
-	patch, err := json.Marshal(map[string]any{"metadata": metadata})
-	if err == nil {
-		_, err = call.Write(ctx, ofKind(c.tekton.Patch(types.MergePatchType), object.Kind, object.Namespace).Name(object.Name), patch)
-	}
-	return err
-}
-
-// DeleteObject deletes an object.
-func (c *APIClient) DeleteObject(ctx context.Context, object *metav1.PartialObjectMetadata) error {
-	options, err := json.Marshal(metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &object.UID, ResourceVersion: &object.ResourceVersion}})
-	if err != nil {
-		return err
-	}
-	return ofKind(c.tekton.Delete(), object.Kind, object.Namespace).Name(object.Name).MaxRetries(0).
-		SetHeader("Content-Type", "application/json").Body(options).Do(ctx).Error()
-}
-
-// findObject returns the first of the named objects that exists.
-func (r *Reconciler) findObject(ctx context.Context, kind, namespace string, names ...string) (_ *metav1.PartialObjectMetadata, found bool, _ error) {
+// find returns the first of the named objects that exists.
+func (m objectManager) find(ctx context.Context, kind, namespace string, names ...string) (_ *metav1.PartialObjectMetadata, found bool, _ error) {
 	for _, name := range names {
-		if len(validation.IsDNS1123Subdomain(name)) > 0 {
+		if len(utilvalidation.IsDNS1123Subdomain(name)) > 0 {
 			continue
 		}
-		object, err := r.parts.Objects.GetObject(ctx, kind, types.NamespacedName{Namespace: namespace, Name: name})
+		object, err := m.parts.Objects.GetObject(ctx, kind, types.NamespacedName{Namespace: namespace, Name: name})
 		if err == nil {
 			return object, true, nil
 		}
@@ -82,4 +42,114 @@ func (r *Reconciler) findObject(ctx context.Context, kind, namespace string, nam
 		}
 	}
 	return nil, false, nil
+}
+
+func (m objectManager) delete(ctx context.Context, run *crds.PipelineRun, a planner.DeleteObject) error {
+	object, found, err := m.find(ctx, a.Kind, run.Namespace, a.Name)
+	if !found || slices.ContainsFunc(object.OwnerReferences, func(owner metav1.OwnerReference) bool { return owner.UID != run.UID }) {
+		return err
+	}
+	if a.Kind == planner.KindStatefulSet && !metav1.IsControlledBy(object, run) {
+		return nil // unlike a PVC's name, its name does not depend on the run's UID
+	}
+	if object.DeletionTimestamp == nil {
+		if err := m.parts.Objects.DeleteObject(ctx, object); err != nil || !a.Unprotect {
+			return err
+		}
+		if object, found, err = m.find(ctx, a.Kind, run.Namespace, a.Name); !found {
+			return err
+		}
+	}
+	i := slices.Index(object.Finalizers, claimProtection)
+	if i < 0 || !a.Unprotect || object.DeletionTimestamp == nil {
+		return nil
+	}
+	return m.parts.Objects.PatchObject(ctx, object, map[string]any{"finalizers": slices.Delete(object.Finalizers, i, i+1)})
+}
+
+func (m objectManager) createAssistant(ctx context.Context, o *observation, set *appsv1.StatefulSet) (replan bool, err error) {
+	err = m.parts.Objects.CreateObject(ctx, planner.KindStatefulSet, set)
+	if apierrors.IsAlreadyExists(err) { // an earlier run may have had the same name
+		existing, found, getErr := m.find(ctx, planner.KindStatefulSet, set.Namespace, set.Name)
+		if getErr != nil {
+			return false, getErr
+		}
+		if !found || !metav1.IsControlledBy(existing, o.Run) {
+			err = errNameInUse(planner.KindStatefulSet, set.Name)
+		}
+	}
+	return o.noteCreate(set.Name, err)
+}
+
+func (m objectManager) shareClaim(ctx context.Context, o *observation, claim *metav1.PartialObjectMetadata) (replan bool, err error) {
+	self := runinfo.OwnerReference(o.Run)
+	self.Controller = nil
+	err = m.parts.Objects.PatchObject(ctx, claim, map[string]any{"ownerReferences": append(slices.Clip(claim.OwnerReferences), self)})
+	if err != nil && call.IsAnswer(err) && !apierrors.IsConflict(err) && !apierrors.IsUnauthorized(err) {
+		o.Snapshot.Failure = failure.New(crds.PipelineRunReasonRerunUnavailable, "%s: cannot become an owner of PVC %q: %v", crds.AnnotationRerunOf, claim.Name, err)
+		return true, nil
+	}
+	return false, err
+}
+
+// observeTakeover recognizes a running PipelineRun that Tekton started, and finds its PVCs
+// and affinity assistants. Like a legacy run, such a run lacks AnnotationSubstituted.
+func (m objectManager) observeTakeover(ctx context.Context, o *observation) error {
+	run := o.Run
+	if m.parts.Objects == nil || run.IsDone() || !runinfo.IsLegacy(run) {
+		return nil
+	}
+	var flags map[string]any
+	if run.Status.Provenance != nil {
+		flags = run.Status.Provenance.FeatureFlags
+	}
+	if _, legacy := flags["keepPodOnCancel"]; legacy { // Tekton's key is enableKeepPodOnCancel
+		return nil
+	}
+	assistants, err := m.findAssistants(ctx, run)
+	if err != nil {
+		return err
+	}
+	annotations := map[string]string{}
+	if len(assistants) > 0 {
+		annotations[runinfo.AnnotationAssistants] = strings.Join(assistants, ",")
+	}
+	for _, b := range run.Spec.Workspaces {
+		if b.VolumeClaimTemplate == nil {
+			continue
+		}
+		assistantClaim := coschedule.TektonAssistantClaimName(run, b)
+		switch claim, found, err := m.find(ctx, planner.KindPVC, run.Namespace, coschedule.TektonClaimName(run.UID, b), assistantClaim); {
+		case err != nil:
+			return err
+		case found:
+			annotations[rerun.AnnotationClaimOf+b.Name] = claim.Name
+		case slices.Contains(assistants, coschedule.AssistantName(run.Name, "")): // the StatefulSet will create the PVC
+			annotations[rerun.AnnotationClaimOf+b.Name] = assistantClaim
+		}
+	}
+	if len(flags)+len(annotations) > 0 {
+		annotations[runinfo.AnnotationSubstituted] = "true"
+		o.Takeover = annotations
+	}
+	return nil
+}
+
+func (m objectManager) findAssistants(ctx context.Context, run *crds.PipelineRun) (names []string, _ error) {
+	workspaces := []string{""}
+	for _, b := range run.Spec.Workspaces {
+		if runinfo.IsPVC(b) {
+			workspaces = append(workspaces, b.Name)
+		}
+	}
+	for _, workspace := range workspaces {
+		set, found, err := m.find(ctx, planner.KindStatefulSet, run.Namespace, coschedule.AssistantName(run.Name, workspace))
+		if err != nil {
+			return nil, err
+		}
+		if found && set.DeletionTimestamp == nil && metav1.IsControlledBy(set, run) {
+			names = append(names, set.Name)
+		}
+	}
+	return names, nil
 }

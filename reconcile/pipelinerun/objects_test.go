@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/reconcile/coschedule"
+	"millrace/reconcile/pipelinerun/internal/planner"
 )
 
 // An objectCluster is a cluster that also stores PVCs and StatefulSets.
@@ -27,7 +28,7 @@ type objectCluster struct {
 func newObjectCluster(t *testing.T, mode string, documents ...string) objectCluster {
 	t.Helper()
 	c := objectCluster{newCluster(t, documents...), mode}
-	c.Objects[kindClaim], c.Objects[kindStatefulSet] = map[string][]byte{}, map[string][]byte{}
+	c.Objects[planner.KindPVC], c.Objects[planner.KindStatefulSet] = map[string][]byte{}, map[string][]byte{}
 	c.restart()
 	return c
 }
@@ -43,7 +44,7 @@ func (c objectCluster) names(kind string) []string { return slices.Sorted(maps.K
 
 func (c objectCluster) CreateClaim(ctx context.Context, claim *corev1.PersistentVolumeClaim) error {
 	claim.Finalizers = []string{claimProtection}
-	return c.CreateObject(ctx, kindClaim, claim)
+	return c.CreateObject(ctx, planner.KindPVC, claim)
 }
 
 func (c objectCluster) GetObject(_ context.Context, kind string, key types.NamespacedName) (*metav1.PartialObjectMetadata, error) {
@@ -70,7 +71,7 @@ func (c objectCluster) PatchObject(_ context.Context, object *metav1.PartialObje
 	stored := c.Objects[object.Kind]
 	stored[object.Name] = must(jsonpatch.MergePatch(stored[object.Name], must(json.Marshal(map[string]any{"metadata": metadata}))))
 	var now metav1.PartialObjectMetadata
-	check(json.Unmarshal(stored[object.Name], &now))
+	mustSucceed(json.Unmarshal(stored[object.Name], &now))
 	if now.DeletionTimestamp != nil && len(now.Finalizers) == 0 {
 		delete(stored, object.Name)
 	}

@@ -12,77 +12,63 @@ import (
 	"millrace/crds"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
+	"millrace/reconcile/concurrency"
+	"millrace/reconcile/pipelinerun/internal/check"
+	"millrace/reconcile/pipelinerun/internal/dag"
+	"millrace/reconcile/pipelinerun/internal/planner"
+	"millrace/reconcile/pipelinerun/internal/runinfo"
+	"millrace/reconcile/rerun"
 )
 
-// observe collects what a plan needs, from the caches where they can be trusted.
-// They cannot after a write without an answer, nor while they have not seen a write for
-// long: then the server is asked for the run and for its children. That none of those
-// can be made twice is not enough: a run that is cancelled would end before children
-// that it does not see (seed 207873).
-// nil means: no such run.
+// An observation is the planner's input, and what the reconciler needs to extend it.
+type observation struct {
+	planner.Observation
+
+	config         Config
+	childSnapshots []childSnapshot // parallel to Caches.Children
+}
+
+func (o *observation) isManaged() bool { return runinfo.IsManagedBy(o.Run, o.config.ManagedBy) }
+
+// observe collects what a plan needs, and returns nil if the run does not exist. After a write
+// with an unknown outcome, or while a cache is stalled, it reads the run and its children from
+// the API server. Otherwise a cancelled run could complete and leave a child running.
 func (r *Reconciler) observe(ctx context.Context, key types.NamespacedName) (*observation, error) {
 	uid, version, _ := r.parts.Caches.Known(key)
-	known := r.memory.take(key, uid, version)
-	doubt := r.parts.Gate.InDoubt(key)
-	o := &observation{
-		config: r.configNow(), Run: known.run, Graph: known.graph, Tally: known.tally, sights: known.sights, Gone: known.gone, Confirmed: known.confirmed,
-		Tasks: map[string]taskAnswer{}, Remote: map[string]remoteAnswer{}, Nested: map[types.NamespacedName]error{},
-		Results: map[string][]crds.TaskRunResult{}, Refused: map[string]error{},
-	}
+	last := r.decoded.take(key, uid, version)
+	untrusted := r.parts.Gate.InDoubt(key)
+	o := &observation{config: r.currentConfig(), childSnapshots: last.childSnapshots, Observation: planner.Observation{
+		Run: last.run, Index: last.index, Gone: last.gone, Confirmed: last.confirmed,
+		Results: map[string][]crds.TaskRunResult{}, Rejected: planner.Rejections{},
+		Definitions: check.Definitions{Tasks: map[string]check.LocalTask{}, Remote: map[string]check.Remote{}, Pipelines: map[types.NamespacedName]error{}},
+	}}
 	if o.Gone == nil {
 		o.Gone = map[string]bool{}
 	}
-	if err := r.observeRun(ctx, key, doubt, o); err != nil || o.Run == nil {
+	if err := r.observeRun(ctx, key, untrusted, o); err != nil || o.Run == nil {
 		if err == nil {
 			r.unrecorded.prune(key, nil)
 		}
 		return nil, err
 	}
-	if !o.config.ours(o.Run) {
-		return o, nil // not a call for what is another controller's
+	if !o.isManaged() {
+		return o, nil // no API calls for another controller's run
 	}
-	if err := r.observeChildren(ctx, key, doubt, o); err != nil {
+	if err := r.observeChildren(ctx, key, untrusted, o); err != nil {
 		return nil, err
 	}
 	if err := r.observeUnrecorded(ctx, key, o); err != nil {
 		return nil, err
 	}
-	if o.ChildrenSought = doubt; doubt {
+	if o.ChildrenListed = untrusted; untrusted {
 		r.parts.Gate.Clear(key)
 	}
 	return o, r.observePipeline(ctx, o)
 }
 
-// confirm asks the server for the run of a plan that was made of what the cache shows.
-// again is false if there is none, or another by that name: its children are others. An
-// answer that cannot be read confirms nothing, and is for another try: should the run be
-// so, the cache will come to that. A status may be older than the cache, if it was erased
-// or restored, and then what it needs to start was not observed.
-func (r *Reconciler) confirm(ctx context.Context, key types.NamespacedName, o *observation) (again bool, result reconcile.Result, err error) {
-	now := *o
-	if err := r.observeRun(ctx, key, true, &now); err != nil {
-		return false, result, err
-	}
-	switch {
-	case now.Run == nil:
-		return false, reconcile.Result{RequeueAfter: call.AbsentFor}, nil
-	case now.Unreadable != nil:
-		return false, result, fmt.Errorf("get PipelineRun: %w", now.Unreadable)
-	case now.Run.UID != o.Run.UID:
-		return false, reconcile.Result{Requeue: true}, nil
-	case now.Run.ResourceVersion != o.Run.ResourceVersion:
-		o.Run = now.Run
-		if err := r.observePipeline(ctx, o); err != nil {
-			return false, result, err
-		}
-	}
-	o.Confirmed = true
-	return true, result, nil
-}
-
 func (r *Reconciler) observeRun(ctx context.Context, key types.NamespacedName, fromServer bool, o *observation) (err error) {
 	if o.Run != nil && !fromServer {
-		return nil // remembered from the last reconcile
+		return nil // decoded by an earlier reconcile
 	}
 	o.Run, o.Unreadable, err = r.runs.Read(ctx, key, fromServer)
 	o.Confirmed = o.Confirmed || fromServer && o.Run != nil && o.Unreadable == nil
@@ -98,22 +84,22 @@ func (r *Reconciler) head(key types.NamespacedName) (crds.PipelineRun, bool, err
 	}, ok, err
 }
 
-func (r *Reconciler) observeChildren(ctx context.Context, key types.NamespacedName, doubt bool, o *observation) error {
-	before := o.sights
-	o.sights = make([]sight, len(r.parts.Caches.Children))
-	for i, children := range r.parts.Caches.Children {
-		var last sight
+func (r *Reconciler) observeChildren(ctx context.Context, key types.NamespacedName, untrusted bool, o *observation) error {
+	before := o.childSnapshots
+	o.childSnapshots = make([]childSnapshot, len(r.parts.Caches.Children))
+	for i, ofKind := range r.parts.Caches.Children {
+		var last childSnapshot
 		if i < len(before) {
 			last = before[i]
 		}
-		now, err := children.of(o.Run.UID, last)
+		current, err := ofKind.snapshot(o.Run.UID, last)
 		if err != nil {
 			return err
 		}
-		o.sights[i] = now
-		found := now.children
-		if doubt {
-			if found, err = r.settle(ctx, key, children, o.Run, found); err != nil {
+		o.childSnapshots[i] = current
+		found := current.children
+		if untrusted {
+			if found, err = r.listLive(ctx, key, ofKind, o.Run, found); err != nil {
 				return err
 			}
 		}
@@ -126,53 +112,102 @@ func (r *Reconciler) observeChildren(ctx context.Context, key types.NamespacedNa
 	return nil
 }
 
-// settle asks the server for children of one kind, and has the next reconcile wait for
-// the cache to have seen them.
-func (r *Reconciler) settle(ctx context.Context, key types.NamespacedName, of Children, run *crds.PipelineRun, cached []*child) ([]*child, error) {
-	settled, err := of.settle(ctx, r.parts.Client, run, cached)
-	for _, one := range settled {
-		r.parts.Gate.Wrote(key, of.cache, one.Version)
+// listLive lists one kind of children from the API server, and makes the next reconcile wait
+// until the cache has seen them.
+func (r *Reconciler) listLive(ctx context.Context, key types.NamespacedName, ofKind Children, run *crds.PipelineRun, cached []*dag.Child) ([]*dag.Child, error) {
+	all, err := ofKind.listLive(ctx, r.parts.Client, run, cached)
+	for _, c := range all {
+		r.parts.Gate.Wrote(key, ofKind.cache, c.Version)
 	}
-	return settled, err
+	return all, err
 }
 
-// observePipeline fetches the Pipeline of a run that has not resolved it yet. One
-// that was created together with its run may reach its cache later than the run did,
-// so the server is asked before a run fails for the want of one.
+// observePipeline reads what a run needs in order to start, or to be taken over from Tekton.
 func (r *Reconciler) observePipeline(ctx context.Context, o *observation) (err error) {
 	if o.Run.Status.PipelineSpec != nil {
-		return r.observeTakeover(ctx, o)
+		return r.objects.observeTakeover(ctx, o)
 	}
 	if o.Run.IsDone() || o.Unreadable != nil {
-		return nil //nolint:nilerr // that the run cannot be read, the plan will say
+		return nil //nolint:nilerr // the plan reports an unreadable run
 	}
 	if err := r.observeSlot(ctx, o); err != nil || o.Wait != nil {
 		return err
 	}
 	setDefaultResolver(o.Run, o.config)
-	if wantsReuse(o.Run) {
-		return r.observeRerun(ctx, o)
+	if rerun.Requested(o.Run) {
+		return r.reruns.observe(ctx, o)
 	}
-	if o.Around, err = r.around(ctx, o.Run); err != nil {
+	if o.Definitions.Ancestors, err = r.definitions.ancestors(ctx, o.Run); err != nil {
 		return err
 	}
-	return r.loadPipeline(ctx, o)
+	return r.definitions.loadPipeline(ctx, o)
 }
 
-// find answers what a plan has asked for.
-func (r *Reconciler) find(ctx context.Context, key types.NamespacedName, o *observation, p Plan) error {
-	if err := r.loadByName(ctx, o, p); err != nil {
-		return err
+// observeSlot requests a slot for a run that has joined a concurrency group, and reads
+// the arrival of any other.
+func (r *Reconciler) observeSlot(ctx context.Context, o *observation) (err error) {
+	o.Wait, o.Arrival = nil, ""
+	switch run := o.Run; {
+	case r.parts.Groups == nil:
+	case !concurrency.Joined(run):
+		o.Arrival = r.parts.Groups.Arrival(run, run.Status.Annotations)
+	case run.Spec.Status == "" && run.DeletionTimestamp == nil:
+		var wait *concurrency.Wait
+		wait, err = r.parts.Groups.Admit(ctx, run)
+		o.Wait = (*planner.Wait)(wait)
 	}
+	return err
+}
+
+// lookUp adds what a plan asks for to the observation.
+func (r *Reconciler) lookUp(ctx context.Context, key types.NamespacedName, o *observation, p Plan) (replan bool, result reconcile.Result, err error) {
+	if p.Confirm {
+		return r.confirm(ctx, key, o)
+	}
+	if err := r.definitions.loadByName(ctx, o, p); err != nil {
+		return true, result, err
+	}
+	if err := r.lookUpChildren(ctx, key, o, p); err != nil {
+		return true, result, err
+	}
+	return true, result, r.definitions.loadRemote(ctx, o, p.Remote)
+}
+
+// confirm reads the run from the API server. replan is false if the run is gone or was
+// recreated. An undecodable response confirms nothing and is retried. A status that was erased
+// or restored may predate the start, so a changed run has its pipeline observed again.
+func (r *Reconciler) confirm(ctx context.Context, key types.NamespacedName, o *observation) (replan bool, result reconcile.Result, err error) {
+	live := *o
+	if err := r.observeRun(ctx, key, true, &live); err != nil {
+		return false, result, err
+	}
+	switch {
+	case live.Run == nil:
+		return false, reconcile.Result{RequeueAfter: call.AbsentFor}, nil
+	case live.Unreadable != nil:
+		return false, result, fmt.Errorf("get PipelineRun: %w", live.Unreadable)
+	case live.Run.UID != o.Run.UID:
+		return false, reconcile.Result{Requeue: true}, nil
+	case live.Run.ResourceVersion != o.Run.ResourceVersion:
+		o.Run = live.Run
+		if err := r.observePipeline(ctx, o); err != nil {
+			return false, result, err
+		}
+	}
+	o.Confirmed = true
+	return true, result, nil
+}
+
+func (r *Reconciler) lookUpChildren(ctx context.Context, key types.NamespacedName, o *observation, p Plan) error {
 	for _, name := range p.Results {
-		results, err := r.results(ctx, key, o.kindOf(name), name)
+		results, err := r.readResults(ctx, key, o.kindOf(name), name)
 		if err != nil {
 			return err
 		}
 		o.Results[name] = results
 	}
 	if len(p.Kinds) > 0 {
-		if err := r.seek(ctx, key, o, p.Kinds); err != nil {
+		if err := r.listKinds(ctx, key, o, p.Kinds); err != nil {
 			return err
 		}
 	}
@@ -181,30 +216,28 @@ func (r *Reconciler) find(ctx context.Context, key types.NamespacedName, o *obse
 			return err
 		}
 	}
-	return r.findRemote(ctx, o, p.remote)
-}
-
-// seek asks the server for all children of these kinds.
-func (r *Reconciler) seek(ctx context.Context, key types.NamespacedName, o *observation, kinds []string) error {
-	for _, of := range r.parts.Caches.Children {
-		if !slices.Contains(kinds, of.kind) {
-			continue
-		}
-		isOne := func(c *child) bool { return c.Kind == of.kind }
-		others := slices.DeleteFunc(slices.Clone(o.Children), isOne)
-		known := slices.DeleteFunc(slices.Clone(o.Children), func(c *child) bool { return !isOne(c) })
-		settled, err := r.settle(ctx, key, of, o.Run, known)
-		if err != nil {
-			return err
-		}
-		o.Children = slices.Concat(others, settled)
-	}
-	o.ChildrenSought = true
 	return nil
 }
 
-// kindOf is the kind of a child, by what the run's status says where the cache says
-// nothing.
+func (r *Reconciler) listKinds(ctx context.Context, key types.NamespacedName, o *observation, kinds []string) error {
+	for _, ofKind := range r.parts.Caches.Children {
+		if !slices.Contains(kinds, ofKind.kind) {
+			continue
+		}
+		hasKind := func(c *dag.Child) bool { return c.Kind == ofKind.kind }
+		others := slices.DeleteFunc(slices.Clone(o.Children), hasKind)
+		known := slices.DeleteFunc(slices.Clone(o.Children), func(c *dag.Child) bool { return !hasKind(c) })
+		listed, err := r.listLive(ctx, key, ofKind, o.Run, known)
+		if err != nil {
+			return err
+		}
+		o.Children = slices.Concat(others, listed)
+	}
+	o.ChildrenListed = true
+	return nil
+}
+
+// kindOf returns the kind of a child, from the cache or else from the run's status.
 func (o *observation) kindOf(name string) string {
 	for _, c := range o.Children {
 		if c.Name == name {
@@ -219,11 +252,9 @@ func (o *observation) kindOf(name string) string {
 	return crds.KindTaskRun
 }
 
-// readChild asks the server for a child that the cache has not: it may have been made
-// by a program that ran before this one, or an instant ago. One that is somebody
-// else's is not there, for this run.
+// readChild gets an uncached child from the API server. An object with another owner counts as gone.
 func (r *Reconciler) readChild(ctx context.Context, key types.NamespacedName, o *observation, kind, name string) error {
-	there, err := r.getChild(ctx, beside(key, name), kind)
+	live, err := getChild(ctx, r.parts.Client, sibling(key, name), kind)
 	switch {
 	case apierrors.IsNotFound(err):
 		o.Gone[name] = true
@@ -231,71 +262,119 @@ func (r *Reconciler) readChild(ctx context.Context, key types.NamespacedName, o 
 	case err != nil:
 		return fmt.Errorf("get %s: %w", kind, err)
 	}
-	if controller := metav1.GetControllerOf(there.object); controller == nil || controller.UID != o.Run.UID {
+	if controller := metav1.GetControllerOf(live.object); controller == nil || controller.UID != o.Run.UID {
 		o.Gone[name] = true
 		return nil
 	}
-	r.found(key, o, there)
+	r.noteChild(key, o, live)
 	return nil
 }
 
-// found takes note of a child that the cache does not show yet, and of what one that
-// has ended has left: when the plan asks for it, the cache may have come to a state of
-// the child before its end.
-func (r *Reconciler) found(key types.NamespacedName, o *observation, there wholeChild) {
-	r.parts.Gate.Wrote(key, r.cacheOf(there.Kind), there.object.GetResourceVersion())
-	o.Children = append(o.Children, &there.child)
-	if there.done() {
-		o.Results[there.Name] = there.results
+// noteChild adds a child from the API server to the observation. It keeps the results of a
+// completed child, because the cache may still hold an earlier state.
+func (r *Reconciler) noteChild(key types.NamespacedName, o *observation, live liveChild) {
+	r.parts.Gate.Wrote(key, r.parts.Caches.forKind(live.Kind), live.object.GetResourceVersion())
+	o.Children = append(o.Children, &live.Child)
+	if live.Done() {
+		o.Results[live.Name] = live.results
 	}
 }
 
-// A wholeChild is a child as the server has it.
-type wholeChild struct {
-	child
+// A liveChild is a child as read from the API server.
+type liveChild struct {
+	dag.Child
 
 	object  metav1.Object
 	results []crds.TaskRunResult
 	params  crds.Params
 }
 
-func (r *Reconciler) getChild(ctx context.Context, key types.NamespacedName, kind string) (wholeChild, error) {
+func getChild(ctx context.Context, client Client, key types.NamespacedName, kind string) (liveChild, error) {
 	switch kind {
 	case crds.KindCustomRun:
-		run, err := r.parts.Client.GetCustomRun(ctx, key)
+		run, err := client.GetCustomRun(ctx, key)
 		if err != nil {
-			return wholeChild{}, err
+			return liveChild{}, err
 		}
-		return wholeChild{ofCustomRun(run), run, customResults(run), run.Spec.Params}, nil
+		return liveChild{summarizeCustomRun(run), run, customResults(run), run.Spec.Params}, nil
 	case crds.KindPipelineRun:
-		run, err := r.parts.Client.GetPipelineRun(ctx, key)
+		run, err := client.GetPipelineRun(ctx, key)
 		if err != nil {
-			return wholeChild{}, err
+			return liveChild{}, err
 		}
-		return wholeChild{ofPipelineRun(run), run, pipelineResults(run), run.Spec.Params}, nil
+		return liveChild{summarizePipelineRun(run), run, pipelineResults(run), run.Spec.Params}, nil
 	default:
-		run, err := r.parts.Client.GetTaskRun(ctx, key)
+		run, err := client.GetTaskRun(ctx, key)
 		if err != nil {
-			return wholeChild{}, err
+			return liveChild{}, err
 		}
-		return wholeChild{ofTaskRun(run), run, taskResults(run), run.Spec.Params}, nil
+		return liveChild{summarizeTaskRun(run), run, dag.TaskRunResults(run), run.Spec.Params}, nil
 	}
 }
 
-// cacheOf is where a child of that kind will be seen.
-func (r *Reconciler) cacheOf(kind string) reconcile.Cache {
+// readResults returns the results of a completed child. A deleted or undecodable child has none.
+func (r *Reconciler) readResults(ctx context.Context, key types.NamespacedName, kind, name string) ([]crds.TaskRunResult, error) {
+	childKey := sibling(key, name)
 	switch kind {
 	case crds.KindCustomRun:
-		return r.parts.Caches.CustomRuns
+		run, err := getCompleted(ctx, childKey, r.parts.Caches.CustomRun, r.parts.Client.GetCustomRun)
+		if run == nil || err != nil {
+			return nil, err
+		}
+		return customResults(run), nil
 	case crds.KindPipelineRun:
-		return r.parts.Caches.PipelineRuns
+		run, err := getCompleted(ctx, childKey, r.parts.Caches.PipelineRun, r.parts.Client.GetPipelineRun)
+		if run == nil || err != nil {
+			return nil, err
+		}
+		return pipelineResults(run), nil
 	default:
-		return r.parts.Caches.TaskRuns
+		run, err := getCompleted(ctx, childKey, r.parts.Caches.TaskRun, r.parts.Client.GetTaskRun)
+		if run == nil || err != nil {
+			return nil, err
+		}
+		return dag.TaskRunResults(run), nil
 	}
 }
 
-// beside is the key of another object in the same namespace.
-func beside(key types.NamespacedName, name string) types.NamespacedName {
+// getCompleted reads a child that is known to have completed. It falls back to the API server
+// if the cached object is missing or still running, because that has no results yet.
+func getCompleted[T any, P interface {
+	*T
+	IsDone() bool
+}](
+	ctx context.Context, key types.NamespacedName,
+	cache func(types.NamespacedName) (T, bool, error), server func(context.Context, types.NamespacedName) (*T, error),
+) (*T, error) {
+	cachedIfDone := func(key types.NamespacedName) (T, bool, error) {
+		run, ok, err := cache(key)
+		return run, ok && (err != nil || P(&run).IsDone()), err
+	}
+	run, _, err := call.Find(ctx, key, cachedIfDone, server)
+	if err != nil {
+		return nil, fmt.Errorf("read the results of %s: %w", key.Name, err)
+	}
+	return run, nil
+}
+
+func customResults(run *crds.CustomRun) []crds.TaskRunResult {
+	results := make([]crds.TaskRunResult, 0, len(run.Status.Results))
+	for _, result := range run.Status.Results {
+		results = append(results, crds.TaskRunResult{Name: result.Name, Type: crds.ParamTypeString, Value: crds.NewString(result.Value)})
+	}
+	return results
+}
+
+func pipelineResults(run *crds.PipelineRun) []crds.TaskRunResult {
+	results := make([]crds.TaskRunResult, 0, len(run.Status.Results))
+	for _, result := range run.Status.Results {
+		results = append(results, crds.TaskRunResult{Name: result.Name, Type: result.Value.Type, Value: result.Value})
+	}
+	return results
+}
+
+// sibling returns the key of another object in the same namespace.
+func sibling(key types.NamespacedName, name string) types.NamespacedName {
 	key.Name = name
 	return key
 }

@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 
 	"millrace/crds"
+	"millrace/reconcile/pipelinerun/internal/expand"
 	"millrace/reconcile/variables"
 )
 
@@ -92,7 +93,7 @@ spec:
 				run := cl.taskRun(name)
 				spec := must(variables.Unseal(&run.ObjectMeta, run.Spec))
 				got := v.Text(spec.TaskSpec.Steps[0].Script + variables.Values(nil, spec.Params)["p"].StringVal)
-				if want := "/creds " + strings.ReplaceAll(c.template, result, c.value); got != want || hasResultText(text(run)) {
+				if want := "/creds " + strings.ReplaceAll(c.template, result, c.value); got != want || expand.HasResultText(text(run)) {
 					t.Errorf("%s: got %q, want %q; stored as %s", name, got, want, text(run))
 				}
 			}
@@ -115,7 +116,7 @@ spec:
 		c.settleAll()
 		c.ends("run-a", "True", "Succeeded")
 		c.settleAll()
-		if run := c.run(); run.Succeeded().Status != "True" || run.Labels[labelPipeline] != "p" || len(run.Status.Annotations) > 0 {
+		if run := c.run(); run.Succeeded().Status != "True" || run.Labels[crds.LabelPipeline] != "p" || len(run.Status.Annotations) > 0 {
 			t.Errorf("got %s", text(run))
 		}
 	})

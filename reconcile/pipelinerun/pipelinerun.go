@@ -1,6 +1,7 @@
 package pipelinerun
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -8,7 +9,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/klog/v2"
 
 	"millrace/crds"
 	"millrace/reconcile"
@@ -18,29 +18,38 @@ import (
 	"millrace/reconcile/resolution"
 )
 
-// Caches are where a reconcile reads. The functions that return an object return a
-// private copy that the reconcile may change, false for what is not there, and an
-// error for what is there and cannot be decoded.
+// Caches are the informer caches that a reconcile reads. Each getter returns a private copy,
+// false if the object does not exist, or an error if it cannot be decoded.
 type Caches struct {
 	PipelineRun func(types.NamespacedName) (crds.PipelineRun, bool, error)
 	Head        func(types.NamespacedName) (Head, bool, error)
-	// Known is which version of a PipelineRun there is, without decoding it.
+	// Known returns the version of a cached PipelineRun without decoding it.
 	Known     func(types.NamespacedName) (uid types.UID, resourceVersion string, ok bool)
 	Pipeline  func(types.NamespacedName) (crds.Pipeline, bool, error)
 	Task      func(types.NamespacedName) (crds.Task, bool, error)
 	TaskRun   func(types.NamespacedName) (crds.TaskRun, bool, error)
 	CustomRun func(types.NamespacedName) (crds.CustomRun, bool, error)
-	// Children are the runs that PipelineRuns have made, by the kind of the children.
+	// Children has one entry for each kind of child run.
 	Children []Children
 
-	// PipelineRuns, TaskRuns and CustomRuns are the caches that all this is read from,
-	// for the gate.
+	// PipelineRuns, TaskRuns and CustomRuns let the gate wait until a cache has seen a write.
 	PipelineRuns reconcile.Cache
 	TaskRuns     reconcile.Cache
 	CustomRuns   reconcile.Cache
 }
 
-// Head is as much of a PipelineRun as can be decoded when the whole cannot.
+func (c *Caches) forKind(kind string) reconcile.Cache {
+	switch kind {
+	case crds.KindCustomRun:
+		return c.CustomRuns
+	case crds.KindPipelineRun:
+		return c.PipelineRuns
+	default:
+		return c.TaskRuns
+	}
+}
+
+// Head is the part of a PipelineRun that is decoded if the whole object cannot be.
 type Head struct {
 	metav1.ObjectMeta `json:"metadata"`
 
@@ -53,20 +62,15 @@ type Head struct {
 	} `json:"status"`
 }
 
-// Trace is told what happens; every func may be nil. They are called by the
-// worker that did it, after the API server has answered, and hold it up.
+// Trace holds optional hooks. They run on the worker and block it.
 type Trace struct {
-	// Started: the run has begun, and that has been written down.
-	Started func(key types.NamespacedName)
-	// Done: the run has ended, and this process has written so.
-	Done func(Done)
-	// Planned: a plan has been made and is about to be acted on.
-	Planned func(key types.NamespacedName, p Plan)
-	// Noop: that plan had nothing to do.
-	Noop func(key types.NamespacedName)
+	Started func(key types.NamespacedName)         // after the status write that starts a run
+	Done    func(Done)                             // after the status write that completes a run
+	Planned func(key types.NamespacedName, p Plan) // before a plan is performed
+	Noop    func(key types.NamespacedName)         // after Planned, if the plan has nothing to do
 }
 
-// Done is the end of a run.
+// Done describes a completed run.
 type Done struct {
 	Key      types.NamespacedName
 	Pipeline string // of spec.pipelineRef; empty for an embedded pipeline
@@ -75,17 +79,15 @@ type Done struct {
 	Duration time.Duration // from start to completion
 }
 
-// Parts are what a Reconciler works with; all are needed but Recorder, Trace and
-// Settings.
+// Parts are the dependencies of a Reconciler. Caches, Client and Gate are required.
 type Parts struct {
 	Caches   Caches
 	Client   Client
 	Gate     call.Gate
 	Recorder call.Recorder
 	Trace    Trace
-	// Settings fills in, over the Config that New was given, what an administrator may
-	// have changed since. It is asked once in each reconcile, which goes by that to its
-	// end. Default: nothing changes.
+	// Settings applies the current settings over the Config passed to New. It is called once
+	// per reconcile, so that a reconcile sees one consistent configuration. Optional.
 	Settings func(*Config)
 	// Resolution adds the built-in remote resolvers and verification. Optional.
 	Resolution resolution.Hooks
@@ -99,22 +101,28 @@ type Parts struct {
 
 // Reconciler executes PipelineRuns.
 type Reconciler struct {
-	config  Config
-	parts   Parts
-	runs    shell.Runs[crds.PipelineRun, *crds.PipelineRun]
-	memory  memory
-	settled reconcile.Settled
+	config Config
+	parts  Parts
+	runs   shell.Runs[crds.PipelineRun, *crds.PipelineRun]
 
+	definitions definitionLoader
+	objects     objectManager
+	reruns      rerunObserver
+
+	decoded    decodedRuns
+	settled    reconcile.Settled
 	unrecorded unrecorded
 }
 
-// New returns a Reconciler, which does nothing by itself.
+// New returns a Reconciler. It starts no goroutines.
 func New(config Config, parts Parts) *Reconciler {
 	r := &Reconciler{config: config, parts: parts}
+	r.definitions, r.objects = definitionLoader{&r.parts}, objectManager{&r.parts}
+	r.reruns = rerunObserver{&r.parts, r.definitions, r.objects}
 	tracker := &shell.Tracker{Gate: parts.Gate, Cache: parts.Caches.PipelineRuns, Known: parts.Caches.Known}
 	r.runs = shell.Runs[crds.PipelineRun, *crds.PipelineRun]{
 		Tracker: tracker, Kind: crds.KindPipelineRun, Cached: parts.Caches.PipelineRun, Head: r.head,
-		Recorder: parts.Recorder, Started: parts.Trace.Started, Completed: r.completed,
+		Recorder: parts.Recorder, Started: parts.Trace.Started, Completed: r.traceDone,
 	}
 	if parts.Client != nil { // a Reconciler that only receives events needs none
 		r.runs.Get, r.runs.Patch = parts.Client.GetPipelineRun, parts.Client.PatchPipelineRun
@@ -122,8 +130,7 @@ func New(config Config, parts Parts) *Reconciler {
 	return r
 }
 
-// configNow is what a reconcile that begins now goes by.
-func (r *Reconciler) configNow() Config {
+func (r *Reconciler) currentConfig() Config {
 	c := r.config
 	c.canFetch = r.parts.Resolution.Fetch != nil
 	c.hasObjects, c.canPin = r.parts.Objects != nil, r.parts.Pins != nil
@@ -133,17 +140,13 @@ func (r *Reconciler) configNow() Config {
 	return c
 }
 
-// A reconcile plans at most this often: for the Tasks of the pipeline, for children
-// that are missed, for those that no cache shows, for the run itself, for results of
-// conditions, of parameters and of the pipeline, for the answers to creations (see
-// maxRefused), and for what came of all that.
+// maxPlans bounds the plans of one reconcile. It allows one for each kind of lookup, one for
+// each rejected create that the planner tolerates, and a final one.
 const maxPlans = 10
 
-// Reconcile brings one run forward by as much as can be done now. It may be
-// called by many workers at once, for different keys.
-//
-// An error is trouble with the API server or the network, and asks for the key to
-// be tried again; a run that is wrong is no error but a condition of that run.
+// Reconcile advances one run as far as it can. It is safe for concurrent use with different keys.
+// An error means that an API call failed and the key should be retried. An invalid run is not
+// an error: it gets a failed condition.
 func (r *Reconciler) Reconcile(ctx context.Context, key types.NamespacedName) (result reconcile.Result, err error) {
 	uid, version, _ := r.parts.Caches.Known(key)
 	if r.isSettled(key, uid, version) {
@@ -156,7 +159,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, key types.NamespacedName) (r
 	if o == nil || err != nil {
 		return r.runs.NotObserved(key, uid), err
 	}
-	defer func() { r.finish(key, o, result) }()
+	defer r.finish(key, o)
 	for range maxPlans {
 		p := r.plan(ctx, key, o)
 		if replan, result, err := r.act(ctx, key, o, p); !replan || err != nil {
@@ -171,7 +174,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, key types.NamespacedName) (r
 func (r *Reconciler) act(ctx context.Context, key types.NamespacedName, o *observation, p Plan) (replan bool, result reconcile.Result, err error) {
 	uid := o.Run.UID
 	for _, action := range p.Actions {
-		if replan, err = r.do(ctx, key, o, action); err != nil {
+		if replan, err = r.perform(ctx, key, o, action); err != nil {
 			result, err = r.runs.WriteFailed(key, uid, verb(action), err)
 			return false, result, err
 		}
@@ -179,72 +182,52 @@ func (r *Reconciler) act(ctx context.Context, key types.NamespacedName, o *obser
 			return true, result, nil
 		}
 	}
-	if p.asks() {
-		return r.answer(ctx, key, o, p)
+	if p.HasLookups() {
+		return r.lookUp(ctx, key, o, p)
 	}
 	return false, reconcile.Result{RequeueAfter: p.Requeue}, nil
 }
 
-func (r *Reconciler) finish(key types.NamespacedName, o *observation, result reconcile.Result) {
+func (r *Reconciler) finish(key types.NamespacedName, o *observation) {
 	r.unrecorded.prune(key, o.Run)
-	r.memory.keep(key, o, result)
+	r.decoded.put(key, o)
 }
 
 func (r *Reconciler) isSettled(key types.NamespacedName, uid types.UID, resourceVersion string) bool {
 	return r.settled.Is(key, resourceVersion) && !r.HasUnended(uid)
 }
 
-// plan calls the pure planner and reports the plan to the log and the trace hooks.
-func (r *Reconciler) plan(ctx context.Context, key types.NamespacedName, o *observation) Plan {
-	o.draw()
-	p := plan(*o, time.Now(), o.config)
-	if o.settles(p) {
-		r.settled.Add(key, o.Run.ResourceVersion)
-	}
-	klog.FromContext(ctx).V(4).Info("Planned", "plan", p)
-	if r.parts.Trace.Planned != nil {
-		r.parts.Trace.Planned(key, p)
-	}
-	if len(p.Actions) == 0 && !p.asks() && r.parts.Trace.Noop != nil {
-		r.parts.Trace.Noop(key)
-	}
-	return p
-}
-
-// draw takes the pipeline of a run that has begun apart, once for all of its plans, and
-// ties its runs to it. One that cannot be is for the plan to tell.
-func (o *observation) draw() {
-	spec := o.Run.Status.PipelineSpec
-	if spec == nil || o.Run.IsDone() {
-		return
-	}
-	if o.Graph == nil || o.Graph.of != spec {
-		o.Graph, _ = draw(spec)
-	}
-	if o.Graph != nil {
-		o.Tally = o.Tally.upToDate(o.Graph, o.Run.Status.ChildReferences, o.Children)
+func (r *Reconciler) traceDone(key types.NamespacedName, run *crds.PipelineRun) {
+	if c := run.Succeeded(); r.parts.Trace.Done != nil {
+		r.parts.Trace.Done(Done{
+			Key:      key,
+			Pipeline: cmp.Or(run.Spec.PipelineRef, &crds.PipelineRef{}).Name,
+			Status:   c.Status,
+			Reason:   c.Reason,
+			Duration: run.Status.CompletionTime.Sub(run.Status.StartTime.Time),
+		})
 	}
 }
 
-// HasUnended tells whether the caches have a child of the PipelineRun of that UID that has
-// not ended. Of one that is settled it has come since: who made it died of that, and the
-// server acted when the run had ended. It looks at each child, decodes none, and may be
-// called from anywhere.
+// HasUnended reports whether a cached child of the PipelineRun has not completed. That can be
+// so for a completed run, if a create by a crashed process took effect late. HasUnended
+// decodes nothing and is safe for concurrent use.
 func (r *Reconciler) HasUnended(run types.UID) bool {
-	return slices.ContainsFunc(r.parts.Caches.Children, func(c Children) bool { return c.someGoOn(run) })
+	return slices.ContainsFunc(r.parts.Caches.Children, func(c Children) bool { return c.anyRunning(run) })
 }
 
-// settles tells whether a plan is the last one for its run: it has ended, and so
-// have its children.
-func (o *observation) settles(p Plan) bool {
-	return o.Run.IsDone() && len(p.Actions) == 0 && !p.asks() && p.Requeue == 0 && !o.awaitsChildren()
-}
-
-func (o *observation) awaitsChildren() bool {
-	for _, c := range o.Children {
-		if !c.done() {
-			return true
+// UnfinishedTaskRuns returns the cached TaskRuns of a PipelineRun that have not completed.
+// It decodes none of them and is safe for concurrent use.
+func (r *Reconciler) UnfinishedTaskRuns(run types.UID) (keys []types.NamespacedName) {
+	for _, c := range r.parts.Caches.Children {
+		if c.kind != crds.KindTaskRun {
+			continue
+		}
+		for _, g := range c.index.Glances(run) {
+			if summary, known := c.facets.summary(c.kind, g); known && !summary.Done() {
+				keys = append(keys, g.Key())
+			}
 		}
 	}
-	return false
+	return keys
 }

@@ -21,6 +21,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/defaulting"
+	"millrace/reconcile/pipelinerun/internal/runinfo"
 )
 
 // A story is a file of YAML: a PipelineRun, the Pipeline and the Tasks that are there,
@@ -180,9 +181,9 @@ func (s *teller) happen(m planMoment) {
 }
 
 func (s *teller) resolve(a answer) {
-	condition := success("", "")
+	condition := crds.Condition{Type: crds.ConditionSucceeded, Status: "True"}
 	if a.Failure != "" {
-		condition = failure("ResolutionFailed", a.Failure)
+		condition.Status, condition.Reason, condition.Message = "False", "ResolutionFailed", a.Failure
 	}
 	s.request.Status.Conditions.Set(condition, s.now)
 	s.request.Status.Data = base64.StdEncoding.EncodeToString([]byte(a.Pipeline))
@@ -222,7 +223,7 @@ func (s *teller) tell(at, say string) {
 func (s *teller) tellStatus(before crds.PipelineRunStatus) {
 	after := *clone(&s.run.Status)
 	after.PipelineSpec, after.ObservedGeneration, after.Conditions = nil, 0, nil
-	delete(after.Annotations, annotationSubstituted)
+	delete(after.Annotations, runinfo.AnnotationSubstituted)
 	after.ChildReferences = slices.DeleteFunc(after.ChildReferences, func(ref crds.ChildStatusReference) bool {
 		return slices.ContainsFunc(before.ChildReferences, func(old crds.ChildStatusReference) bool { return old.Name == ref.Name })
 	})
@@ -264,11 +265,11 @@ func (s *teller) createdObject(name string) any {
 
 func (s *teller) strip(meta *metav1.ObjectMeta) {
 	meta.OwnerReferences, meta.Namespace = nil, ""
-	for _, usual := range []string{labelPipeline, labelPipelineRun, labelPipelineRunUID, labelPipelineTask, defaulting.LabelManagedBy} {
+	for _, usual := range []string{crds.LabelPipeline, runinfo.LabelPipelineRun, "tekton.dev/pipelineRunUID", runinfo.LabelPipelineTask, defaulting.LabelManagedBy} {
 		delete(meta.Labels, usual)
 	}
-	if meta.Labels[labelMemberOf] == memberOfTasks {
-		delete(meta.Labels, labelMemberOf)
+	if meta.Labels["tekton.dev/memberOf"] == "tasks" {
+		delete(meta.Labels, "tekton.dev/memberOf")
 	}
 }
 

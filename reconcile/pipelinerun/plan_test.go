@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
+	"millrace/reconcile/pipelinerun/internal/planner"
 )
 
 func parse(tb testing.TB, text string) *crds.PipelineRun {
@@ -58,7 +59,7 @@ func TestUnreadableRunEnds(t *testing.T) {
 	if len(p.Kinds) != 3 || len(p.Actions) != 0 {
 		t.Errorf("of whatever kind its children are, it asks for them first: %s", p)
 	}
-	o.ChildrenSought = true
+	o.ChildrenListed = true
 	p = plan(o, w.now, w.config)
 	want := `the run fails: PipelineValidationFailed
   cancel TaskRun run-a, uid uid-1: TaskRun cancelled as the PipelineRun it belongs to has been cancelled.
@@ -84,7 +85,7 @@ func TestTooLargeRunEnds(t *testing.T) {
 	w.reconcile()
 	w.end("run-a", "Succeeded")
 	o = w.observe()
-	o.Unstorable, o.ChildrenSought = tooLarge, true
+	o.Unstorable, o.ChildrenListed = tooLarge, true
 	p = plan(o, w.now, w.config)
 	last := p.Actions[len(p.Actions)-1].(PatchStatus).Status
 	if len(p.Actions) != 2 || text(last.ChildReferences) != text(w.run.Status.ChildReferences) || !strings.Contains(p.String(), "cancel TaskRun run-b") {
@@ -97,7 +98,7 @@ func TestTooLargeRunEnds(t *testing.T) {
 func TestDoneRunStopsItsChildren(t *testing.T) {
 	w := newWorld(t, parse(t, twoAtOnce))
 	w.reconcile()
-	w.run.Status.Conditions.Set(failure(crds.PipelineRunReasonFailed, ""), w.now)
+	w.run.Status.Conditions.Set(crds.Condition{Type: crds.ConditionSucceeded, Status: "False", Reason: "Failed"}, w.now)
 	w.reconcile()
 	if len(w.cancelled) != 2 {
 		t.Errorf("cancelled: %v", w.cancelled)
@@ -113,7 +114,7 @@ func TestChildWithoutUIDIsStoppedLater(t *testing.T) {
 	w := newWorld(t, parse(t, twoAtOnce))
 	w.reconcile()
 	o := w.observe()
-	o.Children[1].UID, o.Unreadable, o.ChildrenSought = "", errors.New("spoiled"), true
+	o.Children[1].UID, o.Unreadable, o.ChildrenListed = "", errors.New("spoiled"), true
 	p := plan(o, w.now, w.config)
 	if len(p.Actions) != 2 || p.Requeue != time.Second {
 		t.Errorf("got %s", p)
@@ -177,7 +178,7 @@ func TestLargeGraphsTakeLinearWork(t *testing.T) {
 	for _, n := range []int{500, 2000} {
 		run := &crds.PipelineRun{Spec: crds.PipelineRunSpec{PipelineSpec: &crds.PipelineSpec{Tasks: shapes["chain"](n)}}}
 		run.Name = "run"
-		work[n] = testing.AllocsPerRun(2, func() { plan(observation{Run: run}, time.Unix(1, 0), Config{}) })
+		work[n] = testing.AllocsPerRun(2, func() { plan(planner.Observation{Run: run}, time.Unix(1, 0), Config{}) })
 	}
 	if work[2000] > 5*work[500] {
 		t.Errorf("four times the tasks took %.0f allocations instead of %.0f", work[2000], work[500])
@@ -287,5 +288,18 @@ func TestNobodyHandsAReservedAnnotationToAChild(t *testing.T) {
 		if got := text(w.taskRuns[child].Annotations); got != `{"kept":"yes","results.tekton.dev/record":"a/b"}` {
 			t.Errorf("%s has %s", child, got)
 		}
+	}
+}
+
+// To Tekton it is no matrix; taken as one, the task would have no run, and the pipeline
+// would succeed without it.
+func TestAMatrixOfNothingIsOneRun(t *testing.T) {
+	run, config := runOf(t, "spec: {tasks: [{name: a, matrix: {}, taskRef: {name: t}}]}")
+	w := newWorld(t, run)
+	w.config = config
+	w.tasks = map[string]*crds.TaskSpec{"t": {Steps: []crds.Step{{Image: "x"}}}}
+	w.reconcile()
+	if len(w.created) != 1 || w.run.IsDone() {
+		t.Errorf("%v were created, and the run says %s", w.created, w.run.Succeeded().Message)
 	}
 }

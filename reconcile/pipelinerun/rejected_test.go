@@ -11,6 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"millrace/crds"
+	"millrace/reconcile/pipelinerun/internal/planner"
+	"millrace/reconcile/pipelinerun/internal/runinfo"
 )
 
 // worldOf returns a world with a run named r that has this spec.
@@ -87,7 +89,7 @@ pipelineSpec:
 			if got := w.taskRuns["r-cleanup"].Spec.Params[0].Value.StringVal; got != "Failed" {
 				t.Errorf("$(tasks.b.status) is %q, want Failed", got)
 			}
-			if got := w.run.Status.Annotations[annotationRejected+"b"]; got != "" {
+			if got := w.run.Status.Annotations[runinfo.AnnotationRejected+"b"]; got != "" {
 				t.Errorf("the completed run has the annotation %q", got)
 			}
 		})
@@ -102,17 +104,17 @@ pipelineSpec:
   workspaces: [{name: w}]
   tasks: [{name: a, taskSpec: {steps: [{image: x}]}}]
   finally: [{name: f, taskSpec: {steps: [{image: x}]}}]`)
-		w.refuse[kindClaim] = err
+		w.refuse[planner.KindPVC] = err
 		w.reconcile()
 		if len(w.created) > 0 {
 			t.Errorf("%v: created %v", err, w.created)
 		}
-		return w, claimName(w.run, w.run.Spec.Workspaces[0])
+		return w, templateClaimName(w.run, w.run.Spec.Workspaces[0])
 	}
 	forbidden := func(why string) error {
 		return apierrors.NewForbidden(schema.GroupResource{Resource: "persistentvolumeclaims"}, "c", errors.New(why))
 	}
-	for _, err := range []error{apierrors.NewInvalid(schema.GroupKind{Kind: kindClaim}, "c", nil), forbidden("maximum storage usage per PersistentVolumeClaim is 1Mi")} {
+	for _, err := range []error{apierrors.NewInvalid(schema.GroupKind{Kind: planner.KindPVC}, "c", nil), forbidden("maximum storage usage per PersistentVolumeClaim is 1Mi")} {
 		w, claim := start(err)
 		w.wantCondition("False CouldntCreateWorkspacePVC: Failed to create PVC for PipelineRun default/r correctly: PVC creation error for " + claim + ": " + err.Error())
 	}
@@ -130,7 +132,7 @@ pipelineSpec:
 		forbidden(`User "millrace" cannot create resource "persistentvolumeclaims"`): "CouldntCreateWorkspacePVC",
 	} {
 		w, _ := start(err)
-		w.now = w.now.Add(claimGrace + time.Second)
+		w.now = w.now.Add(5*time.Second + time.Second)
 		if w.reconcile(); w.run.Succeeded().Reason != want {
 			t.Errorf("%v: after the grace period the reason is %s, want %s", err, w.run.Succeeded().Reason, want)
 		}

@@ -10,6 +10,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/testing/fakeapi"
+	"millrace/reconcile/pipelinerun/internal/planner"
 )
 
 const rerunPipeline = `
@@ -52,7 +53,7 @@ func (c objectCluster) complete(name string, failing ...string) string {
 	var children []string
 	for range 30 {
 		c.made = nil
-		if _, err := c.rec.Reconcile(c.t.Context(), beside(runKey, name)); err != nil {
+		if _, err := c.rec.Reconcile(c.t.Context(), sibling(runKey, name)); err != nil {
 			c.restart()
 		}
 		for _, child := range c.made {
@@ -98,7 +99,7 @@ func TestRerunReusesSucceededTasksDespiteACrash(t *testing.T) {
 		want := []string{
 			`Tasks Completed: 6 (Failed: 1 (Ignored: 1), Cancelled 0), Skipped: 1; reused from PipelineRun "first": clone, lint (ignored failure), report, ` +
 				`test (2 of its combinations); repeated after success: notify (finally tasks always run)`,
-			`["first-test-0","run-test-1","first-test-2"]`, "3", "v1 first-clone", "Succeeded", "first", strings.Join(c.names(kindClaim), ","), "",
+			`["first-test-0","run-test-1","first-test-2"]`, "3", "v1 first-clone", "Succeeded", "first", strings.Join(c.names(planner.KindPVC), ","), "",
 		}
 		if !slices.Equal(got, want) {
 			t.Fatalf("crash at call %d:\n got %q\nwant %q", call, got, want)
@@ -126,7 +127,7 @@ func TestRerunOutlivesItsSource(t *testing.T) {
 		t.Errorf("results: %s", got)
 	}
 	binding := c.taskRun("run-deploy").Spec.Workspaces[0]
-	claim := must(c.GetObject(t.Context(), kindClaim, beside(runKey, binding.PersistentVolumeClaim.ClaimName)))
+	claim := must(c.GetObject(t.Context(), planner.KindPVC, sibling(runKey, binding.PersistentVolumeClaim.ClaimName)))
 	if len(claim.OwnerReferences) != 3 || binding.SubPath != "first" {
 		t.Errorf("owners %v, subPath %s", claim.OwnerReferences, binding.SubPath)
 	}
@@ -138,7 +139,7 @@ func TestRerunIsRejectedBeforeAnythingRuns(t *testing.T) {
 	}
 	for want, change := range map[string]func(objectCluster){
 		"does not exist":                                  func(c objectCluster) { c.Remove(crds.ResourcePipelineRuns, "first") },
-		`workspace "w" has been deleted`:                  func(c objectCluster) { clear(c.Objects[kindClaim]) },
+		`workspace "w" has been deleted`:                  func(c objectCluster) { clear(c.Objects[planner.KindPVC]) },
 		`"clone" has been deleted and may have succeeded`: func(c objectCluster) { c.Remove(crds.ResourceTaskRuns, "first-clone") },
 		`"test" has been deleted and may have succeeded`:  func(c objectCluster) { c.Remove(crds.ResourceTaskRuns, "first-test-0") },
 		`"report" has not completed`: func(c objectCluster) {

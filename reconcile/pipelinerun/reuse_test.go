@@ -11,8 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/internal/runs/reuse"
-	"millrace/internal/runs/runcopy"
+	"millrace/reconcile/rerun"
 )
 
 func rerunInput(t *testing.T, name string) objectCluster {
@@ -45,7 +44,7 @@ func (c objectCluster) step(name string) string {
 	c.t.Helper()
 	c.made = nil
 	for range 5 {
-		must(c.rec.Reconcile(c.t.Context(), beside(runKey, name)))
+		must(c.rec.Reconcile(c.t.Context(), sibling(runKey, name)))
 	}
 	return strings.Join(c.made, " ")
 }
@@ -130,7 +129,7 @@ func TestRerunNeedsNoRecordOfAProvenFailure(t *testing.T) {
 }
 
 func TestCopyOfARerunRunsEveryTask(t *testing.T) {
-	dashboard := map[string]string{runcopy.LabelDashboardRerunOf: "second"}
+	dashboard := map[string]string{rerun.LabelDashboardRerunOf: "second"}
 	for name, test := range map[string]struct {
 		labels   map[string]string
 		unmarked bool // an earlier release completed the rerun
@@ -165,7 +164,7 @@ func TestPendingRerunOfAnEarlierReleaseStillReuses(t *testing.T) {
 	c.complete("run")
 	c.Remove(crds.ResourcePipelineRuns, "first")
 	c.patch(crds.ResourcePipelineRuns, "run", fmt.Sprintf(`{"metadata":{"annotations":{%q:null}},"spec":{"status":null},"status":{"annotations":{%q:null,%q:%q}}}`,
-		crds.AnnotationReuseRequest, reuse.AnnotationRepeated, reuse.AnnotationReused,
+		crds.AnnotationReuseRequest, rerun.AnnotationRepeated, rerun.AnnotationReused,
 		`{"clone":[{"pipelineRun":"first","name":"first-clone","reason":"Succeeded","results":[{"name":"r","value":"bsd"}]}],`+
 			`"test":[{"pipelineRun":"first","name":"first-test-2","reason":"Succeeded","matrix":{"os":"bsd"},"results":[{"name":"r","value":"x"}]}]}`))
 	wantText(t, c.complete("run"), "deploy lint notify report test-0 test-1")
@@ -190,8 +189,8 @@ func TestRerunWithholdsReusedSubjects(t *testing.T) {
 	wantText(t, c.complete("run"), "test")
 	run := c.run()
 	var withheld []crds.PipelineRunResult
-	check(json.Unmarshal([]byte(run.Status.Annotations[annotationWithheld]), &withheld))
-	wantText(t, resultNames(run.Status.Results)+run.Annotations[annotationSigned], "")
+	mustSucceed(json.Unmarshal([]byte(run.Status.Annotations[rerun.AnnotationWithheld]), &withheld))
+	wantText(t, resultNames(run.Status.Results)+run.Annotations["chains.tekton.dev/signed"], "")
 	wantText(t, resultNames(withheld), "IMAGE_URL=src-build IMAGE_DIGEST=src-build")
 	wantText(t, run.Succeeded().Message, `Tasks Completed: 2 (Failed: 0, Cancelled 0), Skipped: 0; reused from PipelineRun "src": build; `+
 		`results moved to status.annotations[millrace.dev/withheld-results] because their provenance would lack the reused tasks: IMAGE_URL, IMAGE_DIGEST`)
@@ -227,7 +226,7 @@ spec:
 		c.succeeds("run-push", emitted)
 		c.step("run")
 		wantText(t, resultNames(c.run().Status.Results), "commit=first-clone docs-IMAGE_DIGEST=run-docs")
-		wantText(t, c.run().Annotations[annotationSigned], signed)
+		wantText(t, c.run().Annotations["chains.tekton.dev/signed"], signed)
 	}
 }
 
@@ -238,7 +237,7 @@ func TestRanPipeline(t *testing.T) {
 	c.rerun("first", "run")
 	c.complete("run")
 	for _, name := range []string{"first", "run"} {
-		pipeline := must(c.GetPipeline(t.Context(), beside(runKey, "release")))
+		pipeline := must(c.GetPipeline(t.Context(), sibling(runKey, "release")))
 		pipeline.Spec.Params[0].Type = crds.ParamTypeString // as admission would
 		for _, task := range append(pipeline.Spec.Tasks, pipeline.Spec.Finally...) {
 			task.TaskSpec.Results[0].Type = "string"

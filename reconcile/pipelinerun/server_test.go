@@ -24,6 +24,7 @@ import (
 	"millrace/indexer"
 	"millrace/internal/testing/fakeapi"
 	"millrace/reconcile/call"
+	"millrace/reconcile/pipelinerun/internal/runinfo"
 	"millrace/wire"
 )
 
@@ -78,7 +79,7 @@ func (s *server) apply(document string) {
 		s.t.Fatal(err)
 	}
 	var object metav1.PartialObjectMetadata
-	check(json.Unmarshal(raw, &object))
+	mustSucceed(json.Unmarshal(raw, &object))
 	s.Insert(resourceOf[object.Kind], object.Name, raw)
 }
 
@@ -189,7 +190,7 @@ func list[T any](s *server, resource string, run types.NamespacedName) ([]T, err
 		if err := json.Unmarshal(s.Objects[resource][name], &meta); err != nil {
 			return nil, err
 		}
-		if meta.Labels[labelPipelineRun] != run.Name {
+		if meta.Labels[runinfo.LabelPipelineRun] != run.Name {
 			continue
 		}
 		var item T
@@ -294,13 +295,13 @@ func (s *server) cancel(resource string, key types.NamespacedName, uid types.UID
 // timed counts the thread's time since then as the server's.
 func (s *server) timed(from time.Duration) { s.inServer += threadTime() - from }
 
-func check(err error) {
+func mustSucceed(err error) {
 	if err != nil {
 		panic(err)
 	}
 }
 
 func must[T any](value T, err error) T {
-	check(err)
+	mustSucceed(err)
 	return value
 }

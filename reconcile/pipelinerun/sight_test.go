@@ -14,7 +14,7 @@ import (
 func TestASightKnowsWhatHasChangedSince(t *testing.T) {
 	s := newServer(t)
 	random := rand.New(rand.NewPCG(1, 2))
-	var seen sight
+	var seen childSnapshot
 	for round := range 300 {
 		for range random.IntN(3) {
 			name := fmt.Sprintf("run-%d", random.IntN(12))
@@ -27,8 +27,8 @@ func TestASightKnowsWhatHasChangedSince(t *testing.T) {
 				s.patch(crds.ResourceTaskRuns, name, fmt.Sprintf(`{"status":{"conditions":[{"type":"Succeeded","status":"Unknown","reason":"r%d"}]}}`, round))
 			}
 		}
-		seen = must(s.ofTask.of("u-run", seen))
-		if fresh := must(s.ofTask.of("u-run", sight{})); !reflect.DeepEqual(seen.children, fresh.children) {
+		seen = must(s.ofTask.snapshot("u-run", seen))
+		if fresh := must(s.ofTask.snapshot("u-run", childSnapshot{})); !reflect.DeepEqual(seen.children, fresh.children) {
 			t.Fatalf("round %d: %+v, want %+v", round, seen.children, fresh.children)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/reconcile/pipelinerun/internal/dag"
 )
 
 // Whoever copies a run of a task, to try it again by hand, copies its label and its owner.
@@ -46,7 +47,7 @@ func TestACopyOfARunIsNoRunOfItsTask(t *testing.T) {
 			}
 			w.reconcile() // b has begun, or cannot
 			before := text(w.run.Status)
-			w.children = append(w.children, child{Kind: story.kind, Name: story.copy, UID: "copy", PipelineTask: "a", Status: story.ended})
+			w.children = append(w.children, dag.Child{Kind: story.kind, Name: story.copy, UID: "copy", PipelineTask: "a", Status: story.ended})
 			w.reconcile()
 			if after := text(w.run.Status); after != before {
 				t.Errorf("with the copy the status is\n%s\nand was\n%s", after, before)
@@ -71,7 +72,7 @@ func TestACopyIsNoRunOfAMatrixBesideAResult(t *testing.T) {
 	w.reconcile()
 	w.end("run-z", "Succeeded", crds.TaskRunResult{Name: "r", Value: crds.NewString("said")})
 	w.reconcile()
-	w.children = append(w.children, child{Kind: crds.KindTaskRun, Name: "run-a-2", UID: "copy", PipelineTask: "a", Status: corev1.ConditionFalse})
+	w.children = append(w.children, dag.Child{Kind: crds.KindTaskRun, Name: "run-a-2", UID: "copy", PipelineTask: "a", Status: corev1.ConditionFalse})
 	w.end("run-a-0", "Succeeded")
 	w.end("run-a-1", "Succeeded")
 	w.reconcile()

@@ -8,29 +8,30 @@ import (
 	"time"
 
 	"millrace/crds"
+	"millrace/reconcile/pipelinerun/internal/runinfo"
 )
 
 // What a run and its parts may take, and what a TaskRun of each part gets.
 func TestTimeouts(t *testing.T) {
 	for _, c := range []struct {
 		given        string
-		want         limits
+		want         runinfo.Timeouts
 		task, finals string // spec.timeout of the TaskRuns
 	}{
-		{"", limits{pipeline: time.Hour}, "1h0m0s", "1h0m0s"},
-		{"timeouts: {pipeline: 30m}", limits{pipeline: 30 * time.Minute}, "1h0m0s", "1h0m0s"},
-		{"timeouts: {pipeline: 2h}", limits{pipeline: 2 * time.Hour}, "1h0m0s", "1h0m0s"},
-		{"timeouts: {pipeline: 3h, tasks: 2h}", limits{3 * time.Hour, 2 * time.Hour, time.Hour}, "2h0m0s", "1h0m0s"},
-		{"timeouts: {pipeline: 3h, finally: 30m}", limits{3 * time.Hour, 150 * time.Minute, 30 * time.Minute}, "2h30m0s", "1h0m0s"},
-		{"timeouts: {pipeline: '0'}", limits{}, "1h0m0s", "1h0m0s"},
-		{"timeouts: {pipeline: '0', tasks: '0'}", limits{}, "0s", "1h0m0s"},
-		{"timeouts: {pipeline: '0', finally: '0'}", limits{}, "1h0m0s", "0s"},
-		{"timeouts: {pipeline: '0', tasks: 2h, finally: 5m}", limits{0, 2 * time.Hour, 5 * time.Minute}, "2h0m0s", "1h0m0s"},
-		{"timeouts: {tasks: 20m}", limits{time.Hour, 20 * time.Minute, 40 * time.Minute}, "1h0m0s", "1h0m0s"},
+		{"", runinfo.Timeouts{Pipeline: time.Hour}, "1h0m0s", "1h0m0s"},
+		{"timeouts: {pipeline: 30m}", runinfo.Timeouts{Pipeline: 30 * time.Minute}, "1h0m0s", "1h0m0s"},
+		{"timeouts: {pipeline: 2h}", runinfo.Timeouts{Pipeline: 2 * time.Hour}, "1h0m0s", "1h0m0s"},
+		{"timeouts: {pipeline: 3h, tasks: 2h}", runinfo.Timeouts{Pipeline: 3 * time.Hour, Tasks: 2 * time.Hour, Finally: time.Hour}, "2h0m0s", "1h0m0s"},
+		{"timeouts: {pipeline: 3h, finally: 30m}", runinfo.Timeouts{Pipeline: 3 * time.Hour, Tasks: 150 * time.Minute, Finally: 30 * time.Minute}, "2h30m0s", "1h0m0s"},
+		{"timeouts: {pipeline: '0'}", runinfo.Timeouts{}, "1h0m0s", "1h0m0s"},
+		{"timeouts: {pipeline: '0', tasks: '0'}", runinfo.Timeouts{}, "0s", "1h0m0s"},
+		{"timeouts: {pipeline: '0', finally: '0'}", runinfo.Timeouts{}, "1h0m0s", "0s"},
+		{"timeouts: {pipeline: '0', tasks: 2h, finally: 5m}", runinfo.Timeouts{Pipeline: 0, Tasks: 2 * time.Hour, Finally: 5 * time.Minute}, "2h0m0s", "1h0m0s"},
+		{"timeouts: {tasks: 20m}", runinfo.Timeouts{Pipeline: time.Hour, Tasks: 20 * time.Minute, Finally: 40 * time.Minute}, "1h0m0s", "1h0m0s"},
 	} {
 		run := parse(t, "metadata: {name: run}\nspec:\n  pipelineSpec: {tasks: [{name: a, taskSpec: {steps: [{image: x}]}}], finally: [{name: f, taskSpec: {steps: [{image: x}]}}]}\n  "+c.given)
 		w := newWorld(t, run)
-		if got := limitsOf(w.run, w.config); got != c.want {
+		if got := runinfo.TimeoutsOf(w.run, w.config.forPlanner().DefaultTimeout); got != c.want {
 			t.Errorf("%s: %v, want %v", c.given, got, c.want)
 		}
 		w.reconcile()
@@ -116,7 +117,7 @@ func TestCustomTaskTimeoutIsPerAttempt(t *testing.T) {
 			time.Sleep(5 * time.Second)
 			c.settleAll()
 			var run crds.CustomRun
-			check(json.Unmarshal(c.Objects[crds.ResourceCustomRuns]["run-nap"], &run))
+			mustSucceed(json.Unmarshal(c.Objects[crds.ResourceCustomRuns]["run-nap"], &run))
 			if run.Spec.Status != "" || run.Spec.Retries != 3 || run.Spec.Timeout.Duration != 4*time.Second || c.run().IsDone() {
 				t.Fatalf("attempt %d: spec %s", attempt, text(run.Spec))
 			}

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/reconcile/pipelinerun/internal/dag"
 	"millrace/wire"
 )
 
@@ -21,7 +22,7 @@ type unrecorded struct {
 }
 
 type createdChild struct {
-	child
+	dag.Child
 
 	parent types.UID
 	// confirmed is false until a response or a watch event shows that the create succeeded.
@@ -29,35 +30,35 @@ type createdChild struct {
 }
 
 // attempt records that a child is about to be created.
-func (u *unrecorded) attempt(key types.NamespacedName, parent types.UID, c child) {
+func (u *unrecorded) attempt(key types.NamespacedName, parent types.UID, c dag.Child) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if u.runs == nil {
 		u.runs = map[types.NamespacedName][]createdChild{}
 	}
-	if u.findLocked(key, parent, c.called()) == nil {
-		u.runs[key] = append(u.runs[key], createdChild{child: c, parent: parent})
+	if u.findLocked(key, parent, c.ID()) == nil {
+		u.runs[key] = append(u.runs[key], createdChild{Child: c, parent: parent})
 	}
 }
 
-func (u *unrecorded) confirm(key types.NamespacedName, parent types.UID, name kindAndName) {
+func (u *unrecorded) confirm(key types.NamespacedName, parent types.UID, id dag.ChildID) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	if c := u.findLocked(key, parent, name); c != nil {
+	if c := u.findLocked(key, parent, id); c != nil {
 		c.confirmed = true
 	}
 }
 
-// rejected drops an attempt that the API server rejected.
-func (u *unrecorded) rejected(key types.NamespacedName, name kindAndName) {
+// drop forgets an attempt that the API server rejected.
+func (u *unrecorded) drop(key types.NamespacedName, id dag.ChildID) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	u.dropLocked(key, func(c createdChild) bool { return !c.confirmed && c.called() == name })
+	u.dropLocked(key, func(c createdChild) bool { return !c.confirmed && c.ID() == id })
 }
 
-func (u *unrecorded) findLocked(key types.NamespacedName, parent types.UID, name kindAndName) *createdChild {
+func (u *unrecorded) findLocked(key types.NamespacedName, parent types.UID, id dag.ChildID) *createdChild {
 	for i := range u.runs[key] {
-		if c := &u.runs[key][i]; c.parent == parent && c.called() == name {
+		if c := &u.runs[key][i]; c.parent == parent && c.ID() == id {
 			return c
 		}
 	}
@@ -89,14 +90,14 @@ func (u *unrecorded) prune(key types.NamespacedName, run *crds.PipelineRun) []cr
 // task ran. ChildSeen is safe for concurrent use and does not block.
 func (r *Reconciler) ChildSeen(kind string, run *wire.Object) {
 	if owner, ok := run.Controller(); ok && owner.Kind == crds.KindPipelineRun {
-		r.unrecorded.confirm(beside(run.Key(), owner.Name), owner.UID, kindAndName{kind, run.Key().Name})
+		r.unrecorded.confirm(sibling(run.Key(), owner.Name), owner.UID, dag.ChildID{Kind: kind, Name: run.Key().Name})
 	}
 }
 
 // observeUnrecorded counts an unrecorded child that has been deleted as failed.
 func (r *Reconciler) observeUnrecorded(ctx context.Context, key types.NamespacedName, o *observation) error {
 	for _, c := range r.unrecorded.prune(key, o.Run) {
-		if slices.ContainsFunc(o.Children, func(known *child) bool { return known.called() == c.called() }) {
+		if slices.ContainsFunc(o.Children, func(known *dag.Child) bool { return known.ID() == c.ID() }) {
 			continue
 		}
 		if err := r.readChild(ctx, key, o, c.Kind, c.Name); err != nil {
@@ -104,7 +105,7 @@ func (r *Reconciler) observeUnrecorded(ctx context.Context, key types.Namespaced
 		}
 		if o.Gone[c.Name] {
 			c.Status, c.Reason = corev1.ConditionFalse, string(crds.TaskRunReasonFailed)
-			o.Children, o.Results[c.Name] = append(o.Children, &c.child), nil
+			o.Children, o.Results[c.Name] = append(o.Children, &c.Child), nil
 		}
 	}
 	return nil

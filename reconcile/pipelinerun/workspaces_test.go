@@ -9,7 +9,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/reconcile/variables"
 )
 
 // A directory that a task asks for, by a result even, is one below that of the run's
@@ -43,11 +42,6 @@ spec:
 			t.Errorf("%q: %+v, want %q", asked, made, want)
 		}
 	}
-	d := decision{observation: observation{Run: &crds.PipelineRun{}}}
-	v := variables.New().Marked().With(map[string]string{"tasks.a.results.r": variables.Literal("../x")})
-	if b := d.bind(v, crds.WorkspaceBinding{}, "w", "$(tasks.a.results.r)"); b.SubPath != "x" {
-		t.Errorf("of a workspace without a path of its own: %q", b.SubPath)
-	}
 }
 
 // A run is told which of the claims that it is bound to were made for its pipeline, also
@@ -77,13 +71,13 @@ spec:
 `)
 		c.settleAll()
 		claim := func(name, template string) string {
-			return claimName(c.pipelineRun("run"), crds.WorkspaceBinding{Name: name, VolumeClaimTemplate: &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: template}}})
+			return templateClaimName(c.pipelineRun("run"), crds.WorkspaceBinding{Name: name, VolumeClaimTemplate: &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: template}}})
 		}
 		source, cache := claim("source", "src"), claim("cache", "big")
 		for name, want := range map[string]string{"run-both": source + "," + cache, "run-none": "", "run-within-one": source} {
 			run := &crds.TaskRun{}
-			check(json.Unmarshal(c.Objects[crds.ResourceTaskRuns][name], run))
-			if got := run.Annotations[annotationClaims]; got != want {
+			mustSucceed(json.Unmarshal(c.Objects[crds.ResourceTaskRuns][name], run))
+			if got := run.Annotations["millrace.dev/pipeline-claims"]; got != want {
 				t.Errorf("%s is told of %q, want %q", name, got, want)
 			}
 		}

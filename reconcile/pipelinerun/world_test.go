@@ -17,6 +17,10 @@ import (
 
 	"millrace/crds"
 	"millrace/reconcile/call"
+	"millrace/reconcile/pipelinerun/internal/check"
+	"millrace/reconcile/pipelinerun/internal/dag"
+	"millrace/reconcile/pipelinerun/internal/planner"
+	"millrace/reconcile/pipelinerun/internal/runinfo"
 	"millrace/reconcile/resolution"
 )
 
@@ -32,7 +36,7 @@ type world struct {
 	pipeline  *crds.Pipeline
 	request   *crds.ResolutionRequest
 	tasks     map[string]*crds.TaskSpec
-	children  []child
+	children  []dag.Child
 	results   map[string][]crds.TaskRunResult
 	deleted   map[string]bool
 	taskRuns  map[string]*crds.TaskRun
@@ -66,13 +70,13 @@ func newWorld(tb testing.TB, run *crds.PipelineRun) *world {
 
 // observe looks anew, as a process does that was started just now: all that a plan
 // knows is what the server has.
-func (w *world) observe() observation {
-	o := observation{
+func (w *world) observe() planner.Observation {
+	o := planner.Observation{
 		Run: clone(w.run), Confirmed: true, Children: pointers(w.children),
-		Tasks: map[string]taskAnswer{}, Gone: map[string]bool{}, Results: map[string][]crds.TaskRunResult{}, Refused: map[string]error{},
-		Nested: map[types.NamespacedName]error{}, Remote: map[string]remoteAnswer{},
+		Gone: map[string]bool{}, Results: map[string][]crds.TaskRunResult{}, Rejected: planner.Rejections{},
+		Definitions: check.Definitions{Tasks: map[string]check.LocalTask{}, Pipelines: map[types.NamespacedName]error{}, Remote: map[string]check.Remote{}},
 	}
-	ref := pipelineRefOf(w.run)
+	ref := runinfo.PipelineRef(w.run)
 	if ref == nil || w.run.Status.PipelineSpec != nil {
 		return o
 	}
@@ -83,7 +87,7 @@ func (w *world) observe() observation {
 		return w.pipeline, none, nil
 	}
 	scope := &resolution.Scope{
-		Run: w.run, Owner: owner(w.run), External: w.config.Resolver, Now: w.now,
+		Run: w.run, Owner: runinfo.OwnerReference(w.run), External: w.config.Resolver, Now: w.now,
 		GetRequest: func(context.Context, types.NamespacedName) (*crds.ResolutionRequest, error) {
 			if w.request == nil {
 				return &crds.ResolutionRequest{}, nil // not this run's
@@ -97,23 +101,23 @@ func (w *world) observe() observation {
 	} else {
 		o.Pipeline, o.Lookup, err = resolution.Lookup(context.Background(), scope, crds.KindPipeline, ref.ResolverRef, find)
 	}
-	check(err)
+	mustSucceed(err)
 	return o
 }
 
 // answer gives a plan what it asks for.
-func (w *world) answer(o *observation, p Plan) {
+func (w *world) answer(o *planner.Observation, p Plan) {
 	for _, name := range p.Tasks {
-		o.Tasks[name] = taskAnswer{Spec: w.tasks[name]}
+		o.Definitions.Tasks[name] = check.LocalTask{Spec: w.tasks[name]}
 		if w.tasks[name] == nil {
-			o.Tasks[name] = taskAnswer{None: fmt.Errorf("tasks.tekton.dev %q not found", name)}
+			o.Definitions.Tasks[name] = check.LocalTask{Err: fmt.Errorf("tasks.tekton.dev %q not found", name)}
 		}
 	}
-	for _, r := range p.remote {
-		o.Remote[r.task] = remoteAnswer{}
+	for _, r := range p.Remote {
+		o.Definitions.Remote[r.Task] = check.Remote{}
 	}
 	for _, key := range p.Pipelines {
-		o.Nested[key] = nil
+		o.Definitions.Pipelines[key] = nil
 	}
 	for _, name := range p.Results {
 		o.Results[name] = w.results[name]
@@ -123,7 +127,7 @@ func (w *world) answer(o *observation, p Plan) {
 		o.Gone[name] = w.deleted[name]
 	}
 	if len(p.Kinds) > 0 {
-		o.ChildrenSought = true // and all were in the cache
+		o.ChildrenListed = true // and all were in the cache
 	}
 }
 
@@ -147,7 +151,7 @@ func (w *world) reconcile() []Plan {
 		if refused := w.act(&o, p); refused {
 			continue
 		}
-		if !p.asks() {
+		if !p.HasLookups() {
 			return plans
 		}
 		w.answer(&o, p)
@@ -156,7 +160,7 @@ func (w *world) reconcile() []Plan {
 	return nil
 }
 
-func (w *world) act(o *observation, p Plan) (refused bool) {
+func (w *world) act(o *planner.Observation, p Plan) (refused bool) {
 	for _, action := range p.Actions {
 		if err := w.do(o, action); err != nil {
 			return true
@@ -165,7 +169,7 @@ func (w *world) act(o *observation, p Plan) (refused bool) {
 	return false
 }
 
-func (w *world) do(o *observation, action Action) error {
+func (w *world) do(o *planner.Observation, action Action) error {
 	switch a := action.(type) {
 	case PatchMetadata:
 		w.run.Labels, w.run.Annotations = call.Merged(w.run.Labels, a.Labels), call.Merged(w.run.Annotations, a.Annotations)
@@ -176,14 +180,14 @@ func (w *world) do(o *observation, action Action) error {
 		o.Run = clone(w.run)
 	case CreateRequest:
 		if err := w.refuse[a.Request.Name]; err != nil {
-			o.Refused[a.Request.Name] = err
+			reject(o, a.Request.Name, err)
 			return err
 		}
 		w.request = clone(a.Request)
 		w.request.CreationTimestamp = metav1.NewTime(w.now)
 	case CreateClaim:
-		if err := w.refuse[kindClaim]; err != nil {
-			o.Refused[a.Claim.Name] = err
+		if err := w.refuse[planner.KindPVC]; err != nil {
+			reject(o, a.Claim.Name, err)
 			return err
 		}
 		w.claims[a.Claim.Name] = true
@@ -199,16 +203,16 @@ func (w *world) do(o *observation, action Action) error {
 			w.t.Errorf("%s: there is no such child", a)
 			return nil
 		}
-		c.Ending = a.As
-		c.Cancelled, c.TimedOut = a.As == "" || a.As == crds.PipelineRunSpecStatusCancelled, strings.HasSuffix(a.Message, timedOutSuffix)
+		c.SpecStatus = a.As
+		c.Cancelled, c.TimedOut = a.As == "" || a.As == crds.PipelineRunSpecStatusCancelled, strings.HasSuffix(a.Message, planner.TimedOutSuffix)
 		w.cancelled[a.Name] = a.Message
 	}
 	return nil
 }
 
-func (w *world) create(o *observation, kind string, meta metav1.ObjectMeta, keep func()) error {
+func (w *world) create(o *planner.Observation, kind string, meta metav1.ObjectMeta, keep func()) error {
 	if err := w.refuse[meta.Name]; err != nil {
-		o.Refused[meta.Name] = err
+		reject(o, meta.Name, err)
 		return err
 	}
 	if w.child(meta.Name) != nil {
@@ -220,24 +224,24 @@ func (w *world) create(o *observation, kind string, meta metav1.ObjectMeta, keep
 	}
 	keep()
 	w.created = append(w.created, meta.Name)
-	w.children = append(w.children, child{
-		Kind: kind, Name: meta.Name, UID: types.UID(fmt.Sprintf("uid-%d", len(w.created))), PipelineTask: meta.Labels[labelPipelineTask],
+	w.children = append(w.children, dag.Child{
+		Kind: kind, Name: meta.Name, UID: types.UID(fmt.Sprintf("uid-%d", len(w.created))), PipelineTask: meta.Labels[runinfo.LabelPipelineTask],
 	})
 	o.Children = append(o.Children, pointers(w.children[len(w.children)-1:])...)
 	return nil
 }
 
 // pointers are to copies.
-func pointers(children []child) []*child {
-	all := make([]*child, len(children))
+func pointers(children []dag.Child) []*dag.Child {
+	all := make([]*dag.Child, len(children))
 	for i, c := range slices.Clone(children) {
 		all[i] = &c
 	}
 	return all
 }
 
-func (w *world) child(name string) *child {
-	i := slices.IndexFunc(w.children, func(c child) bool { return c.Name == name })
+func (w *world) child(name string) *dag.Child {
+	i := slices.IndexFunc(w.children, func(c dag.Child) bool { return c.Name == name })
 	if i < 0 {
 		return nil
 	}
@@ -260,7 +264,7 @@ func (w *world) end(name, reason string, results ...crds.TaskRunResult) {
 
 // vanish deletes a child.
 func (w *world) vanish(name string) {
-	w.children = slices.DeleteFunc(w.children, func(c child) bool { return c.Name == name })
+	w.children = slices.DeleteFunc(w.children, func(c dag.Child) bool { return c.Name == name })
 	w.deleted[name] = true
 }
 
@@ -272,7 +276,7 @@ func clone[T any](value *T) *T {
 	return out
 }
 
-func values(children []*child) (all []child) {
+func values(children []*dag.Child) (all []dag.Child) {
 	for _, c := range children {
 		all = append(all, *c)
 	}
@@ -289,12 +293,24 @@ func text(value any) string {
 			out.WriteString("\n" + text(action))
 		}
 		return out.String()
-	case observation:
-		return text(v.Run) + text(v.Pipeline) + fmt.Sprint(values(v.Children), v.Results, slices.Sorted(maps.Keys(v.Tasks)))
+	case planner.Observation:
+		return text(v.Run) + text(v.Pipeline) + fmt.Sprint(values(v.Children), v.Results, slices.Sorted(maps.Keys(v.Definitions.Tasks)))
 	}
 	raw, err := json.Marshal(value)
 	if err != nil {
 		panic(err)
 	}
 	return string(raw)
+}
+
+func plan(o planner.Observation, now time.Time, c Config) Plan {
+	return planner.Next(o, now, c.forPlanner())
+}
+
+func reject(o *planner.Observation, name string, err error) {
+	(&observation{Observation: *o}).reject(name, err)
+}
+
+func templateClaimName(run *crds.PipelineRun, b crds.WorkspaceBinding) string {
+	return new(Config).forPlanner().Children.Coschedule.TemplateClaimName(run, b)
 }

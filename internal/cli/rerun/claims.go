@@ -15,9 +15,9 @@ import (
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
-	"millrace/internal/runs/reuse"
 	"millrace/reconcile/call"
 	"millrace/reconcile/coschedule"
+	"millrace/reconcile/rerun"
 	"millrace/reconcile/variables"
 )
 
@@ -27,7 +27,7 @@ func hasVariables(s string) bool { return strings.Contains(s, "$(") }
 func claimNames(source *crds.PipelineRun, b crds.WorkspaceBinding) []string {
 	switch {
 	case b.VolumeClaimTemplate != nil:
-		return []string{cmp.Or(source.Status.Annotations[reuse.AnnotationClaimOf+b.Name], coschedule.ClaimName(source.UID, b)), coschedule.TektonClaimName(source.UID, b)}
+		return []string{cmp.Or(source.Status.Annotations[rerun.AnnotationClaimOf+b.Name], coschedule.ClaimName(source.UID, b)), coschedule.TektonClaimName(source.UID, b)}
 	case b.PersistentVolumeClaim != nil:
 		v := variables.New()
 		v.SetParams(variables.Values(source.Status.PipelineSpec.Params, source.Spec.Params))
@@ -38,7 +38,7 @@ func claimNames(source *crds.PipelineRun, b crds.WorkspaceBinding) []string {
 	return nil
 }
 
-// checkClaimsExist returns a reuse.UnavailableError if a PVC of the source is gone.
+// checkClaimsExist returns a rerun.UnavailableError if a PVC of the source is gone.
 func (p *Preview) checkClaimsExist(ctx context.Context, api rest.Interface, source *crds.PipelineRun) error {
 	for _, b := range source.Spec.Workspaces {
 		names := claimNames(source, b)
@@ -52,7 +52,7 @@ func (p *Preview) checkClaimsExist(ctx context.Context, api rest.Interface, sour
 			return err == nil && claim.DeletionTimestamp == nil
 		}
 		if len(names) > 0 && !slices.ContainsFunc(names, mayExist) {
-			return reuse.UnavailableError(fmt.Sprintf("PVC %q of workspace %q has been deleted", names[0], b.Name) + reuse.RerunAll)
+			return rerun.UnavailableError(fmt.Sprintf("PVC %q of workspace %q has been deleted", names[0], b.Name) + rerun.RerunAll)
 		}
 	}
 	return nil
@@ -97,10 +97,10 @@ func (p *Preview) checkLaterRuns(ctx context.Context, api rest.Interface, source
 	if err != nil {
 		p.warnf("cannot check for later PipelineRuns: %v", err)
 	}
-	name, uid := reuse.Origin(source)
+	name, uid := rerun.Origin(source)
 	series, since := map[types.UID]bool{source.UID: true, uid: true}, source.Status.StartTime
 	for _, r := range runs {
-		if r.Metadata.UID != uid && r.Status.Annotations[reuse.AnnotationOrigin] != name+"/"+string(uid) {
+		if r.Metadata.UID != uid && r.Status.Annotations[rerun.AnnotationOrigin] != name+"/"+string(uid) {
 			continue
 		}
 		series[r.Metadata.UID] = true
@@ -120,7 +120,7 @@ func (p *Preview) checkLaterRuns(ctx context.Context, api rest.Interface, source
 	}
 	users := laterUsers(source, slices.Concat(runs, tasks), series, since)
 	for _, claim := range slices.Sorted(maps.Keys(users)) {
-		p.warnf("PVC %q has been used by a later run (%s) and may no longer hold what the reused tasks wrote; omit --failed to run all tasks", claim, reuse.List(users[claim]))
+		p.warnf("PVC %q has been used by a later run (%s) and may no longer hold what the reused tasks wrote; omit --failed to run all tasks", claim, rerun.List(users[claim]))
 	}
 }
 

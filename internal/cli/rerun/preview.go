@@ -15,15 +15,15 @@ import (
 	"millrace/crds"
 	"millrace/crds/defaulting"
 	"millrace/internal/cli/terminal"
-	"millrace/internal/runs/reuse"
 	"millrace/reconcile/call"
 	"millrace/reconcile/pipelinerun"
+	"millrace/reconcile/rerun"
 	"millrace/reconcile/resolution"
 )
 
 // A Preview is what a rerun would do, and what its user should know first.
 type Preview struct {
-	Steps    []reuse.Step
+	Steps    []rerun.Step
 	Warnings []string
 	// Err is why the rerun would fail to start, or why there are no Steps.
 	Err error
@@ -37,11 +37,11 @@ func NewPreview(ctx context.Context, api rest.Interface, source *crds.PipelineRu
 		p.listAll(source, p.checkPipeline(ctx, api, source, "the new run uses the current version"))
 		return p
 	}
-	plan, err := reuse.Decide(source, records(ctx, api, source.Namespace))
+	plan, err := rerun.Decide(source, records(ctx, api, source.Namespace))
 	if err == nil {
 		err = p.checkClaimsExist(ctx, api, source)
 	}
-	if unavailable := reuse.UnavailableError(""); errors.As(err, &unavailable) {
+	if unavailable := rerun.UnavailableError(""); errors.As(err, &unavailable) {
 		p.Err = fmt.Errorf("%s: cannot reuse PipelineRun %q: %w", crds.PipelineRunReasonRerunUnavailable, source.Name, err)
 		return p
 	} else if err != nil {
@@ -96,7 +96,7 @@ func (p *Preview) listAll(source *crds.PipelineRun, current *crds.Pipeline) {
 		return
 	}
 	for _, t := range slices.Concat(spec.Tasks, spec.Finally) {
-		p.Steps = append(p.Steps, reuse.Step{Task: t.Name, Action: reuse.Run, Reason: "nothing is reused without --failed"})
+		p.Steps = append(p.Steps, rerun.Step{Task: t.Name, Action: rerun.Run, Reason: "nothing is reused without --failed"})
 	}
 }
 
@@ -131,7 +131,7 @@ func (p *Preview) checkPipeline(ctx context.Context, api rest.Interface, source 
 
 func hasChanged(pipeline *crds.Pipeline, source *crds.PipelineRun) bool {
 	// Tekton and earlier releases substitute differently, so first rule out any edit.
-	if pipeline.Generation == 1 && !reuse.IsRerun(source) && pipeline.CreationTimestamp.Before(source.Status.StartTime) {
+	if pipeline.Generation == 1 && !rerun.IsRerun(source) && pipeline.CreationTimestamp.Before(source.Status.StartTime) {
 		return false
 	}
 	defaulting.Defaults{}.PipelineSpec(&pipeline.Spec)
@@ -139,8 +139,8 @@ func hasChanged(pipeline *crds.Pipeline, source *crds.PipelineRun) bool {
 }
 
 // records reads the children of the source. The decision needs only the names of results.
-func records(ctx context.Context, api rest.Interface, namespace string) reuse.Getter {
-	return func(kind, name string) (record *reuse.Record, err error) {
+func records(ctx context.Context, api rest.Interface, namespace string) rerun.Getter {
+	return func(kind, name string) (record *rerun.Record, err error) {
 		switch kind {
 		case crds.KindCustomRun:
 			record, err = customRecord(ctx, api.Get().AbsPath("/apis", crds.APIVersionCustomRuns).Namespace(namespace).Resource(crds.ResourceCustomRuns).Name(name))
@@ -156,35 +156,35 @@ func records(ctx context.Context, api rest.Interface, namespace string) reuse.Ge
 	}
 }
 
-func taskRecord(ctx context.Context, request *rest.Request) (*reuse.Record, error) {
+func taskRecord(ctx context.Context, request *rest.Request) (*rerun.Record, error) {
 	run, err := call.Get[crds.TaskRun](ctx, request, crds.KindTaskRun)
 	if err != nil {
 		return nil, err
 	}
 	c := run.Succeeded()
-	return &reuse.Record{Object: run, Status: c.Status, Reason: c.Reason, Cancelled: run.IsCancelled(), Results: run.Status.Results}, nil
+	return &rerun.Record{Object: run, Status: c.Status, Reason: c.Reason, Cancelled: run.IsCancelled(), Results: run.Status.Results}, nil
 }
 
-func customRecord(ctx context.Context, request *rest.Request) (*reuse.Record, error) {
+func customRecord(ctx context.Context, request *rest.Request) (*rerun.Record, error) {
 	run, err := call.Get[crds.CustomRun](ctx, request, crds.KindCustomRun)
 	if err != nil {
 		return nil, err
 	}
 	c := run.Succeeded()
-	record := &reuse.Record{Object: run, Status: c.Status, Reason: c.Reason, Cancelled: run.IsCancelled()}
+	record := &rerun.Record{Object: run, Status: c.Status, Reason: c.Reason, Cancelled: run.IsCancelled()}
 	for _, result := range run.Status.Results {
 		record.Results = append(record.Results, crds.TaskRunResult{Name: result.Name})
 	}
 	return record, nil
 }
 
-func pipelineRecord(ctx context.Context, request *rest.Request) (*reuse.Record, error) {
+func pipelineRecord(ctx context.Context, request *rest.Request) (*rerun.Record, error) {
 	run, err := call.Get[crds.PipelineRun](ctx, request, crds.KindPipelineRun)
 	if err != nil {
 		return nil, err
 	}
 	c := run.Succeeded()
-	record := &reuse.Record{Object: run, Status: c.Status, Reason: c.Reason, Cancelled: run.IsCancelled()}
+	record := &rerun.Record{Object: run, Status: c.Status, Reason: c.Reason, Cancelled: run.IsCancelled()}
 	for _, result := range run.Status.Results {
 		record.Results = append(record.Results, crds.TaskRunResult{Name: result.Name})
 	}

@@ -1,5 +1,5 @@
 // Package rerun previews and creates a copy of a PipelineRun, for `millrace rerun`.
-// Package reuse decides what the copy can reuse.
+// Package reconcile/rerun decides what the copy can reuse.
 package rerun
 
 import (
@@ -19,8 +19,9 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/cli/terminal"
-	"millrace/internal/runs/runcopy"
 	"millrace/reconcile/call"
+	"millrace/reconcile/concurrency"
+	"millrace/reconcile/rerun"
 )
 
 var rerunSuffix = regexp.MustCompile(`-r-[a-z0-9]{5}$`)
@@ -59,7 +60,7 @@ func copyOf(source *crds.PipelineRun, failed bool) *crds.PipelineRun {
 	run.Spec.Status = ""
 	base := rerunSuffix.ReplaceAllString(source.Name, "")
 	run.GenerateName = strings.TrimRight(base[:min(len(base), 55)], ".-") + "-r-" // 63 with the generated suffix
-	run.Labels, run.Annotations = runcopy.Metadata(source)
+	run.Labels, run.Annotations = rerun.CopyMetadata(source, concurrency.Strip)
 	if failed {
 		metav1.SetMetaDataAnnotation(&run.ObjectMeta, crds.AnnotationRerunOf, source.Name)
 	}

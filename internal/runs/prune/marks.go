@@ -10,8 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/runs/reuse"
 	"millrace/internal/yamlread"
+	"millrace/reconcile/rerun"
 	"millrace/wire"
 )
 
@@ -55,7 +55,7 @@ func readMarks(o *wire.Object) *marks {
 	labels, annotations := run.Metadata.Labels, run.Metadata.Annotations
 	m := marks{nameLabel: annotations[annotationPrefix+nameLabelKey]}
 	m.name = labels[m.nameLabel]
-	if run.Status.Annotations[reuse.AnnotationOrigin] == "" { // a rerun has it once it has read its source
+	if run.Status.Annotations[rerun.AnnotationOrigin] == "" { // a rerun has it once it has read its source
 		m.unreadSource = annotations[crds.AnnotationRerunOf]
 	}
 	parse := func(s setting, least int64) *int32 {

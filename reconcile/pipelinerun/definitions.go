@@ -1,0 +1,188 @@
+package pipelinerun
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+	"millrace/reconcile/call"
+	"millrace/reconcile/pipelinerun/internal/check"
+	"millrace/reconcile/pipelinerun/internal/planner"
+	"millrace/reconcile/pipelinerun/internal/runinfo"
+	"millrace/reconcile/resolution"
+)
+
+// A definitionLoader reads the Pipelines and Tasks that a run refers to.
+type definitionLoader struct{ parts *Parts }
+
+func (l definitionLoader) resolutionScope(o *observation) *resolution.Scope {
+	rules := o.config.rules()
+	rules.Strict = false // as in admission
+	return &resolution.Scope{
+		Hooks: l.parts.Resolution, Run: o.Run, Owner: runinfo.OwnerReference(o.Run), GetRequest: l.parts.Client.GetRequest,
+		Watched: o.config.Namespace, External: o.config.Resolver, Timeout: o.config.ResolutionTimeout, Now: time.Now(), Rules: &rules,
+	}
+}
+
+// setDefaultResolver completes spec.pipelineRef in memory, because admission may not have run.
+func setDefaultResolver(run *crds.PipelineRun, c Config) {
+	if ref := run.Spec.PipelineRef; ref != nil && ref.Name == "" && ref.Resolver == "" {
+		ref.Resolver = c.DefaultResolver
+	}
+}
+
+// loadPipeline loads the Pipeline of a run that has not started. The plan reports a spec
+// that has no Pipeline or more than one.
+func (l definitionLoader) loadPipeline(ctx context.Context, o *observation) (err error) {
+	run, s := o.Run, l.resolutionScope(o)
+	switch ref := runinfo.PipelineRef(run); {
+	case run.Spec.PipelineSpec != nil:
+		embedded := &crds.Pipeline{Spec: *run.Spec.PipelineSpec}
+		_, _, err = resolution.Load(ctx, s, crds.KindPipeline, resolution.Reference[crds.Pipeline]{Embedded: embedded}, l.getPipeline)
+		run.Spec.PipelineSpec = &embedded.Spec
+	case ref == nil, (ref.Name == "") == (ref.Resolver == ""):
+	case ref.Name != "" || resolvesNow(run):
+		from := resolution.Reference[crds.Pipeline]{Name: ref.Name, Remote: ref.ResolverRef, PinnedBy: o.pipelinePinnedBy()}
+		o.Pipeline, o.Lookup, err = resolution.Load(ctx, s, crds.KindPipeline, from, l.getPipeline)
+	}
+	return err
+}
+
+// resolvesNow is false for a run that is pending, or was cancelled before it started.
+func resolvesNow(run *crds.PipelineRun) bool {
+	return run.HasStarted() || !run.IsPending() && !run.IsCancelled()
+}
+
+// loadByName loads the Tasks and nested Pipelines that a plan asks for by name.
+func (l definitionLoader) loadByName(ctx context.Context, o *observation, p Plan) error {
+	s := l.resolutionScope(o)
+	for _, name := range p.Tasks {
+		task, outcome, err := resolution.Load(ctx, s, crds.KindTask, resolution.Reference[crds.Task]{Name: name}, l.getTask)
+		if err != nil {
+			return err
+		}
+		local := check.LocalTask{Err: outcome.Err}
+		if task != nil {
+			local.Spec = &task.Spec
+		}
+		o.Definitions.Tasks[name] = local
+		o.notePending(outcome)
+	}
+	for _, key := range p.Pipelines {
+		_, outcome, err := resolution.Load(ctx, s, crds.KindPipeline, resolution.Reference[crds.Pipeline]{Name: key.Name}, l.getPipeline)
+		if err != nil {
+			return err
+		}
+		o.Definitions.Pipelines[key] = outcome.Err
+		o.notePending(outcome)
+	}
+	return nil
+}
+
+func (o *observation) notePending(outcome resolution.Outcome) {
+	if outcome.Pending {
+		o.Definitions.Pending = append(o.Definitions.Pending, outcome)
+	}
+}
+
+// getTask falls back to the API server, because a Task created with its run may not be cached yet.
+func (l definitionLoader) getTask(ctx context.Context, key types.NamespacedName) (task *crds.Task, unavailable, err error) {
+	if task, unavailable, err = call.Find(ctx, key, l.parts.Caches.Task, l.parts.Client.GetTask); err != nil {
+		err = fmt.Errorf("get Task: %w", err)
+	}
+	return task, unavailable, err
+}
+
+func (l definitionLoader) getPipeline(ctx context.Context, key types.NamespacedName) (pipeline *crds.Pipeline, unavailable, err error) {
+	if pipeline, unavailable, err = call.Find(ctx, key, l.parts.Caches.Pipeline, l.parts.Client.GetPipeline); err != nil {
+		err = fmt.Errorf("get Pipeline: %w", err)
+	}
+	return pipeline, unavailable, err
+}
+
+// loadRemote resolves each distinct reference once. The run reports the worst verification
+// result among its Pipeline and Tasks.
+func (l definitionLoader) loadRemote(ctx context.Context, o *observation, refs []planner.RemoteRef) (err error) {
+	s, resolved := l.resolutionScope(o), map[string]check.Remote{}
+	for _, ref := range refs {
+		id := fmt.Sprintf("%s %#v", ref.Kind, ref.Ref)
+		remote, ok := resolved[id]
+		var task *crds.Task
+		switch {
+		case ok:
+		case ref.Kind == crds.KindPipeline:
+			_, remote.Outcome, err = resolution.Load(ctx, s, ref.Kind, resolution.Reference[crds.Pipeline]{Remote: ref.Ref, PinnedBy: o.pinnedBy()}, l.getPipeline)
+		default:
+			task, remote.Outcome, err = resolution.Load(ctx, s, ref.Kind, resolution.Reference[crds.Task]{Remote: ref.Ref, PinnedBy: o.pinnedBy()}, l.getTask)
+		}
+		if err != nil {
+			return err
+		}
+		if task != nil {
+			remote.Spec = &task.Spec
+		}
+		remote.Ref = ref.Ref
+		resolved[id], o.Definitions.Remote[ref.Task] = remote, remote
+		if before := o.Lookup.Condition; before == nil || before.Status == corev1.ConditionTrue || remote.Rejected != nil {
+			o.Lookup.Condition = cmp.Or(remote.Condition, before)
+		}
+	}
+	return nil
+}
+
+// ancestors returns the Pipeline of each run that encloses run, nearest first. The key is
+// empty for an embedded or remote pipeline.
+func (l definitionLoader) ancestors(ctx context.Context, run *crds.PipelineRun) (pipelines []types.NamespacedName, err error) {
+	for len(pipelines) <= check.MaxNesting {
+		controller := metav1.GetControllerOf(run)
+		if controller == nil || controller.Kind != crds.KindPipelineRun {
+			return pipelines, nil
+		}
+		key := types.NamespacedName{Namespace: run.Namespace, Name: controller.Name}
+		parent, _, err := call.Find(ctx, key, l.parts.Caches.PipelineRun, l.parts.Client.GetPipelineRun)
+		switch {
+		case err != nil:
+			return nil, fmt.Errorf("get parent PipelineRun: %w", err)
+		case parent == nil || parent.UID != controller.UID:
+			return pipelines, nil // the parent is gone, and garbage collection will delete this run
+		}
+		pipeline, _ := check.AncestorKey(runinfo.PipelineRef(parent), parent.Namespace) // an invalid reference matches no Pipeline
+		pipelines = append(pipelines, pipeline)
+		run = parent
+	}
+	return pipelines, nil
+}
+
+// pinnedBy returns the run whose pins hold the definitions of pipeline tasks. A run reads
+// its own pins, so that a start that is repeated after a crash sees the same versions.
+func (o *observation) pinnedBy() types.UID {
+	if !o.config.canPin {
+		return ""
+	}
+	return o.Run.UID
+}
+
+// pipelinePinnedBy returns the run whose pin holds the Pipeline: the parent of a nested run.
+func (o *observation) pipelinePinnedBy() types.UID {
+	if o.config.canPin && runinfo.IsNested(o.Run) {
+		return metav1.GetControllerOfNoCopy(o.Run).UID
+	}
+	return o.pinnedBy()
+}
+
+// createPin needs two writes, because the API server ignores the status in a create.
+func (l definitionLoader) createPin(ctx context.Context, pin *crds.ResolutionRequest) error {
+	empty := *pin
+	empty.Status = crds.ResolutionRequestStatus{}
+	if err := l.parts.Client.CreateRequest(ctx, &empty); err != nil && !apierrors.IsAlreadyExists(err) {
+		return err
+	}
+	return l.parts.Pins.PatchRequestStatus(ctx, pin)
+}

@@ -1,0 +1,281 @@
+// Package children builds the objects that a PipelineRun creates: a TaskRun, CustomRun or
+// nested PipelineRun for each task, and the PVCs that they share.
+package children
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/crds"
+	"millrace/crds/defaulting"
+	"millrace/crds/graph"
+	"millrace/reconcile/pipelinerun/internal/expand"
+	"millrace/reconcile/pipelinerun/internal/matrix"
+	"millrace/reconcile/pipelinerun/internal/runinfo"
+	"millrace/reconcile/pipelinerun/internal/scope"
+	"millrace/reconcile/resolution"
+	"millrace/reconcile/variables"
+)
+
+// Metadata that tkn, dashboards and Tekton's tests expect on a child.
+const (
+	labelPipelineRunUID = "tekton.dev/pipelineRunUID"
+	labelMemberOf       = "tekton.dev/memberOf"
+	annotationOnError   = "pipeline.tekton.dev/pipeline-task-on-error"
+)
+
+// Config holds the settings that children depend on.
+type Config struct {
+	ManagedByLabel string
+	Release        string
+	DefaultTimeout time.Duration // zero means no limit
+	Coschedule     Coschedule
+	Inherit        func(labels, annotations map[string]string, parent metav1.Object) // concurrency.Inherit
+}
+
+// A Request identifies the child to build.
+type Request struct {
+	Task          *graph.Node
+	Name          string
+	Combination   crds.Params // nil without a matrix
+	IgnoreFailure bool        // the task has onError: continue
+}
+
+// A Builder builds the children of one run. It lasts for one plan.
+type Builder struct {
+	scope  *scope.Scope
+	config *Config
+
+	// These fields are computed on first use.
+	overrides map[string]crds.PipelineTaskRunSpec // spec.taskRunSpecs, by task
+	merged    map[string]crds.PipelineTaskRunSpec // results of runSpec; "" for tasks without an override
+	claimVars *variables.Set
+	combines  *bool // result of CombinesClaims
+}
+
+// NewBuilder returns a Builder for the run of s.
+func NewBuilder(s *scope.Scope, config *Config) *Builder { return &Builder{scope: s, config: config} }
+
+// TaskRun builds the child of an ordinary task.
+func (b *Builder) TaskRun(req Request) (_ *crds.TaskRun, err error) {
+	t := req.Task
+	v := b.scope.ForTask(t).Marked()
+	override := b.runSpec(t.Name)
+	tr := &crds.TaskRun{
+		TypeMeta:   metav1.TypeMeta{APIVersion: crds.APIVersion, Kind: crds.KindTaskRun},
+		ObjectMeta: b.metadata(req, override, crds.KindTaskRun),
+		Spec: crds.TaskRunSpec{
+			Params:             matrix.ChildParams(v, t.PipelineTask, req.Combination),
+			Retries:            max(t.Retries, 0),
+			Timeout:            b.defaultedTimeout(t, override),
+			ServiceAccountName: override.ServiceAccountName,
+			PodTemplate:        override.PodTemplate,
+			TaskRef:            expand.TaskRef(v, t.TaskRef),
+			StepSpecs:          override.StepSpecs,
+			SidecarSpecs:       override.SidecarSpecs,
+			ComputeResources:   override.ComputeResources,
+			ManagedBy:          b.scope.Run.Spec.ManagedBy,
+		},
+	}
+	if _, ok := tr.Labels[defaulting.LabelManagedBy]; !ok { // as admission would
+		tr.Labels[defaulting.LabelManagedBy] = defaulting.Defaults{ManagedBy: b.config.ManagedByLabel}.Manager()
+	}
+	if b.config.Release != "" {
+		metav1.SetMetaDataAnnotation(&tr.ObjectMeta, crds.AnnotationRelease, b.config.Release)
+	}
+	if runinfo.HasLegacyParams(b.scope.Run) {
+		tr.Spec.Params = legacyTaskParams(t, tr.Spec.Params)
+	}
+	workspaces := t.Workspaces
+	if t.TaskSpec != nil {
+		spec, err := b.scope.Propagate(v, t.TaskSpec.TaskSpec, tr.Spec.Params)
+		if err != nil {
+			return nil, err
+		}
+		tr.Spec.TaskSpec = &spec
+		tr.Spec.Params = append(tr.Spec.Params, b.scope.Inherited(expand.References(scope.Substitutable(spec)), spec.Params, tr.Spec.Params)...)
+		if workspaces, err = b.embeddedWorkspaces(t, &spec); err != nil {
+			return nil, err
+		}
+	}
+	tr.Spec.Workspaces = b.workspaces(v, workspaces)
+	b.place(&tr.ObjectMeta, workspaces)
+	b.annotateClaims(tr.Annotations, tr.Spec.Workspaces)
+	tr.Spec, err = variables.Seal(&tr.ObjectMeta, tr.Spec)
+	return tr, err
+}
+
+// legacyTaskParams returns the params of a legacy run's TaskRun. An embedded task's default
+// overrides the pipeline's param, so it is passed explicitly. No value is expanded again.
+func legacyTaskParams(t *graph.Node, taskParams crds.Params) crds.Params {
+	var declared crds.ParamSpecs
+	if t.TaskSpec != nil {
+		declared = t.TaskSpec.Params
+	}
+	values, params := variables.Values(declared, taskParams), slices.Clone(taskParams)
+	given := runinfo.ByName(taskParams, func(p crds.Param) string { return p.Name })
+	for _, spec := range declared {
+		if _, ok := given[spec.Name]; !ok && spec.Default != nil {
+			params = append(params, crds.Param{Name: spec.Name})
+		}
+	}
+	for i, param := range params {
+		value := values[param.Name]
+		if expand.AnyString(value, expand.HasVariables) {
+			value = variables.LiteralValue(variables.PlainValue(value))
+		}
+		params[i].Value = value
+	}
+	return params
+}
+
+// CustomRun builds the child of a custom task.
+func (b *Builder) CustomRun(req Request) (_ *crds.CustomRun, err error) {
+	t := req.Task
+	v := b.scope.ForTask(t).Marked()
+	override := b.runSpec(t.Name)
+	cr := &crds.CustomRun{
+		TypeMeta:   metav1.TypeMeta{APIVersion: crds.APIVersionCustomRuns, Kind: crds.KindCustomRun},
+		ObjectMeta: b.metadata(req, override, crds.KindCustomRun),
+		Spec: crds.CustomRunSpec{
+			Params:             matrix.ChildParams(v, t.PipelineTask, req.Combination),
+			Retries:            max(t.Retries, 0),
+			Timeout:            b.runTimeout(t, override),
+			ServiceAccountName: override.ServiceAccountName,
+			Workspaces:         b.workspaces(v, t.Workspaces),
+			CustomRef:          expand.TaskRef(v, t.TaskRef),
+		},
+	}
+	if t.TaskSpec != nil {
+		cr.Spec.CustomSpec = &crds.EmbeddedCustomRunSpec{
+			APIVersion: t.TaskSpec.APIVersion, Kind: t.TaskSpec.Kind, Metadata: t.TaskSpec.Metadata, Spec: t.TaskSpec.Spec,
+		}
+	}
+	b.place(&cr.ObjectMeta, t.Workspaces)
+	cr.Spec, err = variables.Seal(&metav1.ObjectMeta{}, cr.Spec) // a custom controller does not read the annotation
+	return cr, err
+}
+
+// PipelineRun builds the child of a task that runs a pipeline.
+func (b *Builder) PipelineRun(req Request) (_ *crds.PipelineRun, err error) {
+	t := req.Task
+	v := b.scope.ForTask(t).Marked()
+	override := b.runSpec(t.Name)
+	pr := &crds.PipelineRun{
+		TypeMeta:   metav1.TypeMeta{APIVersion: crds.APIVersion, Kind: crds.KindPipelineRun},
+		ObjectMeta: b.metadata(req, override, crds.KindPipelineRun),
+		Spec: crds.PipelineRunSpec{
+			Params:          matrix.ChildParams(v, t.PipelineTask, req.Combination),
+			PipelineRef:     expand.PipelineRef(v, t.PipelineRef),
+			PipelineSpec:    t.PipelineSpec,
+			TaskRunTemplate: crds.PipelineTaskRunTemplate{ServiceAccountName: override.ServiceAccountName, PodTemplate: override.PodTemplate},
+			Workspaces:      b.workspaces(v, t.Workspaces),
+			Timeouts:        &crds.TimeoutFields{Pipeline: b.defaultedTimeout(t, override)},
+			ManagedBy:       b.scope.Run.Spec.ManagedBy,
+		},
+	}
+	b.place(&pr.ObjectMeta, t.Workspaces)
+	b.annotateClaims(pr.Annotations, pr.Spec.Workspaces)
+	if runinfo.HasLegacyParams(b.scope.Run) {
+		pr.Annotations[runinfo.AnnotationLegacyParams] = "true"
+	}
+	if spec := t.PipelineSpec; spec != nil {
+		defaults := variables.Values(spec.Params, nil) // unlike a task's, these override the outer pipeline
+		for _, param := range b.scope.Inherited(expand.References(spec), spec.Params, pr.Spec.Params) {
+			if _, ok := defaults[param.Name]; !ok {
+				pr.Spec.Params = append(pr.Spec.Params, param)
+			}
+		}
+	}
+	pr.Spec, err = variables.Seal(&pr.ObjectMeta, pr.Spec)
+	return pr, err
+}
+
+// metadata returns a child's metadata. For a TaskRun, taskRunSpecs override the PipelineRun's
+// labels and annotations, which override an embedded task's. Other kinds get only the run's.
+func (b *Builder) metadata(req Request, override crds.PipelineTaskRunSpec, kind string) metav1.ObjectMeta {
+	labels, annotations := map[string]string{}, map[string]string{}
+	t, run, isTaskRun := req.Task, b.scope.Run, kind == crds.KindTaskRun
+	if isTaskRun && t.TaskSpec != nil {
+		maps.Copy(labels, t.TaskSpec.Metadata.Labels)
+		maps.Copy(annotations, t.TaskSpec.Metadata.Annotations)
+	}
+	b.config.Inherit(labels, annotations, run)
+	if isTaskRun && override.Metadata != nil {
+		maps.Copy(labels, override.Metadata.Labels)
+		maps.Copy(annotations, override.Metadata.Annotations)
+	}
+	// Children bypass admission, which would drop these annotations.
+	maps.DeleteFunc(annotations, func(name, _ string) bool { return isParentOnly(name) })
+	labels[crds.LabelPipeline] = cmp.Or(labels[crds.LabelPipeline], runinfo.PipelineName(run))
+	labels[runinfo.LabelPipelineRun] = run.Name
+	labels[labelPipelineRunUID] = string(run.UID)
+	labels[runinfo.LabelPipelineTask] = t.Name
+	labels[labelMemberOf] = "tasks"
+	if t.Final {
+		labels[labelMemberOf] = "finally"
+	}
+	if isTaskRun && req.IgnoreFailure {
+		annotations[annotationOnError] = string(crds.PipelineTaskContinue)
+	}
+	return metav1.ObjectMeta{
+		Namespace: run.Namespace, Name: req.Name,
+		Labels: labels, Annotations: annotations,
+		OwnerReferences: []metav1.OwnerReference{runinfo.OwnerReference(run)},
+	}
+}
+
+// isParentOnly reports whether a run's annotation is withheld from its children.
+// Tekton Chains would skip a child that had its annotations from the start.
+func isParentOnly(annotation string) bool {
+	return !resolution.IsInheritable(annotation) || annotation == runinfo.AnnotationStatusMessage || crds.IsReservedAnnotation(annotation)
+}
+
+// runSpec merges a task's entry in taskRunSpecs over taskRunTemplate, field by field.
+// Results are cached and shared between tasks, so callers must not modify them.
+func (b *Builder) runSpec(task string) crds.PipelineTaskRunSpec {
+	run := b.scope.Run
+	if b.overrides == nil {
+		b.overrides = runinfo.ByName(run.Spec.TaskRunSpecs, func(s crds.PipelineTaskRunSpec) string { return s.PipelineTaskName })
+		b.merged = map[string]crds.PipelineTaskRunSpec{}
+	}
+	spec := b.overrides[task]
+	if merged, ok := b.merged[spec.PipelineTaskName]; ok {
+		return merged
+	}
+	if spec.ServiceAccountName == "" {
+		spec.ServiceAccountName = run.Spec.TaskRunTemplate.ServiceAccountName
+	}
+	spec.PodTemplate = defaulting.MergePodTemplate(spec.PodTemplate, run.Spec.TaskRunTemplate.PodTemplate)
+	b.merged[spec.PipelineTaskName] = spec
+	return spec
+}
+
+// runTimeout returns a child's timeout: that of taskRunSpecs, of the pipeline task, or of its
+// section (tasks or finally) if that exceeds the default. nil means the default.
+func (b *Builder) runTimeout(t *graph.Node, spec crds.PipelineTaskRunSpec) *metav1.Duration {
+	if timeout := cmp.Or(spec.Timeout, t.Timeout); timeout != nil {
+		return timeout
+	}
+	timeouts, given := runinfo.TimeoutsOf(b.scope.Run, b.config.DefaultTimeout), cmp.Or(b.scope.Run.Spec.Timeouts, &crds.TimeoutFields{})
+	limit, explicit := timeouts.Tasks, given.Tasks != nil
+	if t.Final {
+		limit, explicit = timeouts.Finally, given.Finally != nil
+	}
+	if limit == 0 && runinfo.IsLegacy(b.scope.Run) {
+		limit, explicit = timeouts.Pipeline, true
+	}
+	if limit == 0 && explicit || limit > b.config.DefaultTimeout {
+		return &metav1.Duration{Duration: limit}
+	}
+	return nil
+}
+
+// defaultedTimeout is runTimeout with the default filled in, as Tekton's admission would do.
+func (b *Builder) defaultedTimeout(t *graph.Node, spec crds.PipelineTaskRunSpec) *metav1.Duration {
+	return cmp.Or(b.runTimeout(t, spec), &metav1.Duration{Duration: b.config.DefaultTimeout})
+}

@@ -1,0 +1,42 @@
+package children
+
+import (
+	"testing"
+
+	"millrace/crds"
+	"millrace/reconcile/pipelinerun/internal/scope"
+	"millrace/reconcile/variables"
+)
+
+// What the runs of the tasks are given is put together once for all of a plan's: a copy of
+// the pod template for each of two hundred would be two hundred.
+func TestThePodTemplateIsPutTogetherOnceInAPlan(t *testing.T) {
+	class := "nvidia"
+	d := &Builder{scope: &scope.Scope{Run: &crds.PipelineRun{Spec: crds.PipelineRunSpec{
+		TaskRunTemplate: crds.PipelineTaskRunTemplate{PodTemplate: &crds.PodTemplate{NodeSelector: map[string]string{"zone": "a"}}},
+		TaskRunSpecs:    []crds.PipelineTaskRunSpec{{PipelineTaskName: "own", PodTemplate: &crds.PodTemplate{RuntimeClassName: &class}}},
+	}}}}
+	for _, task := range []string{"own", "a"} {
+		first := d.runSpec(task)
+		if n := testing.AllocsPerRun(1000, func() { d.runSpec(task) }); n != 0 {
+			t.Errorf("%s: it takes %v allocations again", task, n)
+		}
+		if again := d.runSpec(task); again.PodTemplate != first.PodTemplate || first.PodTemplate.NodeSelector["zone"] != "a" {
+			t.Errorf("%s: %+v, then %+v", task, first.PodTemplate, again.PodTemplate)
+		}
+		if (first.PodTemplate.RuntimeClassName != nil) != (task == "own") {
+			t.Errorf("%s: it has the class %v", task, first.PodTemplate.RuntimeClassName)
+		}
+	}
+	if d.runSpec("b").PodTemplate != d.runSpec("a").PodTemplate {
+		t.Error("another task without a spec of its own has another copy")
+	}
+}
+
+func TestResultCannotEscapeAWorkspaceWithoutSubPath(t *testing.T) {
+	d := &Builder{scope: &scope.Scope{Run: &crds.PipelineRun{}}}
+	v := variables.New().Marked().With(map[string]string{"tasks.a.results.r": variables.Literal("../x")})
+	if b := d.bind(v, crds.WorkspaceBinding{}, "w", "$(tasks.a.results.r)"); b.SubPath != "x" {
+		t.Errorf("of a workspace without a path of its own: %q", b.SubPath)
+	}
+}

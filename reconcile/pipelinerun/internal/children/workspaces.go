@@ -1,0 +1,236 @@
+package children
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+	"millrace/crds/graph"
+	"millrace/crds/reference"
+	"millrace/reconcile/pipelinerun/internal/expand"
+	"millrace/reconcile/pipelinerun/internal/runinfo"
+	"millrace/reconcile/rerun"
+	"millrace/reconcile/variables"
+)
+
+// annotationClaims lists, with commas, the child's PVCs that its pipeline created.
+const annotationClaims = "millrace.dev/pipeline-claims"
+
+// Coschedule holds the settings, keys and functions of package coschedule, which planning
+// cannot import because it uses a client.
+type Coschedule struct {
+	Disabled, PerRun bool
+
+	LabelGroup, AnnotationAssistant, AnnotationSeveralPVCs string
+
+	Group         func(run types.UID, claim string) string
+	ClaimName     func(run types.UID, b crds.WorkspaceBinding) string
+	AssistantName func(run, workspace string) string
+	Assistant     func(run *crds.PipelineRun, owner metav1.OwnerReference, claims []string) *appsv1.StatefulSet
+}
+
+// TemplateClaimName returns the name of the PVC for a volumeClaimTemplate. A rerun or a run
+// taken over from Tekton has recorded an existing PVC.
+func (c *Coschedule) TemplateClaimName(run *crds.PipelineRun, b crds.WorkspaceBinding) string {
+	return cmp.Or(run.Status.Annotations[rerun.AnnotationClaimOf+b.Name], c.ClaimName(run.UID, b))
+}
+
+// Claims returns the PVCs to create before the run's first child.
+func (c *Coschedule) Claims(run *crds.PipelineRun) (claims []*corev1.PersistentVolumeClaim) {
+	for _, b := range run.Spec.Workspaces {
+		template := b.VolumeClaimTemplate
+		if template == nil || run.Status.Annotations[rerun.AnnotationClaimOf+b.Name] != "" {
+			continue
+		}
+		claims = append(claims, &corev1.PersistentVolumeClaim{
+			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PersistentVolumeClaim"},
+			ObjectMeta: metav1.ObjectMeta{
+				Namespace: run.Namespace, Name: c.TemplateClaimName(run, b),
+				Labels: template.Labels, Annotations: template.Annotations, Finalizers: template.Finalizers,
+				OwnerReferences: []metav1.OwnerReference{runinfo.OwnerReference(run)},
+			},
+			Spec: template.Spec,
+		})
+	}
+	return claims
+}
+
+// AssistantFor returns the run's affinity assistant for a workspace, or with "" for all its pods.
+func (c *Coschedule) AssistantFor(run *crds.PipelineRun, workspace string) (name string, ok bool) {
+	all := runinfo.Assistants(run)
+	if len(all) == 0 {
+		return "", false
+	}
+	name = c.AssistantName(run.Name, workspace)
+	return name, slices.Contains(all, name)
+}
+
+// Assistant builds the run's affinity assistant.
+func (b *Builder) Assistant() *appsv1.StatefulSet {
+	run := b.scope.Run
+	return b.config.Coschedule.Assistant(run, runinfo.OwnerReference(run), slices.DeleteFunc(b.allClaims(), expand.HasVariables))
+}
+
+// place assigns a child to an affinity assistant or a coscheduling group. The children of a
+// nested run share that run's assignment.
+func (b *Builder) place(child *metav1.ObjectMeta, workspaces []crds.WorkspacePipelineTaskBinding) {
+	c, run := &b.config.Coschedule, b.scope.Run
+	delete(child.Labels, c.LabelGroup)
+	if !runinfo.IsNested(run) {
+		delete(child.Annotations, c.AnnotationAssistant)
+	}
+	if name, ok := c.AssistantFor(run, ""); ok {
+		child.Annotations[c.AnnotationAssistant] = name
+	}
+	for _, w := range workspaces {
+		if name, ok := c.AssistantFor(run, runinfo.WorkspaceName(w)); ok {
+			child.Annotations[c.AnnotationAssistant] = name
+		}
+	}
+	claims := b.ClaimNames(workspaces)
+	delete(child.Annotations, c.AnnotationSeveralPVCs)
+	if len(claims) > 1 && run.Status.Annotations[runinfo.AnnotationOnePVC] == "" {
+		child.Annotations[c.AnnotationSeveralPVCs] = "true"
+	}
+	_, uid := rerun.Origin(run) // reruns of one source share its PVCs
+	switch inherited := run.Labels[c.LabelGroup]; {
+	case len(claims) == 0, c.Disabled, child.Annotations[c.AnnotationAssistant] != "":
+	case inherited != "" && runinfo.IsNested(run):
+		child.Labels[c.LabelGroup] = inherited
+	case b.CombinesClaims():
+		child.Labels[c.LabelGroup] = c.Group(uid, "")
+	default:
+		child.Labels[c.LabelGroup] = c.Group(uid, claims[0])
+	}
+}
+
+// ClaimNames returns the distinct PVCs behind a task's workspaces. It does not replace
+// results, so every plan gets the same answer.
+func (b *Builder) ClaimNames(workspaces []crds.WorkspacePipelineTaskBinding) (claims []string) {
+	for _, w := range workspaces {
+		switch binding, _ := b.scope.Binding(runinfo.WorkspaceName(w)); {
+		case binding.VolumeClaimTemplate != nil:
+			claims = append(claims, b.config.Coschedule.TemplateClaimName(b.scope.Run, binding))
+		case binding.PersistentVolumeClaim != nil:
+			if b.claimVars == nil {
+				b.claimVars = new(b.scope.WithoutResults())
+			}
+			claims = append(claims, b.claimVars.Text(binding.PersistentVolumeClaim.ClaimName))
+		}
+	}
+	slices.Sort(claims)
+	return slices.Compact(claims)
+}
+
+func (b *Builder) allClaims() []string {
+	all := make([]crds.WorkspacePipelineTaskBinding, len(b.scope.Run.Spec.Workspaces))
+	for i, binding := range b.scope.Run.Spec.Workspaces {
+		all[i].Name = binding.Name
+	}
+	return b.ClaimNames(all)
+}
+
+// CombinesClaims reports whether any task mounts two PVCs. A pod can be in only one group,
+// so all pods with a PVC then form one group.
+func (b *Builder) CombinesClaims() bool {
+	if b.combines == nil {
+		b.combines = new(len(b.allClaims()) > 1 && slices.ContainsFunc(b.scope.Graph.Nodes, func(t graph.Node) bool {
+			workspaces := t.Workspaces
+			if t.TaskSpec != nil && !runinfo.IsCustomTask(t.PipelineTask) {
+				workspaces, _ = b.embeddedWorkspaces(&t, &t.TaskSpec.TaskSpec) // the task fails when it is created
+			}
+			return len(b.ClaimNames(workspaces)) > 1
+		}))
+	}
+	return *b.combines
+}
+
+// workspaces returns a child's bindings, omitting those that the run does not provide.
+func (b *Builder) workspaces(v variables.Set, wanted []crds.WorkspacePipelineTaskBinding) []crds.WorkspaceBinding {
+	var bindings []crds.WorkspaceBinding
+	for _, w := range wanted {
+		if binding, bound := b.scope.Binding(runinfo.WorkspaceName(w)); bound {
+			bindings = append(bindings, b.bind(v, binding, w.Name, w.SubPath))
+		}
+	}
+	return bindings
+}
+
+// bind renames one of the run's bindings for a child and appends the task's subPath.
+func (b *Builder) bind(v variables.Set, binding crds.WorkspaceBinding, name, subPath string) crds.WorkspaceBinding {
+	if binding.VolumeClaimTemplate != nil {
+		binding.PersistentVolumeClaim = &corev1.PersistentVolumeClaimVolumeSource{ClaimName: b.config.Coschedule.TemplateClaimName(b.scope.Run, binding)}
+		binding.VolumeClaimTemplate = nil
+	}
+	if replaced, err := variables.Apply(v, binding); err == nil { // on error the budget is spent, which the caller checks
+		binding = replaced
+	}
+	binding.Name = name
+	if subPath = expand.SubPath(v, subPath); runinfo.IsLegacy(b.scope.Run) {
+		subPath = expand.Confine(subPath)
+	}
+	if subPath != "" {
+		binding.SubPath = path.Join(binding.SubPath, subPath)
+	}
+	return binding
+}
+
+// embeddedWorkspaces returns the pipeline task's workspaces, followed by the others
+// that its embedded task refers to or requires.
+func (b *Builder) embeddedWorkspaces(t *graph.Node, spec *crds.TaskSpec) ([]crds.WorkspacePipelineTaskBinding, error) {
+	used, optional, legacy := map[string]bool{}, map[string]bool{}, runinfo.IsLegacy(b.scope.Run)
+	containers := &crds.TaskSpec{Steps: spec.Steps, Sidecars: spec.Sidecars, StepTemplate: spec.StepTemplate}
+	if legacy {
+		containers = &t.TaskSpec.TaskSpec
+	}
+	for _, name := range expand.References(containers) {
+		if w, ok := reference.Of("workspaces", name); ok && !expand.HasResultText(name) {
+			used[w.Name] = true
+		}
+	}
+	for _, w := range spec.Workspaces {
+		optional[w.Name] = w.Optional
+		if _, bound := b.scope.Binding(w.Name); bound && (!w.Optional || legacy) {
+			used[w.Name] = true
+		}
+	}
+	all := slices.Clone(t.Workspaces)
+	for _, w := range all {
+		delete(used, w.Name)
+	}
+	for _, name := range slices.Sorted(maps.Keys(used)) {
+		all = append(all, crds.WorkspacePipelineTaskBinding{Name: name})
+	}
+	for _, w := range all {
+		if _, bound := b.scope.Binding(runinfo.WorkspaceName(w)); !bound && !optional[w.Name] && !legacy {
+			return nil, fmt.Errorf("expected workspace %q to be provided by pipelinerun; add it to spec.workspaces", runinfo.WorkspaceName(w))
+		}
+	}
+	return all, nil
+}
+
+// annotateClaims records which of a child's PVCs the pipeline created. If one is deleted, the
+// child then fails instead of waiting for it. A nested run's children inherit the annotation.
+func (b *Builder) annotateClaims(annotations map[string]string, bound []crds.WorkspaceBinding) {
+	for _, declared := range b.scope.Run.Spec.Workspaces {
+		if declared.VolumeClaimTemplate == nil {
+			continue
+		}
+		name := b.config.Coschedule.TemplateClaimName(b.scope.Run, declared)
+		uses := func(binding crds.WorkspaceBinding) bool {
+			return binding.PersistentVolumeClaim != nil && binding.PersistentVolumeClaim.ClaimName == name
+		}
+		if slices.ContainsFunc(bound, uses) {
+			annotations[annotationClaims] = strings.TrimPrefix(annotations[annotationClaims]+","+name, ",")
+		}
+	}
+}

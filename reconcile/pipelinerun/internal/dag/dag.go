@@ -1,0 +1,214 @@
+// Package dag computes the state of every task of a PipelineRun: which tasks have finished,
+// which are skipped, and which can start.
+//
+// An Index matches the run's children to its tasks and is kept between reconciles. Each plan
+// takes a DAG from the Index and calls Load, Restore and Evaluate, then Start for each Ready task.
+package dag
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"millrace/crds"
+	"millrace/reconcile/pipelinerun/internal/failure"
+	"millrace/reconcile/pipelinerun/internal/matrix"
+	"millrace/reconcile/pipelinerun/internal/runinfo"
+	"millrace/reconcile/pipelinerun/internal/scope"
+	"millrace/reconcile/rerun"
+)
+
+// Input is what a DAG needs besides its Index.
+type Input struct {
+	Scope   *scope.Scope
+	Expired runinfo.Expired
+	Results map[string][]crds.TaskRunResult // by child name; see NeededResults
+	Gone    map[string]bool                 // children that the API server no longer has
+}
+
+// A DAG holds the task states of one plan.
+type DAG struct {
+	Input
+
+	Tasks []*Task    // in spec order, finally tasks last
+	Order []*Task    // non-finally tasks in dependency order
+	Rerun rerun.Plan // empty unless the run is a rerun
+
+	index       *Index
+	needed      map[string]bool // children whose results are missing from Results
+	stopping    bool            // a task has failed the run
+	statusesSet bool            // $(tasks.*.status) is defined
+}
+
+// Load supplies the inputs. Until then, tasks have only the states that their children imply.
+func (d *DAG) Load(in Input) *failure.Failure {
+	d.Input, d.needed = in, map[string]bool{}
+	for _, t := range d.Tasks {
+		if t.OnError != "" && d.Scope.OnError(t.Node) == crds.PipelineTaskContinue {
+			t.continueOnError = true
+			if t.State == Failed { // the Index does not substitute params
+				t.State = Ignored
+			}
+		}
+	}
+	if !rerun.IsRerun(d.Scope.Run) {
+		return nil
+	}
+	plan, err := rerun.Stored(d.Scope.Run)
+	if err != nil {
+		return failure.Invalid("%v; create the rerun again", err)
+	}
+	d.Rerun, d.Results = plan, maps.Clone(d.Results) // reuse adds to Results
+	return nil
+}
+
+// Task returns the named task, or nil.
+func (d *DAG) Task(name string) *Task {
+	if i, ok := d.index.graph.Find(name); ok {
+		return d.Tasks[i]
+	}
+	return nil
+}
+
+// Finally returns the finally tasks.
+func (d *DAG) Finally() []*Task { return d.Tasks[len(d.Order):] }
+
+func (d *DAG) anyParent(t *Task, match func(*Task) bool) bool {
+	return slices.ContainsFunc(t.Needs, func(i int) bool { return match(d.Tasks[i]) })
+}
+
+// AllDone reports whether every one of the tasks is done.
+func AllDone(tasks []*Task) bool {
+	return !slices.ContainsFunc(tasks, func(t *Task) bool { return !t.State.Done() })
+}
+
+// FinallyStarted reports whether a finally task has a child or was skipped by its when expressions.
+func (d *DAG) FinallyStarted() bool {
+	return slices.ContainsFunc(d.Finally(), func(t *Task) bool { return t.Recorded || t.SkipReason == crds.SkippingReasonWhen })
+}
+
+// PipelineTimedOut reports whether timeouts.pipeline expired before the tasks completed.
+func (d *DAG) PipelineTimedOut() bool {
+	return d.Expired.Pipeline && slices.ContainsFunc(d.Tasks, func(t *Task) bool {
+		return !t.State.Done() || t.State == TimedOut || t.State == Skipped && t.SkipReason == crds.SkippingReasonPipelineTimedOut
+	})
+}
+
+// TasksTimedOut reports whether timeouts.tasks expired before the run completed. As in Tekton,
+// that includes the time spent in finally. The condition records the timeout, so a run that
+// completed in time does not fail because the controller noticed late.
+func (d *DAG) TasksTimedOut() bool {
+	return d.Expired.Tasks && (d.Scope.Run.Succeeded().Reason == string(crds.PipelineRunReasonTimeoutRunningFinally) ||
+		slices.ContainsFunc(d.Tasks, func(t *Task) bool {
+			return !t.State.Done() || !t.Final && t.State == TimedOut || t.State == Skipped && t.SkipReason == crds.SkippingReasonTasksTimedOut
+		}))
+}
+
+// EndsEarly reports whether a failure, a timeout or the user keeps tasks from starting.
+func (d *DAG) EndsEarly() bool {
+	return d.stopping || d.Expired != runinfo.Expired{} || d.Scope.Run.IsCancelled() || runinfo.IsEndingGracefully(d.Scope.Run)
+}
+
+// A CreateFunc plans the creation of one child. It returns false to postpone the child.
+type CreateFunc func(name string, combination crds.Params) (planned bool, _ *failure.Failure)
+
+// Start calls create for each missing child of a Ready task. Unless a child is postponed,
+// the task becomes Running, or done if all its children already exist and have completed.
+func (d *DAG) Start(t *Task, create CreateFunc) *failure.Failure {
+	if len(t.Runs) > 0 { // some children exist but are not recorded
+		if !d.loadInputs(t) {
+			return nil
+		}
+		if _, when, f := evaluateWhen(d.Scope.Vars, t); f == nil {
+			t.EvaluatedWhen = when
+		}
+	}
+	v := d.Scope.ForTask(t.Node)
+	combinations, f := d.Scope.Combinations(t.Node)
+	if f != nil {
+		return t.Reject(f)
+	}
+	existing := runinfo.ByName(slices.Concat(t.Runs, t.reused), func(r Run) string { return r.Name })
+	runs := make([]Run, 0, len(combinations))
+	complete := true
+	for i, combination := range combinations {
+		name := runinfo.ChildName(d.Scope.Run, t.Name, i, len(combinations))
+		if t.Matrix == nil && len(t.Runs) > 0 {
+			name = t.Runs[0].Name // an adopted child may have any name
+		}
+		ref := t.childReference(t.Kind(), name)
+		ref.DisplayName, ref.WhenExpressions = matrix.DisplayName(v, t.PipelineTask, combination), t.EvaluatedWhen
+		runs = append(runs, Run{ChildStatusReference: ref, Child: existing[name].Child, stored: existing[name].stored})
+		if existing[name].Child != nil {
+			continue
+		}
+		planned, f := create(name, combination)
+		if f != nil {
+			return f
+		}
+		complete = complete && planned
+	}
+	if err := d.Scope.Vars.Overspent(); err != nil {
+		return t.Reject(failure.Invalid("%v", err))
+	}
+	if complete {
+		t.Runs, t.Recorded, t.State = runs, true, Running
+		if !slices.ContainsFunc(runs, func(r Run) bool { return r.Child == nil }) {
+			t.State = t.stateFromRuns()
+		}
+	}
+	return nil
+}
+
+// RecordAll marks every task that has children as Recorded, for a run that completes early.
+func (d *DAG) RecordAll() {
+	for _, t := range d.Tasks {
+		t.Recorded = t.Recorded || len(t.Runs) > 0
+	}
+}
+
+// DropUncreated undoes Start for children that a failing run will not create after all.
+func (d *DAG) DropUncreated() {
+	for _, t := range d.Tasks {
+		t.Runs = slices.DeleteFunc(slices.Clone(t.Runs), func(r Run) bool { return r.Child == nil })
+	}
+}
+
+// AppendReferences appends the children that refs does not list yet. It may use the spare
+// capacity of refs, which is safe because only the new status reads that far.
+func (d *DAG) AppendReferences(refs []crds.ChildStatusReference) []crds.ChildStatusReference {
+	for _, t := range d.Tasks {
+		for _, r := range t.Runs {
+			if t.Recorded && !r.stored {
+				if len(refs) == cap(refs) {
+					refs = slices.Grow(refs, len(d.Tasks)) // usually enough: most tasks have one child
+				}
+				refs = append(refs, *r.ChildStatusReference)
+			}
+		}
+	}
+	return refs
+}
+
+// SortReferences returns refs in Tekton's order: by task, then by name.
+func (d *DAG) SortReferences(refs []crds.ChildStatusReference) []crds.ChildStatusReference {
+	return slices.SortedFunc(slices.Values(refs), func(a, b crds.ChildStatusReference) int {
+		i, _ := d.index.graph.Find(a.PipelineTaskName)
+		j, _ := d.index.graph.Find(b.PipelineTaskName)
+		return cmp.Or(cmp.Compare(i, j), strings.Compare(a.Name, b.Name))
+	})
+}
+
+// AffectedByReuse returns the reused tasks and all tasks downstream of them. Data also flows
+// through workspaces, so runAfter counts as much as a result reference.
+func (d *DAG) AffectedByReuse() map[*Task]bool {
+	affected := map[*Task]bool{}
+	for _, t := range d.Order {
+		affected[t] = len(d.Rerun.Reused[t.Name]) > 0 || d.anyParent(t, func(n *Task) bool { return affected[n] })
+	}
+	for _, t := range d.Finally() {
+		affected[t] = true
+	}
+	return affected
+}

@@ -1,0 +1,269 @@
+package dag
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"millrace/crds"
+	"millrace/crds/expression"
+	"millrace/crds/reference"
+	"millrace/reconcile/pipelinerun/internal/expand"
+	"millrace/reconcile/pipelinerun/internal/failure"
+	"millrace/reconcile/pipelinerun/internal/runinfo"
+	"millrace/reconcile/rerun"
+	"millrace/reconcile/variables"
+)
+
+// Evaluate sets the state of every task. If NeededResults is not empty afterwards, some states
+// are provisional. An Invalid task stops the run, so the tasks are then evaluated once more.
+// A Skipped task keeps its reason, because other tasks depend on that reason in every plan.
+func (d *DAG) Evaluate() *failure.Failure {
+	for {
+		d.stopping = slices.ContainsFunc(d.Tasks, (*Task).stopsRun)
+		before := d.stopping
+		for _, t := range slices.Concat(d.Order, d.Finally()) {
+			evaluate := d.evaluateTask
+			if t.Final && !AllDone(d.Order) {
+				evaluate = d.checkResultUse
+			}
+			if f := evaluate(t); f != nil {
+				return f
+			}
+		}
+		if after := slices.ContainsFunc(d.Tasks, (*Task).stopsRun); after == before {
+			return nil
+		}
+	}
+}
+
+// evaluateTask requires that the task's dependencies have been evaluated. It detects an Invalid
+// task even in a stopping run, so that a later failure does not change why the run ends.
+func (d *DAG) evaluateTask(t *Task) *failure.Failure {
+	if f := d.reuse(t); f != nil {
+		return f
+	}
+	switch {
+	case t.Recorded, t.Rejection != nil, t.State == Invalid, t.State == Skipped:
+		return nil
+	case len(t.Runs) > 0: // children exist but are not recorded
+		t.State = Ready
+		if d.StopReason(t) != "" || d.Expired.Pipeline || d.Expired.Tasks && !t.Final { // the missing ones will not be created
+			t.Recorded, t.State = true, t.stateFromRuns()
+		}
+		return nil
+	}
+	t.State, t.SkipReason, t.EvaluatedWhen = Waiting, "", nil
+	if f := d.checkResultUse(t); f != nil {
+		return f
+	}
+	stopReason := d.StopReason(t)
+	if !d.anyParent(t, func(parent *Task) bool { return !parent.State.Done() || parent.State != Invalid && parent.stopsRun() }) {
+		f := d.evaluateUnblocked(t)
+		if stopReason == "" || t.State == Invalid {
+			return f
+		}
+	}
+	switch {
+	case stopReason != "":
+		t.skip(stopReason)
+	case d.parentSkipped(t) && len(t.When) == 0: // a false when expression takes precedence, once all parents are done
+		t.skip(crds.SkippingReasonParentTasks)
+	}
+	return nil
+}
+
+// evaluateUnblocked evaluates a task whose dependencies are all done.
+func (d *DAG) evaluateUnblocked(t *Task) *failure.Failure {
+	if t.Final {
+		d.setStatuses()
+	}
+	if !d.loadInputs(t) {
+		return nil
+	}
+	unresolved := d.unresolved(slices.Concat(t.WhenRefs, t.Refs))
+	holds, f := d.whenHolds(t, unresolved)
+	if f != nil {
+		return f
+	}
+	switch reason := d.lateSkipReason(t); {
+	case !holds:
+		t.skip(crds.SkippingReasonWhen)
+	case d.parentSkipped(t):
+		t.skip(crds.SkippingReasonParentTasks)
+	case len(unresolved) > 0:
+		d.handleUnresolved(t, unresolved)
+	case reason != "":
+		t.skip(reason)
+	default:
+		t.State = Ready
+	}
+	return nil
+}
+
+// whenHolds evaluates a task's when expressions. It returns true if the unresolved references
+// must decide instead. If any result is missing, Tekton substitutes none and compares the
+// references as strings, so "in" skips the task and the tasks that follow it still run.
+func (d *DAG) whenHolds(t *Task, unresolved []reference.Task) (holds bool, f *failure.Failure) {
+	switch {
+	case len(t.When) == 0, t.Final && len(unresolved) > 0:
+		return true, nil
+	case slices.ContainsFunc(unresolved, d.IsResultMissing):
+		holds, t.EvaluatedWhen, f = evaluateWhen(d.Scope.WithoutResults(), t)
+		return holds || f != nil, nil
+	case len(d.unresolved(t.WhenRefs)) > 0: // an index or key that the result lacks
+		return true, nil
+	}
+	holds, t.EvaluatedWhen, f = evaluateWhen(d.Scope.Vars, t)
+	return holds, f
+}
+
+// evaluateWhen reports whether all when expressions hold, and returns them with variables replaced.
+func evaluateWhen(v variables.Set, t *Task) (holds bool, expanded crds.WhenExpressions, f *failure.Failure) {
+	expanded, err := expand.When(v, t.When)
+	if err != nil {
+		return false, nil, celFailed(t, err)
+	}
+	holds = true
+	for _, w := range expanded {
+		ok, err := allows(w)
+		if err != nil {
+			return false, nil, celFailed(t, err)
+		}
+		holds = holds && ok
+	}
+	return holds, expanded, nil
+}
+
+func allows(w crds.WhenExpression) (bool, error) {
+	if w.CEL != "" {
+		return expression.Evaluate(w.CEL)
+	}
+	return slices.Contains(w.Values, w.Input) == strings.EqualFold(string(w.Operator), string(crds.WhenIn)), nil
+}
+
+func celFailed(t *Task, err error) *failure.Failure {
+	return failure.New(crds.PipelineRunReasonCELEvaluationFailed, "error evaluating CEL of pipeline task %q: %v", t.Name, err)
+}
+
+// StopReason returns the reason to skip t because the run is stopping, or "".
+func (d *DAG) StopReason(t *Task) crds.SkippingReason {
+	switch {
+	case t.Final:
+		return ""
+	case d.stopping:
+		return crds.SkippingReasonStopping
+	case d.Scope.Run.IsGracefullyCancelled():
+		return crds.SkippingReasonGracefullyCancelled
+	case d.Scope.Run.IsGracefullyStopped():
+		return crds.SkippingReasonGracefullyStopped
+	default:
+		return ""
+	}
+}
+
+// parentSkipped reports whether a dependency was skipped other than by its own when expressions.
+func (d *DAG) parentSkipped(t *Task) bool {
+	return d.anyParent(t, func(n *Task) bool { return n.State == Skipped && n.SkipReason != crds.SkippingReasonWhen })
+}
+
+// lateSkipReason returns the reason to skip a task that could otherwise start, or "".
+func (d *DAG) lateSkipReason(t *Task) crds.SkippingReason {
+	switch {
+	case d.Expired.Pipeline:
+		return crds.SkippingReasonPipelineTimedOut
+	case d.Expired.Tasks && !t.Final:
+		return crds.SkippingReasonTasksTimedOut
+	case d.Expired.Finally && t.Final:
+		return crds.SkippingReasonFinallyTimedOut
+	case d.Scope.HasEmptyMatrix(t.Node):
+		return crds.SkippingReasonEmptyMatrix
+	default:
+		return ""
+	}
+}
+
+// handleUnresolved skips a task if its missing results are expected, and otherwise makes it Invalid.
+func (d *DAG) handleUnresolved(t *Task, unresolved []reference.Task) {
+	first := unresolved[0]
+	from := d.Task(first.Task)
+	expected := t.Final || t.IgnoresFailure() || from != nil && from.State == Skipped
+	if expected {
+		t.skip(crds.SkippingReasonMissingResults)
+		return
+	}
+	t.State = Invalid
+	t.Problem = fmt.Sprintf("task %q refers to $(%s), which task %q did not emit", t.Name, first.Name, first.Task)
+	if from != nil && from.State == Succeeded && d.IsResultMissing(first) {
+		t.Problem = fmt.Sprintf("task %q completed successfully but did not emit the result %q, which is referenced by task %q", first.Task, first.Result, t.Name)
+	}
+}
+
+// checkResultUse fails the run if an unstarted task reads past the end of an array result or
+// passes a result to a param of another type. As in Tekton, that happens as soon as all of
+// the task's results exist, and finally does not run.
+func (d *DAG) checkResultUse(t *Task) *failure.Failure {
+	mistyped := d.Scope.Run.Status.Annotations[runinfo.AnnotationMistyped+t.Name]
+	if mistyped == "" && !slices.ContainsFunc(t.Refs, isIndexed) && !slices.ContainsFunc(t.WhenRefs, isIndexed) {
+		return nil
+	}
+	refs := slices.Concat(t.WhenRefs, t.Refs)
+	if !d.LoadResults(refs) || slices.ContainsFunc(refs, d.IsResultMissing) {
+		return nil
+	}
+	for _, r := range d.unresolved(refs) {
+		if array, ok := d.Scope.Vars.Arrays[expand.ResultName(r)]; ok && isIndexed(r) {
+			return failure.Invalid("PipelineRun %s can't be Run; couldn't resolve all references: task %q refers to $(%s), which is out of bound of size %d", runinfo.Key(d.Scope.Run), t.Name, r.Name, len(array))
+		}
+	}
+	if mistyped != "" {
+		return failure.Invalid("Validation failed for pipelinerun %s with error %s", d.Scope.Run.Name, mistyped)
+	}
+	return nil
+}
+
+// isIndexed reports whether r ends in an array index.
+func isIndexed(r reference.Task) bool {
+	name, closed := strings.CutSuffix(r.Name, "]")
+	return r.Kind == reference.Result && closed && strings.HasSuffix(strings.TrimRight(name, "0123456789"), "[")
+}
+
+// reuse gives a task its reused children, under the names that new ones would have.
+// It waits for an ignored failure upstream that runs again, so that later tasks do too.
+func (d *DAG) reuse(t *Task) *failure.Failure {
+	if len(d.Rerun.Reused[t.Name]) == 0 || t.reused != nil {
+		return nil
+	}
+	if !t.Recorded && d.anyParent(t, func(n *Task) bool { return !n.State.Done() }) {
+		return nil
+	}
+	d.LoadResults(t.Refs)
+	combinations, f := d.Scope.Combinations(t.Node)
+	if f != nil {
+		return f
+	}
+	unmatched := slices.Clone(d.Rerun.Reused[t.Name])
+	for i, combination := range combinations {
+		values := rerun.MatrixValues(t.Matrix, combination)
+		j := slices.IndexFunc(unmatched, func(old rerun.Child) bool { return maps.Equal(old.Matrix, values) })
+		if j < 0 {
+			continue
+		}
+		name := runinfo.ChildName(d.Scope.Run, t.Name, i, len(combinations))
+		done := &Child{Kind: t.Kind(), Name: name, Status: corev1.ConditionTrue, Reason: unmatched[j].Reason}
+		if unmatched[j].Failed {
+			done.Status = corev1.ConditionFalse
+		}
+		t.reused = append(t.reused, Run{ChildStatusReference: t.childReference(t.Kind(), name), Child: done, stored: true})
+		d.Results[name] = unmatched[j].Results
+		unmatched = slices.Delete(unmatched, j, j+1)
+	}
+	if t.Recorded || len(t.reused) == len(combinations) {
+		t.Runs, t.Recorded = slices.Concat(t.Runs, t.reused), true
+		t.State = t.stateFromRuns()
+	}
+	return nil
+}

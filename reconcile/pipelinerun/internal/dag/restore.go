@@ -1,0 +1,121 @@
+package dag
+
+import (
+	"slices"
+	"strings"
+
+	"millrace/crds"
+	"millrace/reconcile/pipelinerun/internal/failure"
+	"millrace/reconcile/pipelinerun/internal/runinfo"
+	"millrace/reconcile/pipelinerun/internal/scope"
+)
+
+// Restore applies what earlier plans left behind: skipped tasks, rejections and unrecorded
+// children. It returns the recorded children that are neither cached nor known to be gone.
+func (d *DAG) Restore() (missing []string) {
+	for i, c := range d.index.childOf {
+		if name := d.index.refs[i].Name; c == nil && !d.Gone[name] && d.index.taskOf(i) != nil {
+			missing = append(missing, name)
+		}
+	}
+	for _, skip := range d.Scope.Run.Status.SkippedTasks {
+		if t := d.Task(skip.Name); t != nil && !t.Recorded {
+			t.State, t.SkipReason, t.EvaluatedWhen = Skipped, skip.Reason, skip.WhenExpressions
+		}
+	}
+	if slices.Contains(d.index.refOf, -1) {
+		d.adoptUnrecorded()
+	}
+	d.loadRejections()
+	return missing
+}
+
+func (d *DAG) loadRejections() {
+	for key, value := range d.Scope.Run.Status.Annotations {
+		name, ok := strings.CutPrefix(key, runinfo.AnnotationRejected)
+		if t := d.Task(name); ok && t != nil {
+			reason, message, _ := strings.Cut(value, ": ")
+			t.Rejection = &failure.Failure{Reason: crds.PipelineRunReason(reason), Message: message}
+			t.Recorded, t.State = len(t.Runs) > 0, t.stateFromRuns()
+		}
+	}
+}
+
+// adoptUnrecorded assigns to their tasks the children that status.childReferences lacks, as
+// after a crash between the create and the status write. A task that was recorded or skipped
+// while the cache lacked such a child gets it too.
+func (d *DAG) adoptUnrecorded() {
+	candidates := d.index.unrecorded()
+	for _, t := range d.Tasks {
+		found := candidates.forTask(t, d.Scope)
+		if len(found) == 0 {
+			continue
+		}
+		t.Runs = slices.Clone(t.Runs)
+		for _, c := range found {
+			t.Runs = append(t.Runs, Run{ChildStatusReference: t.childReference(c.Kind, c.Name), Child: c})
+		}
+		slices.SortStableFunc(t.Runs, func(a, b Run) int { return CompareNames(a.Name, b.Name) })
+		switch {
+		case t.Recorded:
+			t.State = t.stateFromRuns()
+		case t.State == Skipped:
+			t.State, t.SkipReason, t.EvaluatedWhen = Waiting, "", nil
+		}
+	}
+}
+
+// unrecorded holds the children that no reference names, by their own name and by task label.
+type unrecorded struct {
+	byName map[ChildID]*Child
+	byTask map[ChildID][]*Child
+}
+
+func (x *Index) unrecorded() unrecorded {
+	u := unrecorded{map[ChildID]*Child{}, map[ChildID][]*Child{}}
+	for i, c := range x.children {
+		if x.refOf[i] < 0 {
+			task := ChildID{c.Kind, c.PipelineTask}
+			u.byName[c.ID()] = c
+			u.byTask[task] = append(u.byTask[task], c)
+		}
+	}
+	return u
+}
+
+// forTask returns a task's unrecorded children. A user's copy of a child has the same label and
+// owner, so the label alone counts only while the task is neither recorded nor skipped and its
+// only child has not been found by name.
+func (u unrecorded) forTask(t *Task, s *scope.Scope) []*Child {
+	labelled, unlabelled := u.byTask[ChildID{t.Kind(), t.Name}], u.byTask[ChildID{t.Kind(), ""}]
+	if len(labelled)+len(unlabelled) == 0 {
+		return nil
+	}
+	if t.Recorded && t.Runs[0].Name == runinfo.ChildName(s.Run, t.Name, 0, 1) {
+		return nil // the task's only child is recorded
+	}
+	n := s.MaxChildren(t.Node)
+	found := u.named(t, s.Run, n)
+	if len(found) == 0 && !t.Recorded && t.DynamicMatrix {
+		found = u.named(t, s.Run, 1) // n is only an upper bound
+	}
+	if t.Recorded || t.State == Skipped || n == 1 && len(found) > 0 {
+		return found
+	}
+	for _, c := range labelled {
+		if !slices.Contains(found, c) {
+			found = append(found, c)
+		}
+	}
+	return found
+}
+
+// named returns the children that have the names of a task's n children, even without the label.
+func (u unrecorded) named(t *Task, run *crds.PipelineRun, n int) (found []*Child) {
+	for i := range n {
+		if c := u.byName[ChildID{t.Kind(), runinfo.ChildName(run, t.Name, i, n)}]; c != nil && c.MayBelongTo(t.Name) {
+			found = append(found, c)
+		}
+	}
+	return found
+}

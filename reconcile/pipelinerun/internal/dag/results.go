@@ -1,0 +1,184 @@
+package dag
+
+import (
+	"encoding/json"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"millrace/crds"
+	"millrace/crds/reference"
+	"millrace/reconcile/pipelinerun/internal/expand"
+	"millrace/reconcile/pipelinerun/internal/runinfo"
+	"millrace/reconcile/variables"
+)
+
+// artifactsResult carries a TaskRun's artifacts among its results, so that one read of the
+// child yields both. No reference can contain this name.
+const artifactsResult = "(artifacts)"
+
+// TaskRunResults returns a TaskRun's entry for Input.Results.
+func TaskRunResults(run *crds.TaskRun) []crds.TaskRunResult {
+	if run.Status.Artifacts == nil {
+		return run.Status.Results
+	}
+	return append(slices.Clip(run.Status.Results), crds.TaskRunResult{Name: artifactsResult, Value: crds.NewString(artifactJSON(run.Status.Artifacts))})
+}
+
+func artifactJSON[T *crds.Artifacts | []crds.ArtifactValue](value T) string {
+	raw, err := json.Marshal(value)
+	if err != nil {
+		panic(err) // strings and booleans only
+	}
+	return string(raw)
+}
+
+// NeededResults returns the children whose results the caller must add to Input.Results.
+func (d *DAG) NeededResults() []string { return slices.Sorted(maps.Keys(d.needed)) }
+
+// loadInputs calls LoadResults for a task and for the run's workspace bindings.
+func (d *DAG) loadInputs(t *Task) bool {
+	return d.LoadResults(slices.Concat(t.WhenRefs, t.Refs, d.Scope.BindingRefs()))
+}
+
+// LoadResults defines the variables for refs. It returns false if some children's results
+// have not been read; see NeededResults.
+func (d *DAG) LoadResults(refs []reference.Task) bool {
+	loaded := true
+	for _, r := range refs {
+		from := d.Task(r.Task)
+		if from == nil || r.Kind == reference.State {
+			continue
+		}
+		if r.Kind == reference.MatrixLength {
+			length := len(from.Runs)
+			if !from.DynamicMatrix {
+				length = d.Scope.MaxChildren(from.Node)
+			}
+			d.Scope.Vars.Strings[r.Name] = strconv.Itoa(length)
+			continue
+		}
+		loaded = d.loadTaskResults(from) && loaded
+		if r.Kind == reference.ResultLength {
+			d.Scope.Vars.Strings[r.Name] = strconv.Itoa(len(d.Scope.Vars.Arrays[expand.ResultName(r)]))
+		}
+	}
+	return loaded
+}
+
+func (d *DAG) loadTaskResults(t *Task) bool {
+	if !t.State.Finished() || t.resultsLoaded {
+		return true
+	}
+	loaded := true
+	for _, r := range t.Runs {
+		if _, known := d.Results[r.Name]; !known && r.Child != nil {
+			d.needed[r.Name] = true
+			loaded = false
+		}
+	}
+	if loaded {
+		t.resultsLoaded = true
+		d.setResults(t)
+		d.setArtifacts(t)
+	}
+	return loaded
+}
+
+// setResults defines a task's results. Those of a matrix become arrays, ordered by child name
+// ("-10" before "-2") as in Tekton.
+func (d *DAG) setResults(t *Task) {
+	if t.Matrix == nil {
+		for _, r := range t.Runs {
+			for _, result := range d.Results[r.Name] {
+				expand.SetResult(d.Scope.Vars, t.Name, result.Name, variables.LiteralValue(result.Value))
+				// A CustomRun has only string results; a JSON array is also usable as an array.
+				var array []string
+				if r.Kind == crds.KindCustomRun && json.Unmarshal([]byte(result.Value.StringVal), &array) == nil && len(array) > 0 {
+					expand.SetResult(d.Scope.Vars, t.Name, result.Name, variables.LiteralValue(crds.NewArray(array...)))
+				}
+			}
+		}
+		return
+	}
+	gathered := map[string][]string{}
+	runs := slices.Clone(t.Runs)
+	if !runinfo.HasLegacyParams(d.Scope.Run) {
+		slices.SortFunc(runs, func(a, b Run) int { return strings.Compare(a.Name, b.Name) })
+	}
+	for _, r := range runs {
+		for _, result := range d.Results[r.Name] {
+			gathered[result.Name] = append(gathered[result.Name], variables.Literal(expand.AsText(result.Value)))
+		}
+	}
+	for name, values := range gathered {
+		expand.SetResult(d.Scope.Vars, t.Name, name, crds.NewArray(values...))
+	}
+}
+
+// setArtifacts defines $(tasks.T.inputs.N) and $(tasks.T.outputs.N). Without N they
+// are the first artifact. The artifacts of a matrix are merged.
+func (d *DAG) setArtifacts(t *Task) {
+	var parts []crds.Artifacts
+	for _, r := range t.Runs {
+		for _, result := range d.Results[r.Name] {
+			var part crds.Artifacts
+			if result.Name == artifactsResult && json.Unmarshal([]byte(result.Value.StringVal), &part) == nil {
+				parts = append(parts, part)
+			}
+		}
+	}
+	set := func(prefix string, artifacts []crds.Artifact) {
+		for _, artifact := range slices.Backward(artifacts) {
+			values := variables.Literal(artifactJSON(artifact.Values))
+			d.Scope.Vars.Strings[prefix], d.Scope.Vars.Strings[prefix+"."+artifact.Name] = values, values
+		}
+	}
+	all := crds.MergeArtifacts(parts...)
+	set("tasks."+t.Name+".inputs", all.Inputs)
+	set("tasks."+t.Name+".outputs", all.Outputs)
+}
+
+// setStatuses defines $(tasks.T.status), $(tasks.T.reason) and $(tasks.status) for finally tasks.
+func (d *DAG) setStatuses() {
+	if d.statusesSet {
+		return
+	}
+	d.statusesSet = true
+	aggregate := crds.PipelineRunReasonSuccessful
+	for _, t := range d.Order {
+		status, reason := "None", ""
+		if len(t.Runs) > 0 {
+			reason = t.reason()
+		}
+		switch {
+		case t.State == Succeeded:
+			status = string(crds.TaskRunReasonSuccessful)
+		case t.State.Unsuccessful():
+			status = string(crds.TaskRunReasonFailed)
+			aggregate = crds.PipelineRunReasonFailed
+		case t.State == Skipped && aggregate == crds.PipelineRunReasonSuccessful:
+			aggregate = crds.PipelineRunReasonCompleted
+		}
+		d.Scope.Vars.Strings["tasks."+t.Name+".status"] = status
+		d.Scope.Vars.Strings["tasks."+t.Name+".reason"] = reason
+	}
+	d.Scope.Vars.Strings["tasks.status"] = string(aggregate)
+}
+
+// IsResultMissing reports whether the whole result is missing, rather than an index or key.
+func (d *DAG) IsResultMissing(r reference.Task) bool {
+	return r.Kind == reference.Result && !d.Scope.Vars.Known(expand.ResultName(r))
+}
+
+// unresolved returns the references that have no value.
+func (d *DAG) unresolved(refs []reference.Task) []reference.Task {
+	var missing []reference.Task
+	for _, r := range refs {
+		if r.Kind != reference.Output && r.Kind != reference.State && !d.Scope.Vars.Known(r.Name) {
+			missing = append(missing, r)
+		}
+	}
+	return missing
+}

@@ -1,0 +1,211 @@
+package dag
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+	"millrace/crds/graph"
+	"millrace/reconcile/pipelinerun/internal/failure"
+	"millrace/reconcile/pipelinerun/internal/runinfo"
+)
+
+// A Child summarizes a TaskRun, CustomRun or nested PipelineRun. The cache can produce it
+// without decoding the object.
+type Child struct {
+	Kind         string
+	Name         string
+	UID          types.UID              // empty if the child was just created
+	Version      string                 // resourceVersion
+	PipelineTask string                 // label tekton.dev/pipelineTask
+	Status       corev1.ConditionStatus // status of the Succeeded condition
+	Reason       string                 // reason of the Succeeded condition
+	Cancelled    bool                   // spec.status requests cancellation
+	TimedOut     bool                   // cancelled because the parent timed out
+	Deleting     bool                   // has a deletionTimestamp
+
+	SpecStatus crds.PipelineRunSpecStatus // set only for a nested PipelineRun
+}
+
+// A ChildID identifies a child within its namespace.
+type ChildID struct{ Kind, Name string }
+
+// ID returns the child's kind and name.
+func (c *Child) ID() ChildID { return ChildID{c.Kind, c.Name} }
+
+// Done reports whether the child has completed.
+func (c *Child) Done() bool {
+	return c.Status == corev1.ConditionTrue || c.Status == corev1.ConditionFalse
+}
+
+// MayBelongTo reports whether the child's label is task or is missing. The name alone is
+// ambiguous: combination 0 of task "a" and task "a-0" get the same name.
+func (c *Child) MayBelongTo(task string) bool { return c.PipelineTask == "" || c.PipelineTask == task }
+
+func (c *Child) endedCancelled() bool {
+	switch c.Reason {
+	case string(crds.TaskRunReasonCancelled), "CustomRunCancelled":
+		return true
+	case string(crds.PipelineRunReasonCancelled):
+		return c.Kind == crds.KindPipelineRun
+	default:
+		return false
+	}
+}
+
+// CompareNames orders names that end in numbers, "-2" before "-10".
+func CompareNames(a, b string) int {
+	return cmp.Or(cmp.Compare(len(a), len(b)), strings.Compare(a, b))
+}
+
+// A State is the progress of a pipeline task.
+type State int
+
+// The states of a task. A matrix takes the highest state among its completed children.
+const (
+	Waiting   State = iota // its dependencies are not done
+	Ready                  // its children can be created
+	Running                // a child has not completed
+	Succeeded              // all children succeeded
+	Failed                 // a child failed or was deleted
+	Ignored                // failed, with onError: continue
+	Cancelled              // a child was cancelled
+	TimedOut               // a child was cancelled by one of the run's timeouts
+	Skipped                // it will not run
+	Invalid                // it refers to a result that was not emitted
+)
+
+// Done reports whether the task has finished or will never run.
+func (s State) Done() bool { return s >= Succeeded }
+
+// Finished reports whether the task ran and has completed.
+func (s State) Finished() bool { return s >= Succeeded && s <= TimedOut }
+
+// Unsuccessful reports whether the task ran and did not succeed.
+func (s State) Unsuccessful() bool { return s >= Failed && s <= TimedOut }
+
+// A Task is a pipeline task and its progress.
+type Task struct {
+	*graph.Node
+
+	State         State
+	Runs          []Run                // in creation order
+	Recorded      bool                 // Runs is complete and belongs in status.childReferences
+	SkipReason    crds.SkippingReason  // set if Skipped
+	EvaluatedWhen crds.WhenExpressions // When, with variables replaced
+	Problem       string               // why the task is Invalid
+	Rejection     *failure.Failure     // see Reject
+
+	reused          []Run // taken from the source of a rerun
+	resultsLoaded   bool  // the task's results are in Scope.Vars
+	continueOnError bool  // onError is continue after substitution
+}
+
+// A Run is one of a task's child references and the child that it names.
+type Run struct {
+	*crds.ChildStatusReference
+
+	Child  *Child // nil if the child was deleted or is about to be created
+	stored bool   // status.childReferences needs no new entry
+}
+
+// Kind returns the kind of the task's children.
+func (t *Task) Kind() string {
+	switch {
+	case runinfo.RunsPipeline(t.PipelineTask):
+		return crds.KindPipelineRun
+	case runinfo.IsCustomTask(t.PipelineTask):
+		return crds.KindCustomRun
+	default:
+		return crds.KindTaskRun
+	}
+}
+
+// IgnoresFailure reports whether the run continues if the task fails.
+func (t *Task) IgnoresFailure() bool {
+	return t.OnError == crds.PipelineTaskContinue || t.continueOnError
+}
+
+// Reject records that the task's children cannot be created, and returns f. It is for causes
+// that Tekton tolerates, such as a limit or a taken name, so it fails only the task: running
+// tasks complete and finally runs.
+func (t *Task) Reject(f *failure.Failure) *failure.Failure {
+	t.Rejection = f
+	return f
+}
+
+func (t *Task) stateFromRuns() State {
+	worst := Succeeded
+	if t.Rejection != nil {
+		worst = t.failedState()
+	}
+	for _, r := range t.Runs {
+		switch state := t.stateOf(r.Child); {
+		case state == Running:
+			return Running
+		case state > worst:
+			worst = state
+		}
+	}
+	return worst
+}
+
+func (t *Task) stateOf(c *Child) State {
+	switch {
+	case c == nil: // deleted, so the outcome is unknown
+		return t.failedState()
+	case !c.Done():
+		return Running
+	case c.Status == corev1.ConditionTrue:
+		return Succeeded
+	case c.endedCancelled() && c.TimedOut:
+		return TimedOut
+	case c.endedCancelled():
+		return Cancelled
+	default:
+		return t.failedState()
+	}
+}
+
+func (t *Task) failedState() State {
+	if t.IgnoresFailure() {
+		return Ignored
+	}
+	return Failed
+}
+
+// stopsRun reports whether the task's outcome keeps other non-finally tasks from starting.
+func (t *Task) stopsRun() bool {
+	return !t.Final && (t.State.Unsuccessful() && !t.IgnoresFailure() || t.State == Invalid)
+}
+
+func (t *Task) skip(reason crds.SkippingReason) {
+	t.State, t.SkipReason = Skipped, reason
+	switch {
+	case t.Final && reason != crds.SkippingReasonWhen:
+		t.EvaluatedWhen = nil
+	case t.EvaluatedWhen == nil:
+		t.EvaluatedWhen = t.When
+	}
+}
+
+// reason returns the reason of the first child that did not succeed, or else of the first child.
+func (t *Task) reason() string {
+	i := slices.IndexFunc(t.Runs, func(r Run) bool { return t.stateOf(r.Child) != Succeeded })
+	if c := t.Runs[max(i, 0)].Child; c != nil {
+		return c.Reason
+	}
+	return string(crds.TaskRunReasonFailed)
+}
+
+func (t *Task) childReference(kind, name string) *crds.ChildStatusReference {
+	version := crds.APIVersion
+	if kind == crds.KindCustomRun {
+		version = crds.APIVersionCustomRuns
+	}
+	return &crds.ChildStatusReference{APIVersion: version, Kind: kind, Name: name, PipelineTaskName: t.Name}
+}

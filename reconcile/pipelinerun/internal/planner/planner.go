@@ -1,0 +1,246 @@
+// Package planner decides the next step of a PipelineRun. Next is a pure function: it reads
+// no clock and does no I/O. When it lacks information, it returns a Plan that lists the lookups.
+package planner
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	utilvalidation "k8s.io/apimachinery/pkg/util/validation"
+
+	"millrace/crds"
+	"millrace/crds/defaulting"
+	"millrace/reconcile/internal/pure"
+	"millrace/reconcile/pipelinerun/internal/check"
+	"millrace/reconcile/pipelinerun/internal/children"
+	"millrace/reconcile/pipelinerun/internal/dag"
+	"millrace/reconcile/pipelinerun/internal/failure"
+	"millrace/reconcile/pipelinerun/internal/runinfo"
+	"millrace/reconcile/pipelinerun/internal/runstatus"
+	"millrace/reconcile/pipelinerun/internal/scope"
+	"millrace/reconcile/rerun"
+	"millrace/reconcile/resolution"
+	"millrace/reconcile/variables"
+)
+
+// An Observation is everything that one reconcile knows about a run.
+type Observation struct {
+	Run        *crds.PipelineRun // only metadata, conditions and child references if Unreadable is set
+	Unreadable error             // why Run could not be decoded
+	Unstorable error             // why the API server permanently rejected a write of Run
+	// Confirmed means that this process wrote Run or read it from the API server. The cache
+	// alone may lag behind a previous leader, which may have completed the run.
+	Confirmed bool
+
+	Children       []*dag.Child                    // the runs that Run controls; read-only, in any order
+	ChildrenListed bool                            // Children came from the API server, not only the cache
+	Gone           map[string]bool                 // children that the API server no longer has
+	Results        map[string][]crds.TaskRunResult // by child name; empty for a deleted child
+	Rejected       Rejections                      // creates that failed in this reconcile
+	Index          *dag.Index                      // optional; saves time
+
+	// These fields matter only until the run has started.
+	Pipeline    *crds.Pipeline     // from spec.pipelineRef
+	Lookup      resolution.Outcome // the outcome of resolving spec.pipelineRef
+	Definitions check.Definitions
+	Snapshot    *Snapshot // set for a rerun that has not copied its source yet
+	Wait        *Wait     // set while the run has no slot in its concurrency group
+	Arrival     string    // the run's queue position, should it join a concurrency group
+
+	Takeover map[string]string // status annotations to add to a run that Tekton started
+}
+
+// HasRunningChildren reports whether any child has not completed.
+func (o *Observation) HasRunningChildren() bool {
+	return slices.ContainsFunc(o.Children, func(c *dag.Child) bool { return !c.Done() })
+}
+
+// Config holds the settings that planning depends on; see pipelinerun.Config.
+type Config struct {
+	ManagedBy        []string
+	Namespace        string
+	DefaultTimeout   time.Duration // zero means no limit
+	MaxMatrix        int
+	Provenance       *crds.Provenance
+	OmitRefSource    bool
+	CanPin           bool // the reconciler supports CreatePin
+	CanManageObjects bool // the reconciler supports CreateAssistant and DeleteObject
+
+	Check       check.Options
+	Children    children.Config
+	Concurrency Concurrency
+}
+
+// A planner computes one plan.
+type planner struct {
+	Observation
+
+	now    time.Time
+	config *Config
+
+	// load sets these fields.
+	dag     *dag.DAG
+	builder *children.Builder
+}
+
+// Next returns the next step for a run. It does not modify its arguments.
+func Next(o Observation, now time.Time, config *Config) Plan {
+	p := &planner{Observation: o, now: now, config: config}
+	switch run := o.Run; {
+	case run.DeletionTimestamp != nil:
+		return Plan{Why: "the run is being deleted, and its children with it"}
+	case !runinfo.IsManagedBy(run, config.ManagedBy):
+		return Plan{Why: fmt.Sprintf("the run is managed by %q", runinfo.Manager(run))}
+	case run.IsDone():
+		return cancelLeftovers(&o)
+	case o.Unreadable != nil:
+		return p.fail(failure.Invalid("the PipelineRun cannot be decoded: %v; correct and recreate it", o.Unreadable))
+	case o.Unstorable != nil:
+		return p.withCleanup(p.fail(tooLarge(run, o.Unstorable)))
+	case rerun.NeedsRequester(run):
+		return recordRequester(run, o.Snapshot)
+	case run.IsCancelled() && !run.HasStarted(), p.leavesQueue():
+		return p.withMetadata(p.failUnstarted(p.status().Cancelled()))
+	case o.Snapshot != nil && !rerun.IsRerun(run):
+		return p.storeSnapshot()
+	case run.IsPending() && !run.HasStarted():
+		pending := runstatus.Ongoing(crds.PipelineRunReasonPending, fmt.Sprintf("PipelineRun %q is pending", run.Name))
+		return p.withMetadata(p.write("spec.status keeps the run from starting", p.status().WithCondition(pending)))
+	case run.Status.PipelineSpec == nil && o.Wait != nil:
+		return p.queued()
+	case run.Status.PipelineSpec == nil:
+		return p.withMetadata(p.start())
+	case o.Takeover != nil && runinfo.IsLegacy(run):
+		return p.annotate("Tekton started the run", o.Takeover)
+	default:
+		return p.withCleanup(p.withoutAttestation(p.advance()))
+	}
+}
+
+// load builds the DAG and the variables of a pipeline.
+func (p *planner) load(spec *crds.PipelineSpec) *failure.Failure {
+	index, fault := p.Index.For(spec, p.Run.Status.ChildReferences, p.Children)
+	if fault != nil {
+		return failure.New(crds.PipelineRunReasonInvalidGraph, "PipelineRun %s's Pipeline DAG is invalid for finally or tasks: %s: %s: %s", runinfo.Key(p.Run), fault.At, fault.Value, fault.Detail)
+	}
+	p.Index, p.dag = index, index.NewDAG()
+	s, err := scope.New(p.Run, spec, index.Graph(), p.config.MaxMatrix)
+	if err != nil {
+		return check.InvalidParams(p.Run, err)
+	}
+	p.builder = children.NewBuilder(s, &p.config.Children)
+	expired := runinfo.TimeoutsOf(p.Run, p.config.DefaultTimeout).Expired(&p.Run.Status, p.now)
+	return p.dag.Load(dag.Input{Scope: s, Expired: expired, Results: p.Results, Gone: p.Gone})
+}
+
+func (p *planner) status() *runstatus.Builder {
+	b := &runstatus.Builder{Run: p.Run, DAG: p.dag, Now: p.now, DefaultTimeout: p.config.DefaultTimeout, Verification: p.Lookup.Condition}
+	if note := p.Run.Annotations[runinfo.AnnotationStatusMessage]; note != "" && p.config.Concurrency.Joined(p.Run) {
+		b.CancelNote = note
+	}
+	return b
+}
+
+// write plans to store status, unless it is unchanged.
+func (p *planner) write(why string, status crds.PipelineRunStatus) Plan {
+	if runstatus.Equal(p.Run.Status, status) {
+		return Plan{Why: why}
+	}
+	status.ObservedGeneration = p.Run.Generation
+	return Plan{Why: why, Actions: []Action{PatchStatus{status}}}
+}
+
+// annotate plans to add status annotations. The run continues in the next reconcile.
+func (p *planner) annotate(why string, annotations map[string]string) Plan {
+	status := p.Run.Status
+	status.Annotations = pure.Merged(status.Annotations, annotations)
+	plan := p.write(why, status)
+	plan.Requeue = time.Millisecond
+	return plan
+}
+
+// withMetadata labels a run before the plan's first write, so that tkn also finds
+// pending, cancelled and invalid runs by their Pipeline.
+func (p *planner) withMetadata(plan Plan) Plan {
+	if len(plan.Actions) == 0 {
+		return plan
+	}
+	if _, included := plan.Actions[0].(PatchMetadata); included {
+		return plan
+	}
+	if patch := p.inheritedMetadata(); len(patch.Labels)+len(patch.Annotations) > 0 {
+		plan.Actions = append([]Action{patch}, plan.Actions...)
+	}
+	return plan
+}
+
+// inheritedMetadata returns the labels and annotations that the run has yet to inherit from its
+// Pipeline. A pending run gets only the Pipeline's name, because the rest may change.
+func (p *planner) inheritedMetadata() PatchMetadata {
+	patch := PatchMetadata{Labels: map[string]string{}}
+	if p.Pipeline != nil && !p.Run.IsPending() {
+		patch.Labels, patch.Annotations = resolution.Inherited(p.Pipeline, p.Run)
+	}
+	if name := pipelineLabel(p.Run, p.Pipeline); p.Run.Labels[crds.LabelPipeline] != name && len(utilvalidation.IsValidLabelValue(name)) == 0 {
+		patch.Labels[crds.LabelPipeline] = name
+	}
+	return patch
+}
+
+func pipelineLabel(run *crds.PipelineRun, pipeline *crds.Pipeline) string {
+	switch {
+	case pipeline != nil && pipeline.Name != "":
+		return pipeline.Name
+	case run.Spec.PipelineRef != nil:
+		return cmp.Or(run.Labels[crds.LabelPipeline], runinfo.PipelineName(run))
+	default:
+		return defaulting.EmbeddedPipelineLabel(run)
+	}
+}
+
+// Concurrency holds the functions of package concurrency, which planning cannot import
+// because it uses a client.
+type Concurrency struct {
+	Joined      func(run metav1.Object) bool
+	Join        func(kind string, run metav1.Object, arrival string, vars func() variables.Set, now time.Time) (labels, annotations map[string]string, err error)
+	WithArrival func(statusAnnotations map[string]string, arrival string) map[string]string
+}
+
+// Wait mirrors concurrency.Wait.
+type Wait struct {
+	Message string
+	Retry   time.Duration
+}
+
+// join plans to add a valid run to its concurrency group. started is the scope that the run
+// will have once it has started. ok is false if there is no group to join.
+func (p *planner) join(started *scope.Scope) (plan Plan, ok bool) {
+	labels, annotations, err := p.config.Concurrency.Join(crds.KindPipelineRun, started.Run, p.Arrival, func() variables.Set { return started.Vars }, p.now)
+	if err != nil {
+		return p.failUnstarted(failure.Invalid("PipelineRun %s can't be Run: %v", runinfo.Key(p.Run), err)), true
+	}
+	if labels == nil {
+		return plan, false
+	}
+	inherited := p.inheritedMetadata()
+	patch := PatchMetadata{pure.Merged(inherited.Labels, labels), pure.Merged(inherited.Annotations, annotations)}
+	return Plan{Why: "the run joins its concurrency group", Actions: []Action{patch}, Requeue: time.Millisecond}, true
+}
+
+// leavesQueue reports whether a queued run was stopped gracefully. It has no slot, and
+// no task that finally could clean up after.
+func (p *planner) leavesQueue() bool {
+	return p.Run.Status.PipelineSpec == nil && runinfo.IsEndingGracefully(p.Run) && p.config.Concurrency.Joined(p.Run)
+}
+
+func (p *planner) queued() Plan {
+	plan := Plan{Why: "the run waits for its concurrency group"}
+	if p.Wait.Message != "" {
+		plan = p.write(plan.Why, p.status().WithCondition(runstatus.Ongoing(crds.ReasonQueued, p.Wait.Message)))
+	}
+	plan.Requeue = p.Wait.Retry
+	return plan
+}

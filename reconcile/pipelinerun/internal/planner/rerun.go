@@ -1,0 +1,117 @@
+package planner
+
+import (
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/crds"
+	"millrace/reconcile/pipelinerun/internal/failure"
+	"millrace/reconcile/pipelinerun/internal/runinfo"
+	"millrace/reconcile/rerun"
+	"millrace/reconcile/resolution"
+)
+
+// A Snapshot is what a rerun takes from its source. It is read once, even if the rerun is
+// pending or will be queued.
+type Snapshot struct {
+	Annotations map[string]string               // for the rerun's status
+	Claims      []*metav1.PartialObjectMetadata // the source's PVCs from templates
+	Pinned      *resolution.Document            // the source's remote Pipeline
+	Failure     *failure.Failure                // why the source cannot be reused
+	CopyOf      string                          // the rerun that the Dashboard copied to create this run
+}
+
+// recordRequester plans to store which run requested reuse; see rerun.NeedsRequester.
+func recordRequester(run *crds.PipelineRun, snapshot *Snapshot) Plan {
+	name := run.Name
+	if snapshot != nil && snapshot.CopyOf != "" {
+		name = snapshot.CopyOf
+	}
+	patch := PatchMetadata{Annotations: map[string]string{crds.AnnotationReuseRequest: name + "/" + run.Annotations[crds.AnnotationRerunOf]}}
+	return Plan{Why: "copies of the rerun must run every task", Actions: []Action{patch}, Requeue: time.Millisecond}
+}
+
+func (p *planner) storeSnapshot() Plan {
+	if p.Snapshot.Failure != nil {
+		return p.withMetadata(p.failUnstarted(p.Snapshot.Failure))
+	}
+	plan := p.annotate("the rerun copies its source", p.Snapshot.Annotations)
+	if doc := p.Snapshot.Pinned; doc != nil && len(p.Rejected) == 0 { // without a pin, the rerun resolves again
+		plan.Actions = slices.Insert(plan.Actions, 0, newPin(p.Run, runinfo.PipelineRef(p.Run).ResolverRef, *doc, p.now))
+	}
+	for _, claim := range p.Snapshot.Claims {
+		// A PVC without owners was orphaned in order to keep it.
+		if owners := claim.OwnerReferences; len(owners) > 0 && !slices.ContainsFunc(owners, func(o metav1.OwnerReference) bool { return o.UID == p.Run.UID }) {
+			plan.Actions = slices.Insert(plan.Actions, 0, Action(ShareClaim{claim}))
+		}
+	}
+	return plan
+}
+
+// annotationSigned set to "failed" makes Chains leave a run unsigned.
+const annotationSigned = "chains.tekton.dev/signed"
+
+// withoutAttestation keeps Chains from signing a rerun if one of its own TaskRuns reports an
+// artifact that reused work contributed to. With deep inspection, Chains would take that
+// artifact although status.results omits it. The TaskRun is still signed.
+func (p *planner) withoutAttestation(plan Plan) Plan {
+	last := plan.completingWrite()
+	if last < 0 || p.dag == nil || len(p.dag.Rerun.Reused) == 0 || p.Run.Annotations[annotationSigned] != "" {
+		return plan
+	}
+	affected := p.dag.AffectedByReuse()
+	var unread []string
+	for _, c := range p.Children {
+		if c.Kind != crds.KindTaskRun || !c.Done() || !affected[p.dag.Task(c.PipelineTask)] {
+			continue
+		}
+		results, read := p.dag.Results[c.Name]
+		if !read {
+			unread = append(unread, c.Name)
+		}
+		if slices.ContainsFunc(results, func(r crds.TaskRunResult) bool { return rerun.IsSubject(r.Name) }) {
+			plan.Actions = slices.Insert(plan.Actions, last, Action(PatchMetadata{Annotations: map[string]string{annotationSigned: "failed"}}))
+			return plan
+		}
+	}
+	if len(unread) > 0 {
+		slices.Sort(unread)
+		return Plan{Why: "task results may be subjects of provenance", Results: unread}
+	}
+	return plan
+}
+
+// ClaimsByWorkspace returns the PVC behind each workspace of a run that has started.
+func ClaimsByWorkspace(run *crds.PipelineRun, config *Config) (map[string]string, *failure.Failure) {
+	p := &planner{Observation: Observation{Run: run}, config: config}
+	if f := p.load(run.Status.PipelineSpec); f != nil {
+		return nil, f
+	}
+	claims := map[string]string{}
+	for _, b := range run.Spec.Workspaces {
+		if names := p.builder.ClaimNames([]crds.WorkspacePipelineTaskBinding{{Name: b.Name}}); len(names) > 0 {
+			claims[b.Name] = names[0]
+		}
+	}
+	return claims, nil
+}
+
+// Substituted returns the status.pipelineSpec that the first run in a series of reruns would
+// store for spec, or nil if spec does not fit the run.
+func Substituted(run *crds.PipelineRun, spec *crds.PipelineSpec) *crds.PipelineSpec {
+	first := *run
+	first.Name, first.UID = rerun.Origin(run)
+	first.Status.Annotations = map[string]string{runinfo.AnnotationSubstituted: "true"}
+	first.Status.ChildReferences = nil
+	p := &planner{Observation: Observation{Run: &first}, config: &Config{}}
+	if f := p.load(spec); f != nil {
+		return nil
+	}
+	substituted, err := p.dag.Scope.Substitute()
+	if err != nil {
+		return nil
+	}
+	return substituted
+}

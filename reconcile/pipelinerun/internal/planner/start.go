@@ -1,0 +1,246 @@
+package planner
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+	"millrace/reconcile/frozen"
+	"millrace/reconcile/internal/pure"
+	"millrace/reconcile/pipelinerun/internal/check"
+	"millrace/reconcile/pipelinerun/internal/expand"
+	"millrace/reconcile/pipelinerun/internal/failure"
+	"millrace/reconcile/pipelinerun/internal/runinfo"
+	"millrace/reconcile/pipelinerun/internal/runstatus"
+	"millrace/reconcile/pipelinerun/internal/scope"
+	"millrace/reconcile/rerun"
+	"millrace/reconcile/resolution"
+)
+
+// start validates a run and stores its substituted pipeline before it creates any child.
+// After a crash the run therefore has the same pipeline, start time and child names, even
+// if the Pipeline was edited.
+func (p *planner) start() Plan {
+	if p.Lookup.Pending {
+		return p.awaitResolver(crds.PipelineRunReasonResolvingPipelineRef, "pipeline", p.Lookup)
+	}
+	spec, f := pipelineSpec(&p.Observation, p.config)
+	if f != nil {
+		return p.failUnstarted(f)
+	}
+	started := &planner{Observation: p.Observation, now: p.now, config: p.config}
+	started.Run = p.startedRun(spec)
+	started.Confirmed = true // the status write comes first, and fails if the run is stale
+	if f := started.substitute(spec); f != nil {
+		return started.failUnstarted(f)
+	}
+	s := started.dag.Scope
+	if plan := lookups(s, p.Definitions, p.config.Check.CanResolve); plan.HasLookups() {
+		return plan
+	}
+	if pending, f := check.Resolved(s, p.Definitions); f != nil {
+		return started.failUnstarted(f)
+	} else if len(pending) > 0 || len(p.Rejected) > 0 { // only a request or a pin can have been rejected
+		return p.awaitResolver(crds.PipelineRunReasonResolvingTaskRef, "tasks", pending...)
+	}
+	if f := check.Tasks(s, p.Definitions, p.config.Check); f != nil {
+		return started.failUnstarted(f)
+	}
+	if plan, ok := p.join(s); ok {
+		return plan
+	}
+	maps.Copy(started.Run.Status.Annotations, check.MistypedResults(s, p.Definitions))
+	if started.builder.CombinesClaims() {
+		started.Run.Status.Annotations[runinfo.AnnotationOnePVC] = "true"
+	}
+	plan := started.advance()
+	plan.Why = "the run has not started"
+	plan.Actions = slices.Concat(started.pins(), []Action{PatchStatus{started.Run.Status}}, plan.Actions)
+	return plan
+}
+
+// startedRun returns a copy of the run with its inherited metadata and its first status.
+func (p *planner) startedRun(spec *crds.PipelineSpec) *crds.PipelineRun {
+	run, inherited, placement := *p.Run, p.inheritedMetadata(), &p.config.Children.Coschedule
+	run.Labels, run.Annotations = pure.Merged(run.Labels, inherited.Labels), pure.Merged(run.Annotations, inherited.Annotations)
+	run.Status = p.status().WithCondition(runstatus.Ongoing(crds.PipelineRunReasonStarted, ""))
+	run.Status.StartTime = pure.StartTime(p.now, run.CreationTimestamp)
+	run.Status.PipelineSpec = spec
+	run.Status.Provenance = provenance(&p.Observation, p.config)
+	run.Status.ObservedGeneration = run.Generation
+	run.Status.Annotations = pure.Merged(run.Status.Annotations, map[string]string{runinfo.AnnotationSubstituted: "true"})
+	delete(run.Status.Annotations, rerun.AnnotationPipeline)
+	if given := run.Spec.Timeouts; given == nil || given.Pipeline == nil {
+		run.Status.Annotations = frozen.Keep(run.Status.Annotations, p.config.DefaultTimeout)
+	}
+	if placement.PerRun && p.config.CanManageObjects && !runinfo.IsNested(p.Run) {
+		run.Status.Annotations[runinfo.AnnotationAssistants] = placement.AssistantName(run.Name, "")
+	}
+	return &run
+}
+
+// substitute validates spec, then stores its substituted copy in p.Run and loads that copy.
+func (p *planner) substitute(spec *crds.PipelineSpec) *failure.Failure {
+	if f := p.load(spec); f != nil {
+		return f
+	}
+	if f := check.Run(p.dag.Scope, p.config.Check); f != nil {
+		return f
+	}
+	spec, err := p.dag.Scope.Substitute()
+	if err != nil {
+		return check.InvalidParams(p.Run, err)
+	}
+	p.Run.Status.PipelineSpec = spec
+	return p.load(spec)
+}
+
+// pipelineSpec returns the run's pipeline as its author wrote it.
+func pipelineSpec(o *Observation, config *Config) (*crds.PipelineSpec, *failure.Failure) {
+	run, ref := o.Run, o.Run.Spec.PipelineRef
+	key, refErr := runinfo.PipelineKey(runinfo.PipelineRef(run), run.Namespace)
+	if refErr == nil && key.Name != "" {
+		refErr = resolution.Within(config.Namespace, key)
+	}
+	switch {
+	case o.Lookup.Rejected != nil:
+		return nil, failure.New(crds.PipelineRunReasonResourceVerificationFailed, "%v", o.Lookup.Rejected)
+	case errors.Is(o.Lookup.Err, resolution.ErrInvalid):
+		return nil, failure.Invalid("Failed dryRunValidation for PipelineRun %s: %v", run.Name, o.Lookup.Err)
+	case rerun.IsRerun(run) && o.Lookup.Err != nil:
+		return nil, unresolved(run, "%v", o.Lookup.Err)
+	case rerun.IsRerun(run):
+		return &o.Pipeline.Spec, nil
+	case ref == nil && run.Spec.PipelineSpec == nil:
+		return nil, unresolved(run, "PipelineRun %s not providing PipelineRef or PipelineSpec", run.Name)
+	case ref == nil:
+		return run.Spec.PipelineSpec, nil
+	case run.Spec.PipelineSpec != nil:
+		return nil, failure.Invalid("spec.pipelineRef and spec.pipelineSpec are both set; remove one of them")
+	case ref.Resolver != "" && !config.Check.CanResolve(ref.Resolver):
+		return nil, unresolved(run, "spec.pipelineRef.resolver: %s", check.ResolverDisabled(ref.Resolver, crds.KindPipeline))
+	case refErr != nil:
+		return nil, unresolved(run, "error requesting remote resource: %v", refErr)
+	case ref.Resolver == "" && len(ref.Params) > 0:
+		return nil, failure.Invalid("spec.pipelineRef.params requires a resolver; set pipelineRef.resolver, or move pipeline params to spec.params")
+	case ref.Resolver == "" && ref.Name == "":
+		return nil, unresolved(run, "PipelineRun %s not providing PipelineRef or PipelineSpec: spec.pipelineRef has no name", run.Name)
+	case o.Lookup.Err != nil:
+		return nil, unresolved(run, "error when listing pipelines for pipelineRun %s: %v", run.Name, o.Lookup.Err)
+	case o.Pipeline == nil:
+		return nil, unresolved(run, "the Pipeline has not been fetched")
+	default:
+		return &o.Pipeline.Spec, nil
+	}
+}
+
+func unresolved(run *crds.PipelineRun, format string, args ...any) *failure.Failure {
+	return failure.New(crds.PipelineRunReasonCouldntGetPipeline, "Error retrieving pipeline for pipelinerun %s: %s", runinfo.Key(run), fmt.Sprintf(format, args...))
+}
+
+// provenance returns the controller's settings and, for a resolved Pipeline, its source.
+func provenance(o *Observation, config *Config) *crds.Provenance {
+	ref := o.Run.Spec.PipelineRef
+	if ref == nil || ref.Resolver == "" || o.Pipeline == nil || config.OmitRefSource || rerun.IsRerun(o.Run) && o.Lookup.Source == nil {
+		return config.Provenance
+	}
+	return resolution.Provenance(config.Provenance, o.Lookup.Source, crds.KindPipeline, o.Pipeline, o.Pipeline.Spec)
+}
+
+// lookups plans to read the referenced Tasks and Pipelines that have not been read. They are
+// needed once, for validation and to pin the remote ones.
+func lookups(s *scope.Scope, known check.Definitions, canResolve func(string) bool) Plan {
+	plan := Plan{Why: "the pipeline refers to Tasks or Pipelines"}
+	tasks, pipelines := map[string]bool{}, map[types.NamespacedName]bool{}
+	for _, t := range s.Graph.Nodes {
+		name := runinfo.LocalTaskName(t.PipelineTask)
+		if _, read := known.Tasks[name]; name != "" && !read {
+			tasks[name] = true
+		}
+		ref, resolvable := remoteRefOf(t.PipelineTask, canResolve)
+		if _, read := known.Remote[t.Name]; resolvable && !read {
+			plan.Remote = append(plan.Remote, ref)
+		}
+		key, ok := runinfo.NestedPipelineKey(t.PipelineTask, s.Run.Namespace)
+		if _, read := known.Pipelines[key]; ok && !read && !pipelines[key] {
+			pipelines[key] = true
+			plan.Pipelines = append(plan.Pipelines, key)
+		}
+	}
+	plan.Tasks = slices.Sorted(maps.Keys(tasks))
+	return plan
+}
+
+// remoteRefOf returns a task's remote reference, if it can be resolved before any child starts.
+func remoteRefOf(t *crds.PipelineTask, canResolve func(string) bool) (RemoteRef, bool) {
+	var r RemoteRef
+	switch {
+	case t.PipelineRef != nil:
+		r = RemoteRef{t.Name, crds.KindPipeline, t.PipelineRef.ResolverRef}
+	case t.TaskRef != nil && !runinfo.IsCustomTask(t):
+		r = RemoteRef{t.Name, crds.KindTask, t.TaskRef.ResolverRef}
+	}
+	return r, r.Ref.Resolver != "" && canResolve(r.Ref.Resolver) && !slices.ContainsFunc(r.Ref.Params, func(p crds.Param) bool { return expand.AnyString(p.Value, expand.HasVariables) })
+}
+
+// awaitResolver waits for lookups and creates the ResolutionRequests that they need.
+func (p *planner) awaitResolver(reason crds.PipelineRunReason, subject string, pending ...resolution.Outcome) Plan {
+	if !p.Run.HasStarted() && resolution.Overdue(pending, runinfo.TimeoutsOf(p.Run, p.config.DefaultTimeout).Pipeline, p.now) {
+		return p.failUnstarted(p.status().PipelineTimedOut())
+	}
+	why := "a resolver fetches the " + subject
+	if quiet := resolution.QuietAll(pending, p.now); quiet > 0 {
+		return Plan{Why: why, Requeue: quiet}
+	}
+	blocked, retry, f := p.checkRejections()
+	if f != nil {
+		return p.failUnstarted(f)
+	}
+	message := resolution.Awaiting(crds.KindPipelineRun, p.Run, pending)
+	if blocked.Message != "" {
+		message += "; " + blocked.Message
+	}
+	status := p.status().WithCondition(runstatus.Ongoing(reason, message))
+	status.Annotations = p.config.Concurrency.WithArrival(status.Annotations, p.Arrival)
+	plan := p.write(why, status)
+	if blocked.Message != "" {
+		plan.Requeue = retry
+		return plan
+	}
+	plan.Requeue = retryDelay(p.Run, p.now)
+	for _, request := range resolution.Requests(pending) {
+		plan.Actions, plan.Requeue = append(plan.Actions, CreateRequest{request}), time.Second
+	}
+	return plan
+}
+
+// pins plans one pin for each distinct remote reference that is not pinned yet.
+func (p *planner) pins() []Action {
+	if !p.config.CanPin {
+		return nil
+	}
+	var actions []Action
+	var planned []*resolution.Document // tasks with the same reference share one
+	add := func(ref crds.ResolverRef, outcome resolution.Outcome) {
+		if doc := outcome.Document; doc != nil && !outcome.Pinned && !slices.Contains(planned, doc) {
+			actions, planned = append(actions, newPin(p.Run, ref, *doc, p.now)), append(planned, doc)
+		}
+	}
+	if ref := runinfo.PipelineRef(p.Run); ref != nil && !runinfo.IsNested(p.Run) { // a nested run cannot be rerun
+		add(ref.ResolverRef, p.Lookup)
+	}
+	for _, t := range p.dag.Tasks {
+		add(p.Definitions.Remote[t.Name].Ref, p.Definitions.Remote[t.Name].Outcome)
+	}
+	return actions
+}
+
+func newPin(run *crds.PipelineRun, ref crds.ResolverRef, doc resolution.Document, now time.Time) Action {
+	return CreatePin{resolution.NewPin(runinfo.OwnerReference(run), ref, doc, metav1.NewTime(now))}
+}

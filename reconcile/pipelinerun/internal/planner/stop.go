@@ -1,0 +1,205 @@
+package planner
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"millrace/crds"
+	"millrace/reconcile/pipelinerun/internal/dag"
+	"millrace/reconcile/pipelinerun/internal/failure"
+	"millrace/reconcile/pipelinerun/internal/runinfo"
+)
+
+// TimedOutSuffix ends the status message of a child that is cancelled by a timeout.
+const TimedOutSuffix = "as the PipelineRun it belongs to has timed out."
+
+// Tekton's status messages for a cancelled child. endChild replaces the kind.
+const (
+	messageCancelled = "TaskRun cancelled as the PipelineRun it belongs to has been cancelled."
+	messageTimedOut  = "TaskRun cancelled " + TimedOutSuffix
+)
+
+// endChild plans to stop a child, unless it has completed or is already stopping. A nested
+// PipelineRun gets the spec.status as, unless its own is at least as urgent.
+func endChild(c *dag.Child, as crds.PipelineRunSpecStatus, message string) []Action {
+	if c == nil || c.Done() || c.Cancelled || c.Deleting {
+		return nil
+	}
+	a := CancelChild{Kind: c.Kind, Name: c.Name, UID: c.UID, Version: c.Version, Message: c.Kind + strings.TrimPrefix(message, crds.KindTaskRun)}
+	if c.Kind == crds.KindPipelineRun {
+		if urgency(c.SpecStatus) >= urgency(as) {
+			return nil
+		}
+		a.As = as
+	}
+	return []Action{a}
+}
+
+func urgency(as crds.PipelineRunSpecStatus) int {
+	switch as {
+	case crds.PipelineRunSpecStatusCancelled:
+		return 3
+	case crds.PipelineRunSpecStatusCancelledRunFinally:
+		return 2
+	case crds.PipelineRunSpecStatusStoppedRunFinally:
+		return 1
+	default:
+		return 0
+	}
+}
+
+// cancelAll plans to cancel every child, in name order. A child that was just created has no
+// UID for the precondition yet, so the plan requeues the run for it.
+func cancelAll(all []*dag.Child, message string) (plan Plan) {
+	all = slices.Clone(all)
+	slices.SortFunc(all, func(a, b *dag.Child) int { return dag.CompareNames(a.Name, b.Name) })
+	for _, c := range all {
+		if c.UID == "" {
+			plan.Requeue = time.Second
+			continue
+		}
+		plan.Actions = append(plan.Actions, endChild(c, crds.PipelineRunSpecStatusCancelled, message)...)
+	}
+	return plan
+}
+
+// cancelStoppedTasks plans to stop the children that a tasks or finally timeout, or a graceful
+// cancel or stop, applies to. The run itself continues.
+func cancelStoppedTasks(d *dag.DAG) (actions []Action) {
+	run := d.Scope.Run
+	for _, t := range d.Tasks {
+		if t.State.Done() {
+			continue
+		}
+		for _, r := range t.Runs {
+			switch {
+			case !t.Final && d.Expired.Tasks, t.Final && d.Expired.Finally:
+				actions = append(actions, endChild(r.Child, crds.PipelineRunSpecStatusCancelled, messageTimedOut)...)
+			case !t.Final && run.IsGracefullyCancelled():
+				actions = append(actions, endChild(r.Child, run.Spec.Status, messageCancelled)...)
+			case !t.Final && run.IsGracefullyStopped() && t.Kind() == crds.KindPipelineRun: // keeps its remaining tasks from starting
+				actions = append(actions, endChild(r.Child, run.Spec.Status, messageCancelled)...)
+			}
+		}
+	}
+	return actions
+}
+
+// interrupt completes a run that is cancelled or has timed out. As in Tekton, it does not wait
+// for the children. They are cancelled first, so a crash in between repeats the plan.
+func (p *planner) interrupt(f *failure.Failure, childMessage string) Plan {
+	if kinds := p.unlistedKinds(); len(kinds) > 0 {
+		return Plan{Why: "the run is stopping and may have uncached children", Kinds: kinds}
+	}
+	p.dag.RecordAll()
+	status := p.status().Interrupted(f, p.Children)
+	if needed := p.dag.NeededResults(); len(needed) > 0 {
+		return Plan{Why: "task results are needed for the pipeline results", Results: needed}
+	}
+	plan := cancelAll(p.Children, childMessage)
+	plan.Why, plan.Actions = "the run is stopping: "+string(f.Reason), append(plan.Actions, p.write("", status).Actions...)
+	return plan
+}
+
+// unlistedKinds returns the kinds of children to list from the API server before a run ends
+// early. A previous leader may have created a child that neither the status nor the cache shows.
+func (p *planner) unlistedKinds() (kinds []string) {
+	started := p.Run.HasStarted() || p.Unreadable != nil && len(p.Run.Status.Conditions) > 0 // startTime was not decoded
+	if p.ChildrenListed || !started {
+		return nil
+	}
+	if p.dag == nil {
+		return []string{crds.KindTaskRun, crds.KindCustomRun, crds.KindPipelineRun}
+	}
+	for _, t := range p.dag.Tasks {
+		if known := t.Recorded && t.Matrix == nil; !known && !slices.Contains(kinds, t.Kind()) {
+			kinds = append(kinds, t.Kind())
+		}
+	}
+	return kinds
+}
+
+// fail completes a run that cannot continue.
+func (p *planner) fail(f *failure.Failure) (plan Plan) {
+	if kinds := p.unlistedKinds(); len(kinds) > 0 {
+		return Plan{Why: "the run is failing and may have uncached children", Kinds: kinds}
+	}
+	refs := p.Run.Status.ChildReferences
+	if p.dag != nil {
+		p.dag.DropUncreated()
+		p.dag.RecordAll()
+		refs = p.dag.AppendReferences(refs)
+	}
+	if !leavesChildrenRunning(&p.Observation, f.Reason) {
+		plan = cancelAll(p.Children, messageCancelled)
+	}
+	plan.Why, plan.Actions = "the run fails: "+string(f.Reason), append(plan.Actions, p.write("", p.status().Failed(f, refs)).Actions...)
+	return plan
+}
+
+// failUnstarted completes a run that has created no child.
+func (p *planner) failUnstarted(f *failure.Failure) Plan {
+	return p.write("the run fails: "+string(f.Reason), p.status().Failed(f, p.Run.Status.ChildReferences))
+}
+
+// leavesChildrenRunning reports whether a run that fails for this reason lets its running
+// children complete, as Tekton does.
+func leavesChildrenRunning(o *Observation, reason crds.PipelineRunReason) bool {
+	switch reason {
+	case crds.PipelineRunReasonCELEvaluationFailed, crds.PipelineRunReasonCreateRunFailed, crds.PipelineRunReasonFailedValidation:
+		return o.Unreadable == nil
+	default:
+		return false
+	}
+}
+
+// tooLarge returns the failure of a run whose status the API server will not store.
+func tooLarge(run *crds.PipelineRun, err error) *failure.Failure {
+	advice := "reduce the size of the pipeline or its params"
+	if run.Status.PipelineSpec != nil {
+		advice = "use fewer tasks or smaller results"
+	}
+	return failure.New(crds.PipelineRunReasonFailed, "the run cannot be stored: %v; %s", err, advice)
+}
+
+// cancelLeftovers cancels the running children of a completed run, which a crash can leave.
+func cancelLeftovers(o *Observation) (plan Plan) {
+	if !leavesChildrenRunning(o, crds.PipelineRunReason(o.Run.Succeeded().Reason)) {
+		plan = cancelAll(o.Children, messageCancelled)
+	}
+	plan.Why = "the run is done"
+	if len(plan.Actions) > 0 {
+		plan.Why = "the run is done and its children are not"
+	}
+	return plan
+}
+
+// withCleanup deletes assistants and PVCs just before the write that completes the run.
+// After a crash the run repeats both, and a completed run never needs an API call.
+func (p *planner) withCleanup(plan Plan) Plan {
+	last := plan.completingWrite()
+	if last < 0 || !p.config.CanManageObjects || p.Run.Status.PipelineSpec == nil {
+		return plan
+	}
+	var deletions []Action
+	for _, name := range runinfo.Assistants(p.Run) {
+		deletions = append(deletions, DeleteObject{Kind: KindStatefulSet, Name: name})
+	}
+	// A stopped run does not wait for its children, and nothing would unprotect the PVC later.
+	timedOut := p.dag != nil && (p.dag.Expired.Pipeline || p.dag.Expired.Tasks)
+	unprotect := !p.HasRunningChildren() || p.Run.IsCancelled() || timedOut
+	c := &p.config.Children.Coschedule
+	_, perRun := c.AssistantFor(p.Run, "")
+	requested := p.Run.Annotations[crds.AnnotationAutoCleanupPVC] == "true" && !c.Disabled
+	for _, b := range p.Run.Spec.Workspaces {
+		if b.VolumeClaimTemplate != nil && (perRun || requested) {
+			deletions = append(deletions, DeleteObject{KindPVC, c.TemplateClaimName(p.Run, b), unprotect})
+		}
+	}
+	if len(deletions) > 0 && !p.Confirmed {
+		return Plan{Why: "the run needs cleanup but the cached run may be stale", Confirm: true}
+	}
+	plan.Actions = slices.Insert(plan.Actions, last, deletions...)
+	return plan
+}

@@ -1,0 +1,216 @@
+// Package runinfo derives names, references and timeouts from a PipelineRun object alone.
+package runinfo
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+	"millrace/reconcile/internal/pure"
+	"millrace/reconcile/pipelinerun/internal/expand"
+	"millrace/reconcile/rerun"
+	"millrace/reconcile/resolution"
+	"millrace/reconcile/variables"
+)
+
+// Labels that tie a child run to its PipelineRun and pipeline task.
+const (
+	LabelPipelineRun  = "tekton.dev/pipelineRun"
+	LabelPipelineTask = "tekton.dev/pipelineTask"
+)
+
+// Annotations that a parent sets on a nested PipelineRun.
+const (
+	AnnotationStatusMessage = "millrace.dev/status-message" // like a TaskRun's spec.statusMessage
+	AnnotationLegacyParams  = "millrace.dev/legacy-params"  // see HasLegacyParams
+)
+
+// Status annotations of a PipelineRun.
+const (
+	AnnotationSubstituted = "millrace.dev/substituted"         // status.pipelineSpec has its params replaced
+	AnnotationAssistants  = "millrace.dev/affinity-assistants" // comma-separated StatefulSet names
+	AnnotationOnePVC      = "millrace.dev/one-pvc-per-task"    // tasks must not combine PVCs; runs of older releases may
+	AnnotationRejected    = "millrace.dev/rejected."           // plus a task name: why its children cannot be created
+	AnnotationMistyped    = "millrace.dev/mistyped."           // plus a task name: a result that has the wrong type for a param
+)
+
+// Key returns namespace/name, for messages.
+func Key(run *crds.PipelineRun) string { return run.Namespace + "/" + run.Name }
+
+// Manager returns spec.managedBy or its default.
+func Manager(run *crds.PipelineRun) string {
+	if run.Spec.ManagedBy == nil || *run.Spec.ManagedBy == "" {
+		return crds.ManagedBy
+	}
+	return *run.Spec.ManagedBy
+}
+
+// IsManagedBy reports whether the run belongs to one of managers, by default crds.ManagedBy.
+func IsManagedBy(run *crds.PipelineRun, managers []string) bool {
+	if len(managers) == 0 {
+		return Manager(run) == crds.ManagedBy
+	}
+	return slices.Contains(managers, Manager(run))
+}
+
+// IsNested reports whether another PipelineRun controls the run.
+func IsNested(run *crds.PipelineRun) bool {
+	parent := metav1.GetControllerOfNoCopy(run)
+	return parent != nil && parent.Kind == crds.KindPipelineRun
+}
+
+// IsEndingGracefully reports whether spec.status ends the run but lets its finally tasks run.
+func IsEndingGracefully(run *crds.PipelineRun) bool {
+	return run.IsGracefullyCancelled() || run.IsGracefullyStopped()
+}
+
+// IsLegacy reports whether the run was started by a release that stored status.pipelineSpec
+// unsubstituted. Such a run keeps that release's params, matrix combinations, child names,
+// workspace paths and timeouts. Changing them halfway could repeat a task or hide its files.
+func IsLegacy(run *crds.PipelineRun) bool {
+	return run.Status.PipelineSpec != nil && run.Status.Annotations[AnnotationSubstituted] == ""
+}
+
+// HasLegacyParams reports whether the run is a legacy run or is nested in one. A nested run
+// must get the same values whether it starts before or after the upgrade.
+func HasLegacyParams(run *crds.PipelineRun) bool {
+	return IsLegacy(run) || IsNested(run) && run.Annotations[AnnotationLegacyParams] != ""
+}
+
+// Assistants returns the names of the run's affinity assistants.
+func Assistants(run *crds.PipelineRun) []string {
+	return strings.FieldsFunc(run.Status.Annotations[AnnotationAssistants], func(r rune) bool { return r == ',' })
+}
+
+// OwnerReference returns the controller reference for objects that the run creates.
+func OwnerReference(run *crds.PipelineRun) metav1.OwnerReference {
+	return *metav1.NewControllerRef(run, schema.GroupVersionKind{Group: crds.Group, Version: crds.Version, Kind: crds.KindPipelineRun})
+}
+
+// ChildName returns the name of a task's child run. It is deterministic, so the API server
+// rejects a duplicate. As in Tekton, a matrix of one combination gets no index.
+func ChildName(run *crds.PipelineRun, task string, combination, combinations int) string {
+	base := pure.ChildName(run.Name, "-"+task)
+	if combinations <= 1 {
+		return base
+	}
+	index := "-" + strconv.Itoa(combination)
+	name := pure.ChildName(run.Name, "-"+task+index)
+	if strings.HasSuffix(name, index) || IsLegacy(run) {
+		return name
+	}
+	// Truncation removed the index.
+	room := pure.MaxName - len("-"+strconv.Itoa(combinations))
+	return base[:min(len(base), room)] + index
+}
+
+// ContextVariables returns the $(context.*) variables. A rerun keeps its source's name and
+// UID, because the stored pipeline and the paths in its workspaces contain them.
+func ContextVariables(run *crds.PipelineRun, pipeline string) map[string]string {
+	name, uid := rerun.Origin(run)
+	return map[string]string{
+		"context.pipelineRun.name":      name,
+		"context.pipelineRun.namespace": run.Namespace,
+		"context.pipelineRun.uid":       string(uid),
+		"context.pipeline.name":         pipeline,
+	}
+}
+
+// PipelineName returns the value of $(context.pipeline.name).
+func PipelineName(run *crds.PipelineRun) string {
+	if name := run.Labels[crds.LabelPipeline]; name != "" && run.HasStarted() && run.Spec.PipelineRef != nil {
+		return name
+	}
+	if key, err := PipelineKey(PipelineRef(run), run.Namespace); err == nil && key.Name != "" {
+		return key.Name
+	}
+	return run.Name
+}
+
+// QualifiedPipelineName returns namespace/pipeline, for messages.
+func QualifiedPipelineName(run *crds.PipelineRun) string {
+	return run.Namespace + "/" + PipelineName(run)
+}
+
+// PipelineRef returns spec.pipelineRef with params and context replaced in the resolver's
+// params. The pipeline's name and defaults are not known yet.
+func PipelineRef(run *crds.PipelineRun) *crds.PipelineRef {
+	ref := run.Spec.PipelineRef
+	if ref == nil || len(ref.Params) == 0 {
+		return ref
+	}
+	spec, err := variables.Unseal(&run.ObjectMeta, run.Spec)
+	if err != nil {
+		return ref // scope.New reports the error
+	}
+	v := variables.New()
+	maps.Copy(v.Strings, ContextVariables(run, ""))
+	v.SetParams(expand.Values(v, variables.Values(nil, spec.Params)))
+	return expand.PipelineRef(v, spec.PipelineRef)
+}
+
+// PipelineKey returns the key of the Pipeline object that ref names. The key is empty if
+// ref is nil or remote.
+func PipelineKey(ref *crds.PipelineRef, namespace string) (types.NamespacedName, error) {
+	switch {
+	case ref == nil:
+		return types.NamespacedName{}, nil
+	case ref.Resolver == resolution.ClusterResolver && ref.Name == "":
+		return resolution.Cluster(ref.ResolverRef, crds.KindPipeline, namespace)
+	case ref.Resolver != "":
+		return types.NamespacedName{}, nil
+	default:
+		return types.NamespacedName{Namespace: namespace, Name: ref.Name}, nil
+	}
+}
+
+// NestedPipelineKey returns the Pipeline that a task names, if it is known when the run starts.
+func NestedPipelineKey(t *crds.PipelineTask, namespace string) (types.NamespacedName, bool) {
+	key, err := PipelineKey(t.PipelineRef, namespace)
+	return key, err == nil && key.Name != "" && !expand.HasVariables(key.String()) && t.PipelineRef.Resolver == ""
+}
+
+// LocalTaskName returns the Task in the run's namespace that t names. It returns "" if there
+// is none or the name contains variables.
+func LocalTaskName(t *crds.PipelineTask) string {
+	if t.TaskRef == nil || IsCustomTask(t) || t.TaskRef.Resolver != "" || expand.HasVariables(t.TaskRef.Name) {
+		return ""
+	}
+	return t.TaskRef.Name
+}
+
+// RunsPipeline reports whether a task's child is a nested PipelineRun.
+func RunsPipeline(t *crds.PipelineTask) bool { return t.PipelineRef != nil || t.PipelineSpec != nil }
+
+// IsCustomTask reports whether a task's child is a CustomRun.
+func IsCustomTask(t *crds.PipelineTask) bool {
+	if t.TaskSpec != nil {
+		return t.TaskSpec.IsCustom()
+	}
+	ref := t.TaskRef
+	return ref != nil && ref.APIVersion != "" && ref.Kind != "" && (ref.Kind != crds.KindTask || !strings.HasPrefix(ref.APIVersion, crds.Group+"/"))
+}
+
+// WorkspaceName returns the pipeline workspace that a task's binding refers to.
+func WorkspaceName(w crds.WorkspacePipelineTaskBinding) string { return cmp.Or(w.Workspace, w.Name) }
+
+// IsPVC reports whether a workspace is backed by a PersistentVolumeClaim.
+func IsPVC(b crds.WorkspaceBinding) bool {
+	return b.PersistentVolumeClaim != nil || b.VolumeClaimTemplate != nil
+}
+
+// ByName indexes a list. If two items have the same name, the last one wins.
+func ByName[T any](list []T, name func(T) string) map[string]T {
+	index := make(map[string]T, len(list))
+	for _, item := range list {
+		index[name(item)] = item
+	}
+	return index
+}

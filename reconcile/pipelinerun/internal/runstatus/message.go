@@ -1,0 +1,201 @@
+package runstatus
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"millrace/crds"
+	"millrace/reconcile/pipelinerun/internal/dag"
+	"millrace/reconcile/pipelinerun/internal/failure"
+	"millrace/reconcile/pipelinerun/internal/runinfo"
+	"millrace/reconcile/rerun"
+)
+
+// Blocked describes rejected creates that will be retried.
+type Blocked struct {
+	Message    string // appended to the condition's message
+	PVCMessage string // replaces the message, and makes the reason Pending
+}
+
+// Cancelled returns the failure of a cancelled run.
+func (b *Builder) Cancelled() *failure.Failure {
+	if b.CancelNote != "" {
+		return failure.New(crds.PipelineRunReasonCancelled, "PipelineRun %q was cancelled. %s", b.Run.Name, b.CancelNote)
+	}
+	return failure.New(crds.PipelineRunReasonCancelled, "PipelineRun %q was cancelled", b.Run.Name)
+}
+
+// PipelineTimedOut returns the failure of a run that exceeded timeouts.pipeline.
+func (b *Builder) PipelineTimedOut() *failure.Failure {
+	return failure.New(crds.PipelineRunReasonTimedOut, "PipelineRun %q failed to finish within %q", b.Run.Name, runinfo.TimeoutsOf(b.Run, b.DefaultTimeout).Pipeline)
+}
+
+// TasksTimedOut returns the failure of a run that exceeded timeouts.tasks.
+func (b *Builder) TasksTimedOut() *failure.Failure {
+	return failure.New(crds.PipelineRunReasonTimedOut, "PipelineRun %q failed due to tasks failed to finish within %q", b.Run.Name, runinfo.TimeoutsOf(b.Run, b.DefaultTimeout).Tasks)
+}
+
+// counts holds the number of tasks, not children, in each state.
+type counts struct {
+	succeeded, failed, ignored, cancelled, skipped, skippedByTimeout, invalid, incomplete int
+}
+
+func count(d *dag.DAG) counts {
+	var n counts
+	for _, t := range d.Tasks {
+		switch t.State {
+		case dag.Succeeded:
+			n.succeeded++
+		case dag.Failed, dag.TimedOut:
+			n.failed++
+		case dag.Ignored:
+			n.ignored++
+		case dag.Cancelled:
+			n.cancelled++
+		case dag.Invalid:
+			n.invalid++
+		case dag.Skipped:
+			n.skipped++
+			if isTimeout(t.SkipReason) {
+				n.skippedByTimeout++
+			}
+		default:
+			n.incomplete++
+		}
+	}
+	return n
+}
+
+func isTimeout(reason crds.SkippingReason) bool {
+	return reason == crds.SkippingReasonPipelineTimedOut || reason == crds.SkippingReasonTasksTimedOut || reason == crds.SkippingReasonFinallyTimedOut
+}
+
+func (n counts) completed() int { return n.succeeded + n.failed + n.ignored + n.cancelled }
+
+// Summary describes the progress of the tasks, for logs and traces.
+func Summary(d *dag.DAG) string {
+	n := count(d)
+	return fmt.Sprintf("%d tasks of %d are done, %d were skipped", n.completed()+n.invalid, len(d.Tasks), n.skipped)
+}
+
+func (b *Builder) running(n counts, blocked Blocked) crds.Condition {
+	reason := crds.PipelineRunReasonRunning
+	switch {
+	case blocked.PVCMessage != "":
+		return Ongoing(crds.PipelineRunReasonPending, blocked.PVCMessage)
+	case b.DAG.TasksTimedOut():
+		reason = crds.PipelineRunReasonTimeoutRunningFinally
+	case b.Run.IsGracefullyCancelled():
+		reason = crds.PipelineRunReasonCancelledRunningFinally
+	case b.Run.IsGracefullyStopped():
+		reason = crds.PipelineRunReasonStoppedRunningFinally
+	case n.cancelled > 0 || n.failed+n.invalid > 0 && dag.AllDone(b.DAG.Finally()):
+		reason = crds.PipelineRunReasonStopping
+	}
+	message := fmt.Sprintf("Tasks Completed: %d (Failed: %d, Cancelled %d), Incomplete: %d, Skipped: %d",
+		n.completed(), n.failed, n.cancelled, n.incomplete, n.skipped)
+	if blocked.Message != "" {
+		message += "; " + blocked.Message
+	}
+	return Ongoing(reason, message)
+}
+
+// outcome returns the condition of a run whose tasks are all done.
+func (b *Builder) outcome(n counts) crds.Condition {
+	failures := fmt.Sprintf("Failed: %d", n.failed+n.ignored)
+	if n.ignored > 0 {
+		failures += fmt.Sprintf(" (Ignored: %d)", n.ignored)
+	}
+	message := fmt.Sprintf("Tasks Completed: %d (%s, Cancelled %d), Skipped: %d", n.completed(), failures, n.cancelled, n.skipped)
+	if n.invalid > 0 {
+		message += fmt.Sprintf(", Failed Validation: %d", n.invalid)
+	}
+	if f := b.firstRejection(dag.Ignored); f != nil {
+		message += "; " + f.Message
+	}
+	switch rejected := b.firstRejection(dag.Failed); {
+	case rejected != nil:
+		return conditionOf(rejected)
+	case n.invalid > 0:
+		return newFailed(crds.PipelineRunReasonFailedValidation, message+b.describeInvalid())
+	case b.DAG.TasksTimedOut():
+		return conditionOf(b.TasksTimedOut())
+	case n.failed > 0 || n.skippedByTimeout > 0:
+		return newFailed(crds.PipelineRunReasonFailed, message+b.describeDeleted())
+	case runinfo.IsEndingGracefully(b.Run):
+		return conditionOf(b.Cancelled())
+	case n.cancelled > 0:
+		return newFailed(crds.PipelineRunReasonCancelled, message)
+	case n.skipped > 0:
+		return newSucceeded(crds.PipelineRunReasonCompleted, message)
+	default:
+		return newSucceeded(crds.PipelineRunReasonSuccessful, message)
+	}
+}
+
+func (b *Builder) firstRejection(s dag.State) *failure.Failure {
+	for _, t := range b.DAG.Tasks {
+		if t.Rejection != nil && t.State == s {
+			return t.Rejection
+		}
+	}
+	return nil
+}
+
+func (b *Builder) describeInvalid() string {
+	var out strings.Builder
+	for _, t := range b.DAG.Tasks {
+		if t.State == dag.Invalid && out.Len() < 500 {
+			out.WriteString("; " + t.Problem)
+		}
+	}
+	return " (" + strings.TrimPrefix(out.String(), "; ") + ")"
+}
+
+func (b *Builder) describeDeleted() string {
+	var out strings.Builder
+	for _, t := range b.DAG.Tasks {
+		for _, r := range t.Runs {
+			if (r.Child == nil || r.Child.UID == "" && b.DAG.Gone[r.Name]) && t.State.Unsuccessful() && out.Len() < 500 {
+				fmt.Fprintf(&out, "; %s %q was deleted before the PipelineRun completed", r.Kind, r.Name)
+			}
+		}
+	}
+	return out.String()
+}
+
+// withReuse adds a rerun's reused tasks, repeated tasks and withheld results to the message.
+func (b *Builder) withReuse(c crds.Condition, withheld []crds.PipelineRunResult) crds.Condition {
+	if names := slices.Sorted(maps.Keys(b.DAG.Rerun.Reused)); len(names) > 0 {
+		for i, name := range names {
+			reused := b.DAG.Rerun.Reused[name]
+			if slices.ContainsFunc(reused, func(c rerun.Child) bool { return c.Failed }) {
+				names[i] += " (ignored failure)"
+			} else if t := b.DAG.Task(name); t != nil && t.Matrix != nil {
+				names[i] += fmt.Sprintf(" (%d of its combinations)", len(reused))
+			}
+		}
+		c.Message += fmt.Sprintf("; reused from PipelineRun %q: %s", b.Run.Annotations[crds.AnnotationRerunOf], rerun.List(names))
+	}
+	repeats := make([]string, 0, len(b.DAG.Rerun.Steps))
+	for _, step := range b.DAG.Rerun.Steps {
+		repeats = append(repeats, fmt.Sprintf("%s (%s)", step.Task, step.Reason))
+	}
+	if len(repeats) > 0 {
+		c.Message += "; repeated after success: " + rerun.List(repeats)
+	}
+	if len(withheld) > 0 {
+		c.Message += withheldNote(withheld)
+	}
+	return c
+}
+
+func withheldNote(results []crds.PipelineRunResult) string {
+	names := make([]string, len(results))
+	for i, r := range results {
+		names[i] = r.Name
+	}
+	return "; results moved to status.annotations[" + rerun.AnnotationWithheld + "] because their provenance would lack the reused tasks: " + rerun.List(names)
+}

@@ -1,0 +1,206 @@
+package scope
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"millrace/crds"
+	"millrace/crds/reference"
+	"millrace/reconcile/pipelinerun/internal/expand"
+	"millrace/reconcile/pipelinerun/internal/matrix"
+	"millrace/reconcile/pipelinerun/internal/runinfo"
+	"millrace/reconcile/rerun"
+	"millrace/reconcile/variables"
+)
+
+// An environment is a set of variables and the pipeline params among them.
+type environment struct {
+	vars   variables.Set
+	params map[string]crds.ParamValue
+}
+
+// Substitute returns a copy of the pipeline with params, context and workspaces.NAME.bound replaced.
+func (s *Scope) Substitute() (*crds.PipelineSpec, error) {
+	if rerun.IsRerun(s.Run) {
+		return s.Spec, nil // already substituted by the source run
+	}
+	first := s.storable(s.params)
+	later := first
+	if s.Run.Spec.PipelineRef != nil {
+		// Tekton substitutes a referenced Pipeline's stored spec again on every reconcile, so
+		// a run's value that refers to another param is expanded for all but the first tasks.
+		later = s.storable(expand.Values(s.Vars, s.params))
+	}
+	contextOnly := s.storable(nil)
+	spec := *s.Spec
+	spec.Tasks, spec.Finally = nil, nil
+	for _, t := range s.Graph.Nodes {
+		env := first
+		if t.Final || len(t.Needs) > 0 {
+			env = later
+		}
+		out, err := env.substituteTask(*t.PipelineTask)
+		if err != nil {
+			return nil, fmt.Errorf("pipeline task %q: %w", t.Name, err)
+		}
+		if runinfo.HasLegacyParams(s.Run) {
+			out.TaskSpec = t.TaskSpec // the second pass applies the legacy precedence
+		}
+		if t.Matrix != nil { // params in its display name are those of each combination
+			env = contextOnly
+		}
+		out.DisplayName = env.vars.Text(t.DisplayName)
+		if t.Final {
+			spec.Finally = append(spec.Finally, out)
+		} else {
+			spec.Tasks = append(spec.Tasks, out)
+		}
+	}
+	return &spec, s.Vars.Overspent()
+}
+
+// storable omits the params that the second pass would wrongly expand if their values were
+// stored. References to them stay in the spec until then.
+func (s *Scope) storable(values map[string]crds.ParamValue) environment {
+	env := environment{s.contextVariables(), maps.Clone(values)}
+	maps.DeleteFunc(env.params, func(_ string, value crds.ParamValue) bool {
+		return expand.AnyString(value, expand.HasResultText) || expand.AnyString(value, expand.HasParamReference)
+	})
+	env.vars.Budget = s.Vars.Budget
+	env.vars.SetParams(env.params)
+	return env
+}
+
+// substituteTask returns a copy of t with variables replaced everywhere but in its display name.
+func (env environment) substituteTask(t crds.PipelineTask) (_ crds.PipelineTask, err error) {
+	v := env.vars
+	t.Params = expand.Params(v, t.Params)
+	t.OnError = crds.PipelineTaskOnErrorType(v.Text(string(t.OnError)))
+	t.TaskRef, t.PipelineRef = expand.TaskRef(v, t.TaskRef), expand.PipelineRef(v, t.PipelineRef)
+	t.Workspaces = slices.Clone(t.Workspaces)
+	for i, w := range t.Workspaces {
+		t.Workspaces[i].SubPath = expand.SubPath(v, w.SubPath)
+	}
+	if when, err := expand.When(v, t.When); err == nil { // otherwise evaluation reports the error
+		t.When = when
+	}
+	if t.Matrix != nil {
+		t.Matrix = &crds.Matrix{Params: expand.Params(v, t.Matrix.Params), Include: slices.Clone(t.Matrix.Include)}
+		for i, include := range t.Matrix.Include {
+			t.Matrix.Include[i].Params = expand.Params(v, include.Params)
+		}
+	}
+	if t.TaskSpec != nil && !runinfo.IsCustomTask(&t) {
+		embedded := *t.TaskSpec
+		embedded.TaskSpec, err = env.propagate(embedded.TaskSpec, slices.Concat(t.Params, matrix.Placeholders(t.Matrix)))
+		t.TaskSpec = &embedded
+	}
+	return t, err
+}
+
+// Propagate returns a copy of an embedded task with the variables of v replaced.
+// taskParams override the pipeline's params, which override the embedded task's defaults.
+func (s *Scope) Propagate(v variables.Set, spec crds.TaskSpec, taskParams crds.Params) (crds.TaskSpec, error) {
+	return environment{v, s.params}.propagate(spec, taskParams)
+}
+
+func (env environment) propagate(spec crds.TaskSpec, taskParams crds.Params) (crds.TaskSpec, error) {
+	names := expand.References(Substitutable(spec))
+	if len(names) == 0 {
+		return spec, nil
+	}
+	v := env.subset(names, taskParams)
+	out, err := variables.Apply(v, Substitutable(spec))
+	if err != nil {
+		return out, err
+	}
+	out.Description, out.Params, out.Results = spec.Description, spec.Params, spec.Results
+	for i, step := range spec.Steps { // these two fields are not plain strings
+		out.Steps[i].Params = expand.Params(v, step.Params)
+		if out.Steps[i].When, err = expand.When(v, step.When); err != nil {
+			return out, err
+		}
+	}
+	return out, nil
+}
+
+// Substitutable returns the parts of an embedded task that see the pipeline's variables.
+func Substitutable(spec crds.TaskSpec) crds.TaskSpec {
+	spec.Description, spec.Params, spec.Results = "", nil, nil
+	return spec
+}
+
+// subset returns only the named variables, so that the cost for one task does not grow with
+// the number of pipeline params. Object params are merged key by key.
+func (env environment) subset(names []string, taskParams crds.Params) variables.Set {
+	v := variables.New().Marked()
+	v.Budget = env.vars.Budget
+	params := map[string]crds.ParamValue{}
+	for _, name := range names {
+		if param, value, known := paramOf(env.params, name); known {
+			params[param] = value
+		} else if text, known := env.vars.Strings[name]; known {
+			v.Strings[name] = text
+		} else if r, ok := reference.OfTask(name); ok && env.vars.Known(expand.ResultName(r)) {
+			expand.SetResult(v, r.Task, r.Result, valueOf(env.vars, expand.ResultName(r)))
+		}
+	}
+	for _, param := range taskParams {
+		if outer, used := params[param.Name]; used {
+			maps.Copy(params, variables.Values(crds.ParamSpecs{{Name: param.Name, Default: &outer}}, crds.Params{param}))
+		}
+	}
+	// A reference to a param would change its meaning inside the task.
+	maps.DeleteFunc(params, func(_ string, value crds.ParamValue) bool { return expand.AnyString(value, expand.HasParamReference) })
+	v.SetParams(params)
+	return v
+}
+
+// Inherited returns the pipeline params that a child needs in addition to taskParams: those
+// that its embedded spec still refers to, or declares without a default.
+func (s *Scope) Inherited(references []string, declared crds.ParamSpecs, taskParams crds.Params) (params crds.Params) {
+	needed := map[string]bool{}
+	for _, param := range declared {
+		needed[param.Name] = param.Default == nil
+	}
+	for _, written := range references {
+		if name, _, known := paramOf(s.params, written); known {
+			needed[name] = true
+		}
+	}
+	for _, param := range taskParams {
+		delete(needed, param.Name)
+	}
+	for _, name := range slices.Sorted(maps.Keys(needed)) {
+		if value, known := s.params[name]; known && needed[name] && s.Vars.Budget.Afford(len(value.StringVal)) {
+			params = append(params, crds.Param{Name: name, Value: value})
+		}
+	}
+	return params
+}
+
+// paramOf returns the param that a reference points to or into. Param names can contain dots.
+func paramOf(values map[string]crds.ParamValue, written string) (name string, value crds.ParamValue, known bool) {
+	written = strings.TrimPrefix(written, "inputs.")
+	rest, ok := strings.CutPrefix(written, "params.")
+	for end := len(rest); ok && end > 0; end = max(strings.LastIndexByte(rest[:end], '['), strings.LastIndexByte(rest[:end], '.')) {
+		if value, known = values[rest[:end]]; known {
+			return rest[:end], value, true
+		}
+	}
+	v, _ := reference.Of("params", written)
+	value, known = values[v.Name]
+	return v.Name, value, known
+}
+
+func valueOf(v variables.Set, name string) crds.ParamValue {
+	if array, ok := v.Arrays[name]; ok {
+		return crds.NewArray(array...)
+	}
+	if object, ok := v.Objects[name]; ok {
+		return crds.NewObject(object)
+	}
+	return crds.NewString(v.Strings[name])
+}
