@@ -16,25 +16,35 @@ import (
 	"millrace/crds"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
+	"millrace/reconcile/taskrun/internal/layout"
+	"millrace/reconcile/taskrun/internal/plan"
+	"millrace/reconcile/taskrun/internal/status"
 )
 
-// answer fetches what a plan lacks. again requests a new plan.
-func (r *Reconciler) answer(ctx context.Context, key types.NamespacedName, o *observation, p Plan) (again bool, result reconcile.Result, err error) {
+// maxLogBytes is how much of that log is read: more than a run's status can hold.
+const maxLogBytes = 4 << 20
+
+// logRetryPeriod is how long after the steps the log of the collector is asked for while
+// nobody answers: the node may be away, and come back.
+const logRetryPeriod = time.Hour
+
+// readMissingInput fetches what a plan lacks. again requests a new plan.
+func (r *Reconciler) readMissingInput(ctx context.Context, key types.NamespacedName, o *observation, p Plan) (replan bool, result reconcile.Result, err error) {
 	if len(p.Lookups) > 0 {
-		return true, result, r.lookUp(ctx, o, p.Lookups)
+		return true, result, r.lookUpImages(ctx, o, p.Lookups)
 	}
 	if p.ReadLog {
 		return true, result, r.readLog(ctx, o)
 	}
 	if p.Inquire {
-		return true, result, r.inquire(ctx, key, o)
+		return true, result, r.readPodEvents(ctx, key, o)
 	}
-	return r.findPod(ctx, key, o)
+	return r.refreshPod(ctx, key, o)
 }
 
-// findPod asks the server for the pod. Where it has none, and the cache had one, the cache
+// confirmPodAbsent asks the server for the pod. Where it has none, and the cache had one, the cache
 // is behind, and may be so with the run, too: both are asked for again.
-func (r *Reconciler) findPod(ctx context.Context, key types.NamespacedName, o *observation) (again bool, result reconcile.Result, err error) {
+func (r *Reconciler) refreshPod(ctx context.Context, key types.NamespacedName, o *observation) (replan bool, result reconcile.Result, err error) {
 	cached := o.Pod != nil
 	o.Pod = nil
 	if err := r.readPod(ctx, key, o); err != nil {
@@ -44,36 +54,36 @@ func (r *Reconciler) findPod(ctx context.Context, key types.NamespacedName, o *o
 		r.parts.Gate.Doubt(key)
 		return false, reconcile.Result{Requeue: true}, nil
 	}
-	r.memory.exchange(key, o)
+	r.memory.sync(key, o)
 	return true, result, nil
 }
 
-// inquire asks the events what is the matter with the pod. That they cannot be read
+// readPodEvents asks the events what is the matter with the pod. That they cannot be read
 // is no reason not to go on: then nobody is told more than the pod says itself.
-func (r *Reconciler) inquire(ctx context.Context, key types.NamespacedName, o *observation) error {
-	trouble, err := r.parts.Client.Warning(ctx, o.Pod.Namespace, o.Pod.UID)
+func (r *Reconciler) readPodEvents(ctx context.Context, key types.NamespacedName, o *observation) error {
+	warning, err := r.parts.Client.Warning(ctx, o.Pod.Namespace, o.Pod.UID)
 	if err != nil && !call.IsAnswer(err) {
 		return fmt.Errorf("read the events of the pod: %w", err)
 	}
-	o.Told = o.Told.next(o.Pod.UID, time.Now(), trouble)
-	r.memory.update(key, func(a *activeRun) { a.events = o.Told })
+	o.Events = o.Events.Next(o.Pod.UID, time.Now(), warning)
+	r.memory.update(key, func(a *activeRun) { a.events = o.Events })
 	return nil
 }
 
 // readLog reads what the collector has printed. Where the server has no such log, and
 // never will, or nobody has answered for long, the results are lost.
 func (r *Reconciler) readLog(ctx context.Context, o *observation) error {
-	log, err := r.parts.Client.ReadLog(ctx, types.NamespacedName{Namespace: o.Pod.Namespace, Name: o.Pod.Name}, collectorName, maxLog)
-	passes := err != nil && (!call.IsAnswer(err) || apierrors.IsForbidden(err))
-	if passes && time.Since(finishedAt(o.Pod)) < logPatience {
+	log, err := r.parts.Client.ReadLog(ctx, types.NamespacedName{Namespace: o.Pod.Namespace, Name: o.Pod.Name}, layout.CollectorName, maxLogBytes)
+	transient := err != nil && (!call.IsAnswer(err) || apierrors.IsForbidden(err))
+	if transient && time.Since(status.FinishedAt(o.Pod)) < logRetryPeriod {
 		return fmt.Errorf("read the log of the results: %w", err)
 	}
-	o.NoLog = err
+	o.ResultsLogErr = err
 	o.ResultsLog = append([]byte{}, log...)
 	return nil
 }
 
-func verb(action Action) string {
+func actionVerb(action Action) string {
 	switch action.(type) {
 	case PatchMetadata:
 		return "patch metadata of TaskRun"
@@ -93,19 +103,19 @@ func verb(action Action) string {
 		return "mark pod ready"
 	case StopPod:
 		return "stop pod"
-	case unblockPod:
+	case plan.UnblockPod:
 		return "check the peers of the pod"
 	default:
 		return "fall back"
 	}
 }
 
-func (r *Reconciler) do(ctx context.Context, key types.NamespacedName, o *observation, action Action) (again bool, err error) {
+func (r *Reconciler) execute(ctx context.Context, key types.NamespacedName, o *observation, action Action) (replan bool, err error) {
 	switch a := action.(type) {
 	case PatchMetadata:
-		return call.Judged(&o.Unstorable, r.runs.PatchMetadata(ctx, key, o.Run, a.Labels, a.Annotations))
+		return call.Judged(&o.StoreErr, r.runs.PatchMetadata(ctx, key, o.Run, a.Labels, a.Annotations))
 	case PatchStatus:
-		return call.Judged(&o.Unstorable, r.patchStatus(ctx, key, o, a))
+		return call.Judged(&o.StoreErr, r.patchStatus(ctx, key, o, a))
 	case CreatePod:
 		return r.createPod(ctx, key, o, a.Pod)
 	case CreateClaim:
@@ -125,7 +135,7 @@ func (r *Reconciler) do(ctx context.Context, key types.NamespacedName, o *observ
 		version, err := r.parts.Client.StopPod(ctx, types.NamespacedName{Namespace: key.Namespace, Name: a.Name}, a.UID)
 		r.parts.Gate.Wrote(key, r.parts.Caches.Pods, version)
 		return false, err
-	case unblockPod:
+	case plan.UnblockPod:
 		return r.unblock(ctx, key, o, a)
 	case MarkPodReady:
 		return false, r.markReady(ctx, key, a)
@@ -138,29 +148,29 @@ func (r *Reconciler) do(ctx context.Context, key types.NamespacedName, o *observ
 }
 
 func (r *Reconciler) deletePod(ctx context.Context, key types.NamespacedName, o *observation, a DeletePod) (resourceVersion string, err error) {
-	if err := r.confirm(ctx, key, o); err != nil {
+	if err := r.confirmRunUnchanged(ctx, key, o); err != nil {
 		return "", err
 	}
 	return r.parts.Client.DeletePod(ctx, types.NamespacedName{Namespace: key.Namespace, Name: a.Name}, a.UID, a.Version)
 }
 
-// confirm asks the server whether the run is still what was observed, since a
+// confirmRunUnchanged asks the server whether the run is still what was observed, since a
 // deleted pod does not come back when the write of the status is refused: a process
 // that was started anew, and was shown a run from before it waited for quota, took
 // it for one that was out of time.
-func (r *Reconciler) confirm(ctx context.Context, key types.NamespacedName, o *observation) error {
-	now, err := r.parts.Client.GetTaskRun(ctx, key)
+func (r *Reconciler) confirmRunUnchanged(ctx context.Context, key types.NamespacedName, o *observation) error {
+	current, err := r.parts.Client.GetTaskRun(ctx, key)
 	if err != nil {
 		return fmt.Errorf("read the run before its pod is deleted: %w", err)
 	}
-	if now.ResourceVersion != o.Run.ResourceVersion {
+	if current.ResourceVersion != o.Run.ResourceVersion {
 		return apierrors.NewConflict(schema.GroupResource{Group: crds.Group, Resource: crds.ResourceTaskRuns}, key.Name, errors.New("the run has changed since it was observed"))
 	}
 	return nil
 }
 
-func (r *Reconciler) patchStatus(ctx context.Context, key types.NamespacedName, o *observation, to PatchStatus) error {
-	patch, err := call.StatusPatch(o.Run.Status, to.Status, o.Run.ResourceVersion)
+func (r *Reconciler) patchStatus(ctx context.Context, key types.NamespacedName, o *observation, action PatchStatus) error {
+	patch, err := call.StatusPatch(o.Run.Status, action.Status, o.Run.ResourceVersion)
 	if err != nil {
 		return err
 	}
@@ -170,7 +180,7 @@ func (r *Reconciler) patchStatus(ctx context.Context, key types.NamespacedName, 
 	}
 	before := *o.Run
 	o.Run.ResourceVersion = version
-	o.Run.Status = to.Status
+	o.Run.Status = action.Status
 	r.runs.StatusWritten(key, &before, o.Run, before.Status.Conditions)
 	return nil
 }
@@ -179,9 +189,9 @@ func (r *Reconciler) patchStatus(ctx context.Context, key types.NamespacedName, 
 // into the observation: what it means for the run is for the plan to say. Whoever
 // refuses pods is asked before the server looks whether there is one of that name:
 // a pod that is refused may be there, and not in the cache, its labels damaged.
-func (r *Reconciler) createPod(ctx context.Context, key types.NamespacedName, o *observation, pod *corev1.Pod) (again bool, err error) {
+func (r *Reconciler) createPod(ctx context.Context, key types.NamespacedName, o *observation, pod *corev1.Pod) (replan bool, err error) {
 	// During this reconcile's earlier requests, the watch may have shown that a deleted pod had started.
-	if r.memory.exchange(key, o); o.Witnessed {
+	if r.memory.sync(key, o); o.StartObserved {
 		return true, nil
 	}
 	created, err := r.parts.Client.CreatePod(ctx, pod)
@@ -189,25 +199,25 @@ func (r *Reconciler) createPod(ctx context.Context, key types.NamespacedName, o 
 	case err == nil:
 		r.parts.Gate.Wrote(key, r.parts.Caches.Pods, created.ResourceVersion)
 		o.Pod = created
-		if o.ImageVolumeRejected != nil {
-			r.fallBack(ctx, key, o, FallBack{o.ImageVolumeRejected.Error()})
+		if o.imageVolumeErr != nil {
+			r.fallBack(ctx, key, o, FallBack{Because: o.imageVolumeErr.Error()})
 		}
-		if needsReadyMark(created) {
-			return false, r.markReady(ctx, key, MarkPodReady{created.Name, created.UID})
+		if status.NeedsReadyMark(created) {
+			return false, r.markReady(ctx, key, MarkPodReady{Name: created.Name, UID: created.UID})
 		}
 		return false, nil
 	case apierrors.IsAlreadyExists(err):
 		return true, r.readPod(ctx, key, o)
 	case call.IsAnswer(err), call.WebhookAway(err):
-		if trouble := r.readPod(ctx, key, o); trouble != nil {
-			return false, trouble
+		if readErr := r.readPod(ctx, key, o); readErr != nil {
+			return false, readErr
 		}
 		switch {
 		case o.Pod != nil:
-		case o.MayFallBack && usesImageVolume(pod) && mayRejectImageVolume(err):
-			o.Mode, o.ImageVolumeRejected = ModeInitContainer, err
+		case o.MayFallBack && status.UsesImageVolume(pod) && plan.MayRejectImageVolume(err):
+			o.ImageVolume, o.imageVolumeErr = false, err
 		default:
-			o.Refused = err
+			o.CreateErr = err
 		}
 		return true, nil
 	default:
@@ -218,17 +228,17 @@ func (r *Reconciler) createPod(ctx context.Context, key types.NamespacedName, o 
 // createClaim makes a claim, or finds that it has been made before: nobody else
 // makes one of a name that has the run's UID in it. One that is refused may have
 // been, too: another attempt needs no second claim, and no quota has room for one.
-func (r *Reconciler) createClaim(ctx context.Context, o *observation, claim *corev1.PersistentVolumeClaim) (again bool, err error) {
+func (r *Reconciler) createClaim(ctx context.Context, o *observation, claim *corev1.PersistentVolumeClaim) (replan bool, err error) {
 	err = r.parts.Client.CreateClaim(ctx, claim)
 	switch {
 	case err == nil, apierrors.IsAlreadyExists(err):
 		return false, nil
 	case call.IsAnswer(err), call.WebhookAway(err):
-		there, trouble := r.parts.Client.HasClaim(ctx, types.NamespacedName{Namespace: claim.Namespace, Name: claim.Name})
-		if trouble != nil || there {
-			return false, trouble
+		exists, readErr := r.parts.Client.HasClaim(ctx, types.NamespacedName{Namespace: claim.Namespace, Name: claim.Name})
+		if readErr != nil || exists {
+			return false, readErr
 		}
-		o.Refused = &claimError{claim.Name, err}
+		o.CreateErr = &plan.ClaimError{Name: claim.Name, Err: err}
 		return true, nil
 	default:
 		return false, err
@@ -236,9 +246,9 @@ func (r *Reconciler) createClaim(ctx context.Context, o *observation, claim *cor
 }
 
 // findClaim has the plan made again if the claim is not there.
-func (r *Reconciler) findClaim(ctx context.Context, o *observation, key types.NamespacedName) (again bool, err error) {
-	there, err := r.parts.Client.HasClaim(ctx, key)
-	if err != nil || there {
+func (r *Reconciler) findClaim(ctx context.Context, o *observation, key types.NamespacedName) (replan bool, err error) {
+	exists, err := r.parts.Client.HasClaim(ctx, key)
+	if err != nil || exists {
 		return false, err
 	}
 	o.LostClaim = key.Name
@@ -247,17 +257,17 @@ func (r *Reconciler) findClaim(ctx context.Context, o *observation, key types.Na
 
 // createRequest asks a resolver. A request of that name which was not found to be ours
 // is an earlier run's, whose name it has in its own: it is waited for until it has gone.
-func (r *Reconciler) createRequest(ctx context.Context, o *observation, request *crds.ResolutionRequest) (again bool, err error) {
+func (r *Reconciler) createRequest(ctx context.Context, o *observation, request *crds.ResolutionRequest) (replan bool, err error) {
 	err = r.parts.Client.CreateRequest(ctx, request)
 	switch {
 	case err == nil:
 		return false, nil
 	case apierrors.IsAlreadyExists(err):
-		o.Refused = apierrors.NewConflict(schema.GroupResource{Group: crds.GroupResolution, Resource: crds.ResourceResolutionRequests}, request.Name,
+		o.CreateErr = apierrors.NewConflict(schema.GroupResource{Group: crds.GroupResolution, Resource: crds.ResourceResolutionRequests}, request.Name,
 			errors.New("a request of an earlier run is still being deleted"))
 		return true, nil
 	case call.IsAnswer(err), call.WebhookAway(err):
-		o.Refused = fmt.Errorf("create ResolutionRequest %q: %w", request.Name, err)
+		o.CreateErr = fmt.Errorf("create ResolutionRequest %q: %w", request.Name, err)
 		return true, nil
 	default:
 		return false, err
@@ -266,50 +276,45 @@ func (r *Reconciler) createRequest(ctx context.Context, o *observation, request 
 
 func (r *Reconciler) fallBack(ctx context.Context, key types.NamespacedName, o *observation, a FallBack) {
 	klog.FromContext(ctx).Info("A pod cannot use the image volume of the entrypoint; new pods get an init container for a while",
-		"because", a.Because, "for", fallbackFor)
+		"because", a.Because, "for", fallbackPeriod)
 	namespace := key.Namespace
-	if usesImageVolume(o.Pod) { // admission accepted it, so the node is the cause
+	if status.UsesImageVolume(o.Pod) { // admission accepted it, so the node is the cause
 		namespace = metav1.NamespaceAll
 	}
-	r.injector.fallBack(namespace, time.Now())
-	o.Mode = ModeInitContainer
+	r.modes.fallBack(namespace, time.Now())
+	o.ImageVolume = false
 	if r.parts.Trace.FellBack != nil {
 		r.parts.Trace.FellBack(key, a.Because)
 	}
 }
 
-func (r *Reconciler) lookUp(ctx context.Context, o *observation, images []string) error {
-	secrets, missing, err := r.pullSecrets(ctx, o)
-	if err != nil && !apierrors.IsForbidden(err) {
-		return err
-	}
-	for _, image := range images {
-		if err != nil { // the run says so, and waits for who can change it
-			o.Images[image] = imageAnswer{Err: err}
-			continue
-		}
-		o.Images[image] = r.entrypoint(ctx, o.Run.UID, image, secrets, missing)
-	}
-	return nil
-}
-
-func (r *Reconciler) completed(key types.NamespacedName, after *crds.TaskRun) {
-	if now := after.Succeeded(); r.parts.Trace.Done != nil {
+func (r *Reconciler) traceCompletion(key types.NamespacedName, run *crds.TaskRun) {
+	if condition := run.Succeeded(); r.parts.Trace.Done != nil {
 		r.parts.Trace.Done(Done{
 			Key:      key,
-			Task:     refName(after),
-			Status:   now.Status,
-			Reason:   now.Reason,
-			Duration: after.Status.CompletionTime.Sub(after.Status.StartTime.Time),
+			Task:     taskRefName(run),
+			Status:   condition.Status,
+			Reason:   condition.Reason,
+			Duration: run.Status.CompletionTime.Sub(run.Status.StartTime.Time),
 
-			PipelineRun: after.Labels[labelPipelineRun],
+			PipelineRun: run.Labels[layout.LabelPipelineRun],
 		})
 	}
 }
 
-func refName(run *crds.TaskRun) string {
+func taskRefName(run *crds.TaskRun) string {
 	if run.Spec.TaskRef == nil {
 		return ""
 	}
 	return run.Spec.TaskRef.Name
+}
+
+func (r *Reconciler) markReady(ctx context.Context, key types.NamespacedName, a MarkPodReady) error {
+	marker, ok := r.parts.Client.(ReadyMarker)
+	if !ok {
+		return errors.New("the pod waits for the ready annotation: implement ReadyMarker in the Client")
+	}
+	version, err := marker.MarkPodReady(ctx, types.NamespacedName{Namespace: key.Namespace, Name: a.Name}, a.UID)
+	r.parts.Gate.Wrote(key, r.parts.Caches.Pods, version)
+	return err
 }

@@ -551,29 +551,6 @@ func TestPodThatCameAndWent(t *testing.T) {
 	})
 }
 
-// Each attempt is filed away as its status was, with the task that it ran and how
-// it was run; but copies of a large task would make the run too large to be stored.
-func TestAttemptsAreFiledWhole(t *testing.T) {
-	for size, filed := range map[int]bool{1: true, maxFiled / 2: false} {
-		run := &crds.TaskRun{}
-		check(yaml.Unmarshal(fmt.Appendf(nil, oneStepThat, strings.Repeat("x", size)), run))
-		run.Spec.Retries = 2
-		s := newServer(run)
-		s.run.Status.TaskSpec = s.run.Spec.TaskSpec
-		s.run.Status.Provenance = &crds.Provenance{FeatureFlags: map[string]any{"a": true}}
-		s.run.Status.RetriesStatus = []crds.TaskRunStatus{{PodName: "first"}}
-		p := decision{observation: observation{Run: s.run, PodSought: true}}.retry(s.run.Status, failure(crds.TaskRunReasonStepFailed, "x"))
-		status := p.Actions[0].(PatchStatus).Status
-		if n := len(status.RetriesStatus); n != 2 || status.TaskSpec == nil || status.Provenance == nil {
-			t.Fatalf("%d attempts, task %v, provenance %v", n, status.TaskSpec, status.Provenance)
-		}
-		attempt := status.RetriesStatus[1]
-		if (attempt.TaskSpec != nil) != filed || attempt.Provenance == nil || attempt.RetriesStatus != nil {
-			t.Errorf("%d bytes: task %v, provenance %v, attempts %d", size, attempt.TaskSpec != nil, attempt.Provenance, len(attempt.RetriesStatus))
-		}
-	}
-}
-
 // The question of a run of the name that was here before may stay behind, when its run was
 // deleted and nothing else: the new run says what it waits for, and then asks its own.
 func TestARequestOfAnEarlierRunIsWaitedFor(t *testing.T) {
@@ -625,7 +602,7 @@ func TestARunThatHasChangedBeforeItsPodIsDeletedIsReadAnew(t *testing.T) {
 // moment only, or has gone since: new pods of other runs are made as before for that.
 func TestImageVolumesAreGivenUpByTheServersPodAlone(t *testing.T) {
 	trouble := corev1.PodStatus{Phase: corev1.PodPending, ContainerStatuses: []corev1.ContainerStatus{{
-		Name: "step-a", State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: waitCreateError, Message: "no such device"}},
+		Name: "step-a", State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CreateContainerError", Message: "no such device"}},
 	}}}
 	for name, story := range map[string]struct {
 		happens func(c *cluster)
@@ -645,7 +622,7 @@ func TestImageVolumesAreGivenUpByTheServersPodAlone(t *testing.T) {
 				c.server.freeze()
 				story.happens(c)
 				c.reconcile()
-				if mode, _ := c.rec.injector.mode(ModeAuto, "default", time.Now()); mode != story.mode || (c.pod() != nil) != story.stays {
+				if mode, _ := c.rec.modes.mode(ModeAuto, "default", time.Now()); mode != story.mode || (c.pod() != nil) != story.stays {
 					t.Errorf("new pods get the entrypoint by %s, the pod stays: %t", mode, c.pod() != nil)
 				}
 			})

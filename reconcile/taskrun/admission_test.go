@@ -10,6 +10,7 @@ import (
 	"millrace/crds/defaulting"
 	"millrace/internal/testing/verdicts"
 	"millrace/reconcile/resolution"
+	"millrace/reconcile/taskrun/internal/taskspec"
 )
 
 // What admission refuses ends when it comes here all the same; what it warns of, that the
@@ -28,9 +29,9 @@ func playVerdict(t *testing.T, text string, verdict verdicts.Verdict) {
 	t.Helper()
 	run, task, config := runOf(t, text)
 	config.Resolver = resolution.IsCustom
-	_, refused := source(run, config)
+	_, refused := taskspec.Source(run, config.taskConfig(run))
 	if refused == nil {
-		_, refused = resolve(run, task, someActions(), config)
+		_, refused = taskspec.Resolve(run, task, someActions(), config.taskConfig(run))
 	}
 	if (refused != nil) != (verdict != verdicts.Begins) {
 		t.Errorf("admission says that it is to be %s, and the run says %v\n%s", verdict, refused, text)
@@ -84,12 +85,16 @@ func someValue(p crds.ParamSpec) crds.ParamValue {
 	}
 }
 
-func someActions() map[string]actionAnswer {
+func someActions() taskspec.Actions {
 	nothing, none := crds.NewString(""), crds.NewArray()
 	keys := crds.NewObject(map[string]string{"k": ""})
 	action := &crds.StepAction{Spec: crds.StepActionSpec{Image: "i", Results: []crds.StepResult{{Name: "r"}}, Params: crds.ParamSpecs{
 		{Name: "p", Default: &nothing}, {Name: "a", Default: &none}, {Name: "o", Default: &keys},
 	}}}
 	action.Name = "action"
-	return map[string]actionAnswer{"action": {Action: action}}
+	return taskspec.Actions{"action": {Action: action}}
+}
+
+func (c Config) taskConfig(run *crds.TaskRun) taskspec.Config {
+	return c.planConfig(c.workspaceConfig(run, false)).Task
 }

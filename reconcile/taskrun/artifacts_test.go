@@ -9,6 +9,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/reconcile/taskrun/internal/layout"
+	"millrace/reconcile/taskrun/internal/status"
 )
 
 func TestResultTextIsNoArtifactReference(t *testing.T) {
@@ -39,11 +41,12 @@ func TestArtifactsInStatus(t *testing.T) {
 	}
 	c := finish(inlineTask, 0, step)
 	retried := finish(inlineTask+", retries: 1", 1, step).server.run.Status
-	log := fmt.Appendf(nil, `{"name":%q,"value":%q}`+"\n"+`{"step":"step-a","name":%[1]q,"value":%[3]q}`, artifactsFile, task, step)
+	log := fmt.Appendf(nil, `{"name":%q,"value":%q}`+"\n"+`{"step":"step-a","name":%[1]q,"value":%[3]q}`, layout.ArtifactsFile, task, step)
+	fromLog, _ := status.WithResults(crds.TaskRunStatus{TaskSpec: &crds.TaskSpec{}}, &corev1.Pod{Spec: c.pod().Spec, Status: ended(0)}, log)
 	for name, artifacts := range map[string]*crds.Artifacts{
 		"termination message": c.server.run.Status.Artifacts,
 		"earlier attempt":     retried.RetriesStatus[0].Artifacts,
-		"sidecar log":         findResults(&corev1.Pod{Spec: c.pod().Spec, Status: ended(0)}, log).artifacts,
+		"sidecar log":         fromLog.Artifacts,
 	} {
 		if got := string(must(json.Marshal(artifacts))); got != want {
 			t.Errorf("%s: got %s, want %s", name, got, want)

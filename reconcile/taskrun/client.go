@@ -18,6 +18,7 @@ import (
 	"millrace/crds"
 	"millrace/reconcile/call"
 	"millrace/reconcile/resolution"
+	"millrace/reconcile/taskrun/internal/layout"
 )
 
 // Client makes the API calls of this package, each of them safe to repeat.
@@ -58,6 +59,13 @@ type Client interface {
 	// StopPod has the kubelet end the pod's containers and keep the pod; the rest is as
 	// with DeletePod without a version.
 	StopPod(ctx context.Context, key types.NamespacedName, uid types.UID) (resourceVersion string, err error)
+}
+
+// ReadyMarker is an optional extension of Client. With a Client that lacks it,
+// sidecars are native and steps do not wait for injected ones.
+type ReadyMarker interface {
+	// MarkPodReady sets the tekton.dev/ready annotation if the pod still has that UID.
+	MarkPodReady(ctx context.Context, key types.NamespacedName, uid types.UID) (resourceVersion string, err error)
 }
 
 // APIClient is the Client that talks to a server. It does not try again by
@@ -125,7 +133,7 @@ func (c *APIClient) patch(ctx context.Context, key types.NamespacedName, patch [
 // GetPod reads a pod.
 func (c *APIClient) GetPod(ctx context.Context, key types.NamespacedName) (*corev1.Pod, error) {
 	pod := &corev1.Pod{}
-	return pod, c.pod(c.core.Get(), key).Do(ctx).Into(pod)
+	return pod, c.podRequest(c.core.Get(), key).Do(ctx).Into(pod)
 }
 
 // GetServiceAccount reads a ServiceAccount.
@@ -142,7 +150,7 @@ func (c *APIClient) GetSecret(ctx context.Context, key types.NamespacedName) (*c
 
 // ReadLog reads a log.
 func (c *APIClient) ReadLog(ctx context.Context, pod types.NamespacedName, container string, limit int64) ([]byte, error) {
-	return call.Body(c.pod(c.core.Get(), pod).SubResource("log").Param("container", container).
+	return call.Body(c.podRequest(c.core.Get(), pod).SubResource("log").Param("container", container).
 		Param("limitBytes", strconv.FormatInt(limit, 10)).Do(ctx))
 }
 
@@ -172,8 +180,8 @@ func eventTime(e corev1.Event) time.Time {
 
 // CreatePod creates a pod.
 func (c *APIClient) CreatePod(ctx context.Context, pod *corev1.Pod) (*corev1.Pod, error) {
-	made := &corev1.Pod{}
-	return made, c.core.Post().MaxRetries(0).Namespace(pod.Namespace).Resource("pods").Body(pod).Do(ctx).Into(made)
+	created := &corev1.Pod{}
+	return created, c.core.Post().MaxRetries(0).Namespace(pod.Namespace).Resource("pods").Body(pod).Do(ctx).Into(created)
 }
 
 // HasClaim looks for a PersistentVolumeClaim.
@@ -200,7 +208,7 @@ func (c *APIClient) DeletePod(ctx context.Context, key types.NamespacedName, uid
 	if version != "" {
 		options.Preconditions.ResourceVersion = &version
 	}
-	result := c.pod(c.core.Delete(), key).Body(options).Do(ctx)
+	result := c.podRequest(c.core.Delete(), key).Body(options).Do(ctx)
 	if err := result.Error(); version != "" && apierrors.IsConflict(err) {
 		return "", err
 	}
@@ -212,7 +220,7 @@ func (c *APIClient) DeletePod(ctx context.Context, key types.NamespacedName, uid
 func (c *APIClient) StopPod(ctx context.Context, key types.NamespacedName, uid types.UID) (string, error) {
 	return c.patchPod(ctx, key, map[string]any{
 		"metadata": map[string]any{"uid": uid},
-		"spec":     map[string]any{"activeDeadlineSeconds": stopDeadline},
+		"spec":     map[string]any{"activeDeadlineSeconds": layout.StopDeadline},
 	})
 }
 
@@ -221,7 +229,7 @@ func (c *APIClient) StopPod(ctx context.Context, key types.NamespacedName, uid t
 func (c *APIClient) MarkPodReady(ctx context.Context, key types.NamespacedName, uid types.UID) (string, error) {
 	return c.patchPod(ctx, key, map[string]any{
 		"metadata": map[string]any{
-			"uid": uid, "annotations": map[string]string{annotationReady: readyValue},
+			"uid": uid, "annotations": map[string]string{layout.AnnotationReady: layout.ReadyValue},
 			"managedFields": []struct{}{{}},
 		},
 	})
@@ -232,7 +240,7 @@ func (c *APIClient) patchPod(ctx context.Context, key types.NamespacedName, chan
 	if err != nil {
 		return "", fmt.Errorf("encode patch: %w", err)
 	}
-	result := c.pod(c.core.Patch(types.MergePatchType), key).Body(patch).Do(ctx)
+	result := c.podRequest(c.core.Patch(types.MergePatchType), key).Body(patch).Do(ctx)
 	if err := result.Error(); apierrors.IsConflict(err) {
 		return "", err // the pod may still be ours, and it was not patched
 	}
@@ -249,6 +257,6 @@ func podVersion(result rest.Result) (string, error) {
 	return "", call.UnlessGone(err)
 }
 
-func (c *APIClient) pod(request *rest.Request, key types.NamespacedName) *rest.Request {
+func (c *APIClient) podRequest(request *rest.Request, key types.NamespacedName) *rest.Request {
 	return request.MaxRetries(0).Namespace(key.Namespace).Resource("pods").Name(key.Name)
 }

@@ -13,6 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/reconcile/taskrun/internal/layout"
+	"millrace/reconcile/taskrun/internal/plan"
 )
 
 // collecting is a pod whose one step has ended well.
@@ -24,13 +26,13 @@ func collecting(t *testing.T, collector corev1.ContainerState) *observation {
 	run.Status.StartTime = &now
 	pod := &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{Name: "run-pod", OwnerReferences: []metav1.OwnerReference{{Kind: crds.KindTaskRun, Name: "run", UID: "u", Controller: &yes}}},
-		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}, {Name: collectorName}}},
+		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}, {Name: layout.CollectorName}}},
 	}
 	pod.Status = ended(0)
 	pod.Status.Phase = corev1.PodFailed
 	pod.Status.ContainerStatuses[0].State.Terminated.FinishedAt = now
-	pod.Status.ContainerStatuses = append(pod.Status.ContainerStatuses, corev1.ContainerStatus{Name: collectorName, State: collector})
-	return &observation{Run: run, Pod: pod, ResultsLog: []byte{}}
+	pod.Status.ContainerStatuses = append(pod.Status.ContainerStatuses, corev1.ContainerStatus{Name: layout.CollectorName, State: collector})
+	return &observation{Observation: plan.Observation{Run: run, Pod: pod, ResultsLog: []byte{}}}
 }
 
 func conclusion(t *testing.T, p Plan) crds.Condition {
@@ -54,7 +56,7 @@ func TestLostResultsAreNoSuccess(t *testing.T) {
 		`SidecarFailed: the results are lost: the pod ended before "sidecar-tekton-log-results" did`:     {Running: &corev1.ContainerStateRunning{}},
 		"Succeeded: All Steps have completed executing":                                                  {Terminated: &corev1.ContainerStateTerminated{}},
 	} {
-		c := conclusion(t, plan(*collecting(t, collector), time.Now(), Config{}))
+		c := conclusion(t, makePlan(*collecting(t, collector), time.Now(), Config{}))
 		if got := c.Reason + ": " + c.Message; got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
@@ -70,11 +72,11 @@ func TestLogThatCannotBeRead(t *testing.T) {
 		if err := rec.readLog(t.Context(), o); err == nil || o.ResultsLog != nil {
 			t.Error("not tried again")
 		}
-		time.Sleep(logPatience)
+		time.Sleep(logRetryPeriod)
 		if err := rec.readLog(t.Context(), o); err != nil {
 			t.Error(err)
 		}
-		c := conclusion(t, plan(*o, time.Now(), Config{}))
+		c := conclusion(t, makePlan(*o, time.Now(), Config{}))
 		if c.Reason != "SidecarFailed" || !strings.HasPrefix(c.Message, "the results are lost: the log of \"sidecar-tekton-log-results\" cannot be read: ") {
 			t.Error(c)
 		}
@@ -90,8 +92,8 @@ func (noLog) ReadLog(context.Context, types.NamespacedName, string, int64) ([]by
 // The results may be too large for a run whose steps it has never told of: they were quick.
 func TestResultsTooLargeForTheRunOfQuickSteps(t *testing.T) {
 	o := collecting(t, corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}})
-	o.Witnessed, o.Unstorable = true, errors.New("etcdserver: request is too large")
-	if c := conclusion(t, plan(*o, time.Now(), Config{})); c.Reason != "TaskRunResultLargerThanAllowedLimit" {
+	o.StartObserved, o.StoreErr = true, errors.New("etcdserver: request is too large")
+	if c := conclusion(t, makePlan(*o, time.Now(), Config{})); c.Reason != "TaskRunResultLargerThanAllowedLimit" {
 		t.Error(c)
 	}
 }

@@ -2,51 +2,36 @@ package taskrun
 
 import (
 	"context"
-	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"millrace/reconcile"
+	"millrace/crds"
 	"millrace/reconcile/coschedule"
+	"millrace/reconcile/taskrun/internal/plan"
 )
 
-// coschedule places the pod as the parent run asked. A user's copy of a child has no
-// parent, and the assistant that it names is gone.
-func (b blueprint) coschedule(pod *corev1.Pod) {
-	if metav1.GetControllerOf(b.run) == nil {
-		delete(pod.Annotations, coschedule.AnnotationAssistant)
+// applyCoscheduling adds the affinity that the parent run requested to a planned pod. A user's copy
+// of a child run has no parent, and the affinity assistant that the copy names no longer exists.
+func applyCoscheduling(p Plan, run *crds.TaskRun, previousNode string) {
+	for _, action := range p.Actions {
+		if create, ok := action.(CreatePod); ok {
+			if metav1.GetControllerOf(run) == nil {
+				delete(create.Pod.Annotations, coschedule.AnnotationAssistant)
+			}
+			coschedule.Apply(create.Pod, previousNode)
+		}
 	}
-	coschedule.Apply(pod, b.previousNode)
 }
 
 // observePreviousNode finds the node that the run's coscheduling group used last.
 func (r *Reconciler) observePreviousNode(o *observation) {
 	if group := o.Run.Labels[coschedule.LabelGroup]; group != "" && r.parts.Caches.PreviousNode != nil {
-		o.PreviousNode = r.parts.Caches.PreviousNode(o.Run.Namespace, group)
+		o.previousNode = r.parts.Caches.PreviousNode(o.Run.Namespace, group)
 	}
 }
 
-// unblockPod checks a pod that cannot join the node of its peers.
-type unblockPod struct{ Recreate DeletePod }
-
-func (unblockPod) action()          {}
-func (a unblockPod) String() string { return "check the peers of pod " + a.Recreate.Name }
-
-// withUnblock adds that check to the plan for a pending pod.
-func (d decision) withUnblock(p Plan) Plan {
-	if p.asks() || !coschedule.Blocked(d.Pod, unschedulable(d.Pod)) {
-		return p
-	}
-	if !d.now.Before(d.explainAt()) {
-		p.Actions = append(p.Actions, unblockPod{d.removeUnbegun()})
-	}
-	p.Requeue = reconcile.Soonest(p.Requeue, 10*time.Second)
-	return p
-}
-
-func (r *Reconciler) unblock(ctx context.Context, key types.NamespacedName, o *observation, a unblockPod) (again bool, err error) {
+func (r *Reconciler) unblock(ctx context.Context, key types.NamespacedName, o *observation, a plan.UnblockPod) (replan bool, err error) {
 	client, ok := r.parts.Client.(*APIClient)
 	if !ok {
 		return false, nil
@@ -54,5 +39,5 @@ func (r *Reconciler) unblock(ctx context.Context, key types.NamespacedName, o *o
 	if recreate, err := coschedule.Unblock(ctx, client.core, o.Pod); !recreate {
 		return false, err
 	}
-	return r.do(ctx, key, o, a.Recreate)
+	return r.execute(ctx, key, o, a.Recreate)
 }

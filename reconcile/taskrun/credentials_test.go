@@ -2,6 +2,7 @@ package taskrun
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -88,7 +89,7 @@ func TestForbiddenSecretFailsTheRunAfterTheGrace(t *testing.T) {
 		c.server.accounts = map[string]*corev1.ServiceAccount{"builder": {ObjectMeta: metav1.ObjectMeta{Name: "builder"}, Secrets: []corev1.ObjectReference{{Name: "git"}}}}
 		c.server.Faults[0] = fakeapi.Forbidden
 		c.reconcile()
-		time.Sleep(rejectionGrace)
+		time.Sleep((5 * time.Second))
 		c.server.Faults[len(c.server.Calls)+1] = fakeapi.Forbidden // the call after the read of the run
 		c.reconcile()
 		if got := c.server.run.Succeeded(); got.Reason != "PodCreationFailed" || !strings.Contains(got.Message, "RBAC permission") {
@@ -146,4 +147,22 @@ func TestSecretsOfARunThatWaitsAreReadOnceAMinute(t *testing.T) {
 			t.Errorf("of a run that does not wait any more %v is remembered", c.rec.memory.get(c.key()).secrets.names)
 		}
 	})
+}
+
+func TestEveryStepHasItsOwnCredentialsDir(t *testing.T) {
+	for disabled, want := range map[bool][]string{false: {"tekton-creds-init-home-0", "tekton-creds-init-home-1"}, true: nil} {
+		c := configuredCluster(t, Config{DisableCredentials: disabled}, "taskSpec: {steps: [{image: x, script: x}, {image: x, script: x}]}")
+		c.settle(nil)
+		var got []string
+		for _, step := range c.pod().Spec.Containers {
+			for _, mount := range step.VolumeMounts {
+				if mount.MountPath == "/tekton/creds" && !mount.ReadOnly {
+					got = append(got, mount.Name)
+				}
+			}
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("disable-creds-init=%v: volumes %q, want %q", disabled, got, want)
+		}
+	}
 }

@@ -19,7 +19,7 @@
 //     refuses a second one; a pod is adopted if its controller has the run's UID,
 //     and for no other reason. Another's pod of that name fails the run, unless it
 //     is on its way out; then it is waited for.
-//  2. What is run is written down before it is run. status.taskSpec and startTime
+//  2. What is run is written down before it is run. status.taskspec__Written and startTime
 //     are stored before the pod is created (podName after it), so a crash between any
 //     two calls is followed by the same pod of the same spec. A Task that is
 //     edited or deleted in mid-run changes nothing.

@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
+	"millrace/reconcile/taskrun/internal/plan"
 )
 
 // A plan says what it is going to do, and why.
@@ -21,7 +22,7 @@ func Example() {
 	}
 	config := Config{EntrypointImage: "registry.example/millrace:v1"}
 
-	p := plan(observation{Run: run, Mode: ModeImageVolume}, now, config)
+	p := makePlan(observation{Observation: plan.Observation{Run: run, ImageVolume: true}}, now, config)
 	fmt.Println(p)
 
 	// The plan is carried out: the status is stored, the pod is made, and fails.
@@ -32,7 +33,7 @@ func Example() {
 		Name:  "step-make",
 		State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 2, Reason: "Error"}},
 	}}}
-	fmt.Println(plan(observation{Run: run, Pod: pod, Mode: ModeImageVolume}, now.Add(time.Minute), config))
+	fmt.Println(makePlan(observation{Observation: plan.Observation{Run: run, Pod: pod, ImageVolume: true}}, now.Add(time.Minute), config))
 
 	// Output:
 	// the run has not begun

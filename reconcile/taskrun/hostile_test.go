@@ -16,79 +16,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
-	"millrace/reconcile/variables"
 )
-
-// Names that are paths, or two lines, end where names are checked.
-func TestNamesAreOnlyNames(t *testing.T) {
-	for _, name := range []string{"../token", "..", ".", "a/b", "/abs", "a\nb", "a\n", "a,b", "a b", "a\x00b", "$(x)", ""} {
-		for what, spec := range map[string]crds.TaskSpec{
-			"a result":           {Results: []crds.TaskResult{{Name: name}}, Steps: []crds.Step{{Image: "x", Script: "x"}}},
-			"a result of a step": {Steps: []crds.Step{{Image: "x", Script: "x", Results: []crds.StepResult{{Name: name}}}}},
-			"a step":             {Steps: []crds.Step{{Name: name + "/", Image: "x", Script: "x"}}},
-			"a sidecar":          {Steps: []crds.Step{{Image: "x", Script: "x"}}, Sidecars: []crds.Sidecar{{Name: name + "/", Image: "x"}}},
-		} {
-			run := &crds.TaskRun{Spec: crds.TaskRunSpec{TaskSpec: &spec}}
-			if _, refused := resolve(run, nil, nil, Config{}); refused == nil {
-				t.Errorf("%s may be called %q", what, name)
-			}
-		}
-	}
-}
-
-// A result in a parameter is text, wherever it is put and whatever it holds.
-func TestValuesAreText(t *testing.T) {
-	for _, value := range []string{"$(params.secret)", "$(params.secret[*])", "$(workspaces.w.path)", "$(context.taskRun.uid)", "$(results.r.path)", "$(steps.a.results.r)", "$$(params.secret)", "$(params."} {
-		run := parseRun(t, `
-workspaces: [{name: w, emptyDir: {}}]
-taskSpec:
-  results: [{name: r}]
-  steps:
-  - {name: a, image: x, script: x, results: [{name: r}]}
-  - {name: b, image: x, script: "$(params.sly)|$(params.sly)secret)", env: [{name: A, value: $(params.sly)}], args: [$(params.sly)]}
-`)
-		run.Spec.Params = crds.Params{{Name: "sly", Value: crds.NewString(value)}, {Name: "secret", Value: crds.NewString("canary")}}
-		paramsFromResults(run)
-		spec, refused := resolve(run, nil, nil, Config{})
-		if refused != nil {
-			t.Fatal(refused)
-		}
-		step := spec.Steps[1]
-		if want := value + "|" + value + "secret)"; step.Script != want {
-			t.Errorf("script %q, want %q", step.Script, want)
-		}
-		for _, text := range []string{step.Args[0], step.Env[0].Value} {
-			pieces := variables.Split(text, []string{variables.LaterResult})
-			if len(pieces) != 1 || pieces[0].Text != value {
-				t.Errorf("%q became %q", value, pieces)
-			}
-		}
-	}
-}
-
-// A termination message says for its step what results it has left, and nothing
-// about the run, about other steps or about results that nobody declared.
-func TestMessagesSayNothingElse(t *testing.T) {
-	spec := parseRun(t, "taskSpec: {results: [{name: r}], steps: [{name: a, image: x, script: x}, {name: b, image: x, script: x, results: [{name: own}]}]}").Spec.TaskSpec
-	pod := &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}, {Name: "step-b"}}}}
-	for _, name := range []string{"step-a", "step-b"} {
-		pod.Status.ContainerStatuses = append(pod.Status.ContainerStatuses, corev1.ContainerStatus{Name: name, State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{
-			ExitCode: 3, Reason: "Error",
-			Message: `[{"key":"undeclared","value":"x","type":1},{"key":"own","value":"of ` + name + `","type":4},{"key":"step-b/own","value":"forged","type":4},{"key":"Succeeded","value":"True","type":3},{"key":"../r","value":"x","type":1},{"key":"r","value":"y","type":9},{"key":"StartedAt","value":"2000-01-01T00:00:00Z","type":3}]`,
-		}}})
-	}
-	found := findResults(pod, nil)
-	if h := gather(spec, found); len(h.results) != 0 {
-		t.Errorf("results: %v", h.results)
-	}
-	states := found.ofSteps(spec, stepStates(pod, nil))
-	if len(states[0].Results) != 0 || len(states[1].Results) != 1 || states[1].Results[0].Value.StringVal != "of step-b" {
-		t.Errorf("results of steps: %v, %v", states[0].Results, states[1].Results)
-	}
-	if !failed(pod) {
-		t.Error("a message has made a success of a failure")
-	}
-}
 
 // What is in secrets, and in what a run takes from them, is in no log at any
 // verbosity, no event, no plan and no call but the creation of the pod.
@@ -144,33 +72,6 @@ type listener struct{ out *strings.Builder }
 
 func (l listener) Event(_ runtime.Object, eventType, reason, message string) {
 	fmt.Fprintln(l.out, eventType, reason, message)
-}
-
-// A script as large as an object can be comes to the step in arguments that the
-// kernel takes. (One that is there twice, in spec and status, is another test's.)
-func TestLargeScriptComesInPieces(t *testing.T) {
-	run := parseRun(t, "taskSpec: {steps: [{image: x, script: x}]}")
-	run.Spec.TaskSpec.Steps[0].Script = strings.Repeat("echo $(params.x) ü\n", 1<<20/14)
-	run.Spec.TaskSpec.Steps[0].When = crds.WhenExpressions{{Input: strings.Repeat("$x", 100<<10), Operator: "in", Values: []string{"y"}}}
-	run.Spec.Params = crds.Params{{Name: "x", Value: crds.NewString("y")}}
-	spec, refused := resolve(run, nil, nil, Config{})
-	if refused != nil {
-		t.Fatal(refused)
-	}
-	b := blueprint{run: run, spec: spec, mode: ModeImageVolume, config: Config{EntrypointImage: "entry"}}
-	sketch, refused := b.sketch()
-	if refused != nil {
-		t.Fatal(refused)
-	}
-	pod, refused := b.pod(sketch)
-	if refused != nil {
-		t.Fatal(refused)
-	}
-	for _, argument := range pod.Spec.Containers[0].Args {
-		if len(argument) > 2*maxArgument { // the dollar signs are doubled in the pod, not in the container
-			t.Errorf("an argument of %d bytes", len(argument))
-		}
-	}
 }
 
 // A Task can be as large as the server lets an object be, 1.5 MiB, and its run has a

@@ -3,12 +3,13 @@ package taskrun
 import (
 	"context"
 	"errors"
-	"fmt"
-	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/types"
 
-	"millrace/crds"
+	"millrace/internal/registry"
+	"millrace/reconcile/taskrun/internal/pod"
 )
 
 // Images tells what an image runs when nobody says what to run. Kubernetes need
@@ -22,7 +23,7 @@ type Images interface {
 
 // ErrNoImage is an answer of a registry, or of the reader of an image's name:
 // there is no such image, or not for us.
-var ErrNoImage = errors.New("no such image")
+var ErrNoImage = pod.ErrNoImage
 
 // Image is what the registry knows about an image.
 type Image struct {
@@ -35,89 +36,26 @@ type Image struct {
 	StopSignal string
 }
 
-// imageAnswer is the outcome of one look-up.
-type imageAnswer struct {
-	Image Image
-	Err   error
-}
-
-// command is what stands before the args of a step. As in Tekton, Cmd takes the
-// place of an entrypoint that is not there even where the step has args.
-func (i Image) command(hasArgs bool) []string {
-	switch {
-	case len(i.Entrypoint) == 0:
-		return i.Cmd
-	case hasArgs:
-		return i.Entrypoint
-	default:
-		return append(slices.Clip(i.Entrypoint), i.Cmd...)
+func (r *Reconciler) lookUpImages(ctx context.Context, o *observation, images []string) error {
+	secrets, missing, err := r.secrets().pullSecrets(ctx, o)
+	if err != nil && !apierrors.IsForbidden(err) {
+		return err
 	}
-}
-
-// needsEntrypoint: neither command nor script says what the step runs.
-func (s mergedStep) needsEntrypoint() bool {
-	return s.Script == "" && len(s.container.Command) == 0
-}
-
-// lookups are the images of steps and sidecars without command and script that have
-// not been looked up in this reconcile, each once.
-func (b blueprint) lookups(steps []mergedStep) []string {
-	var images []string
-	for _, step := range steps {
-		if _, known := b.images[step.container.Image]; step.needsEntrypoint() && !known {
-			images = appendOnce(images, step.container.Image)
-		}
-	}
-	for _, sidecar := range b.spec.Sidecars {
-		if _, known := b.images[sidecar.Image]; b.maySupervise(sidecar) && !known {
-			images = appendOnce(images, sidecar.Image)
-		}
-	}
-	return images
-}
-
-// resolveCommands gives steps the command of their image. The error is a refusal
-// where the image cannot be had, and something else where it may be had later.
-func (b blueprint) resolveCommands(steps []mergedStep) error {
-	for i := range steps {
-		if !steps[i].needsEntrypoint() {
+	for _, image := range images {
+		if err != nil { // the run says so, and waits for who can change it
+			o.Images[image] = pod.ImageLookup{Err: err}
 			continue
 		}
-		answer := b.images[steps[i].container.Image]
-		if err := steps[i].take(answer); err != nil {
-			return b.without(stepName(steps[i].Step, i), steps[i].container.Image, err)
-		}
+		o.Images[image] = r.lookUpImage(ctx, o.Run.UID, image, secrets, missing)
 	}
 	return nil
 }
 
-var errNothingToRun = errors.New("the image has no entrypoint or command")
-
-func (s *mergedStep) take(answer imageAnswer) error {
-	if answer.Err != nil {
-		return answer.Err
+// lookUpImage looks up an image for a run. If that fails, the error names the missing pull secrets.
+func (r *Reconciler) lookUpImage(ctx context.Context, run types.UID, image string, secrets []corev1.Secret, missing []string) pod.ImageLookup {
+	if r.parts.Images == nil {
+		return pod.ImageLookup{Err: errors.New("image lookups are not configured: set Parts.Images")}
 	}
-	s.container.Command = answer.Image.command(len(s.container.Args) > 0)
-	if len(s.container.Command) == 0 {
-		return errNothingToRun
-	}
-	if answer.Image.Pinned != "" {
-		s.container.Image = answer.Image.Pinned
-	}
-	return nil
-}
-
-func (b blueprint) without(step, image string, err error) error {
-	if errors.Is(err, ErrNoImage) || errors.Is(err, errNothingToRun) {
-		return &refusal{crds.TaskRunReasonPodCreationFailed, fmt.Sprintf(
-			"failed to create task run pod %q: step %q has neither command nor script, and the entrypoint of image %q cannot be determined; set command or script: %v", b.run.Name, step, image, err)}
-	}
-	return fmt.Errorf("step %q has neither command nor script, and the entrypoint of image %q could not be looked up: %w", step, image, err)
-}
-
-func appendOnce(list []string, s string) []string {
-	if slices.Contains(list, s) {
-		return list
-	}
-	return append(list, s)
+	found, err := r.parts.Images.Entrypoint(context.WithValue(ctx, lookupOwnerKey{}, run), image, secrets)
+	return pod.ImageLookup{Image: pod.Image(found), Err: registry.NameMissing(err, missing)}
 }

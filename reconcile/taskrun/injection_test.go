@@ -8,11 +8,14 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/reconcile/taskrun/internal/layout"
+	"millrace/reconcile/taskrun/internal/status"
 )
 
 func rejectImageVolumes(code int, reason metav1.StatusReason) func(*corev1.Pod) error {
 	return func(pod *corev1.Pod) error {
-		if usesImageVolume(pod) {
+		if status.UsesImageVolume(pod) {
 			return statusError(code, reason, "this kind of volume is not allowed")
 		}
 		return nil
@@ -29,7 +32,10 @@ func TestAutoModeFallsBack(t *testing.T) {
 		"403": {admit: rejectImageVolumes(403, metav1.StatusReasonForbidden), elsewhere: ModeImageVolume},
 		"422": {admit: rejectImageVolumes(422, metav1.StatusReasonInvalid), elsewhere: ModeImageVolume},
 		"mutator drops the source": {
-			admit:     func(pod *corev1.Pod) error { pod.Spec.Volumes[0] = emptyDir(binVolume); return nil },
+			admit: func(pod *corev1.Pod) error {
+				pod.Spec.Volumes[0] = corev1.Volume{Name: layout.BinVolume, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}}
+				return nil
+			},
 			elsewhere: ModeImageVolume,
 		},
 		"old kubelet": {
@@ -45,11 +51,11 @@ func TestAutoModeFallsBack(t *testing.T) {
 				c.scheduled()
 				time.Sleep(6 * time.Second)
 				c.settle(nil)
-				if usesImageVolume(c.pod()) || len(c.pod().Spec.InitContainers) != 1 || c.asked("create pod") != 2 {
+				if status.UsesImageVolume(c.pod()) || len(c.pod().Spec.InitContainers) != 1 || c.asked("create pod") != 2 {
 					t.Fatalf("want a second pod with an init container; calls: %s", verbs(c.server.Calls))
 				}
 				for namespace, want := range map[string]Mode{"default": ModeInitContainer, "other": tc.elsewhere} {
-					if got, _ := c.rec.injector.mode(ModeAuto, namespace, time.Now()); got != want {
+					if got, _ := c.rec.modes.mode(ModeAuto, namespace, time.Now()); got != want {
 						t.Errorf("the next pod in %s uses %s, want %s", namespace, got, want)
 					}
 				}
@@ -71,7 +77,7 @@ func TestAnUnrelatedRejectionIsNoFallback(t *testing.T) {
 		if got := c.server.run.Succeeded(); got.Reason != "PodCreationFailed" || !strings.Contains(got.Message, "team label") {
 			t.Errorf("condition = %+v", got)
 		}
-		if got, _ := c.rec.injector.mode(ModeAuto, "default", time.Now()); got != ModeImageVolume {
+		if got, _ := c.rec.modes.mode(ModeAuto, "default", time.Now()); got != ModeImageVolume {
 			t.Errorf("the next pod uses %s", got)
 		}
 	})

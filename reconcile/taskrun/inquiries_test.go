@@ -7,6 +7,8 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"millrace/reconcile/taskrun/internal/plan"
 )
 
 // scheduled is a pod that is on a node, and does not say why it has not started.
@@ -47,7 +49,7 @@ func TestNewsOfARunDoNotHaveEventsReadAgain(t *testing.T) {
 		c.settle(nil)
 		c.kubelet(ended(0))
 		c.settle(nil)
-		if got, want := verbs(c.server.Calls[begun:]), "patch taskrun/status, patch taskrun/status"; got != want || c.rec.memory.get(c.key()).events != (inquiry{}) {
+		if got, want := verbs(c.server.Calls[begun:]), "patch taskrun/status, patch taskrun/status"; got != want || c.rec.memory.get(c.key()).events != (plan.EventCheck{}) {
 			t.Errorf("then it costs %s, and not %s, and remembered are %v", got, want, c.rec.memory.get(c.key()))
 		}
 	})
@@ -121,11 +123,11 @@ func TestAnInquiryEndsWithItsRun(t *testing.T) {
 		c.scheduled()
 		time.Sleep(8 * time.Second)
 		c.settle(nil)
-		if c.rec.memory.get(c.key()).events == (inquiry{}) {
+		if c.rec.memory.get(c.key()).events == (plan.EventCheck{}) {
 			t.Fatalf("remembered are %v", c.rec.memory.get(c.key()))
 		}
 		c.rec.RunEnded(c.key())
-		if c.rec.memory.get(c.key()).events != (inquiry{}) {
+		if c.rec.memory.get(c.key()).events != (plan.EventCheck{}) {
 			t.Errorf("remembered are %v", c.rec.memory.get(c.key()))
 		}
 	})

@@ -11,15 +11,19 @@ import (
 
 	"millrace/crds"
 	"millrace/reconcile"
+	"millrace/reconcile/taskrun/internal/layout"
+	"millrace/reconcile/taskrun/internal/plan"
+	"millrace/reconcile/taskrun/internal/pod"
+	"millrace/reconcile/taskrun/internal/status"
 )
 
 const (
-	// recallFor is how long a run that waits for its pod reuses what it read from Secrets.
-	recallFor = time.Minute
+	// credentialsTTL is how long a run that waits for its pod reuses what it read from Secrets.
+	credentialsTTL = time.Minute
 	// maxOrphans bounds the records of runs that are not in the cache, to about 2 MB.
 	maxOrphans = 4096
-	// maxStarted bounds the started attempts that are kept for one name.
-	maxStarted = 8
+	// maxStartedAttempts bounds the started attempts that are kept for one name.
+	maxStartedAttempts = 8
 )
 
 // memory holds one record for each TaskRun, between reconciles. A record lives as long
@@ -29,12 +33,12 @@ const (
 // is therefore kept as an orphan if its pod has started, and evicted oldest first.
 type memory struct {
 	mu      sync.Mutex
-	records map[types.NamespacedName]record
+	records map[types.NamespacedName]runRecord
 	orphans []types.NamespacedName // in eviction order; some may no longer be orphans
 }
 
 // A record is small for a completed run, because a cluster may hold 50,000 of those.
-type record struct {
+type runRecord struct {
 	active  *activeRun // nil after the run completes
 	settled settledRun
 }
@@ -43,20 +47,20 @@ type record struct {
 // Each fact names the attempt or pod that it is valid for.
 type activeRun struct {
 	orphan bool
-	// started lists the attempts whose pods were seen to start. A pod may be deleted before
+	// startedAttempts lists the attempts whose pods were seen to start. A pod may be deleted before
 	// the status says so, and its steps must not run twice. Events of earlier attempts, and
 	// of earlier runs with this name, can arrive late.
-	started []attemptID
+	startedAttempts []attemptID
 	// After a pod is rejected, events of the run do not cause another create before retryAt.
-	rejected attemptID
-	retryAt  time.Time
-	secrets  cachedSecrets
-	events   inquiry
+	rejectedAttempt attemptID
+	retryAt         time.Time
+	secrets         cachedSecrets
+	events          plan.EventCheck
 }
 
 func (a *activeRun) markStarted(attempt attemptID) {
-	if !slices.Contains(a.started, attempt) {
-		a.started = append(a.started[max(0, len(a.started)-maxStarted+1):], attempt)
+	if !slices.Contains(a.startedAttempts, attempt) {
+		a.startedAttempts = append(a.startedAttempts[max(0, len(a.startedAttempts)-maxStartedAttempts+1):], attempt)
 	}
 }
 
@@ -78,16 +82,16 @@ func currentAttempt(run *crds.TaskRun) attemptID { return attemptID{run.UID, pod
 type cachedSecrets struct {
 	attempt     attemptID
 	names       []string
-	credentials []credential
-	until       time.Time
+	credentials []pod.Credential
+	expires     time.Time
 }
 
-func (m *memory) putLocked(key types.NamespacedName, r record) {
+func (m *memory) putLocked(key types.NamespacedName, r runRecord) {
 	switch {
-	case r == record{}:
+	case r == runRecord{}:
 		delete(m.records, key)
 	case m.records == nil:
-		m.records = map[types.NamespacedName]record{key: r}
+		m.records = map[types.NamespacedName]runRecord{key: r}
 	default:
 		m.records[key] = r
 	}
@@ -120,7 +124,7 @@ func (m *memory) complete(key types.NamespacedName, uid types.UID) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if active := m.records[key].active; active != nil {
-		active.started = slices.DeleteFunc(active.started, func(a attemptID) bool { return a.run == uid })
+		active.startedAttempts = slices.DeleteFunc(active.startedAttempts, func(a attemptID) bool { return a.run == uid })
 		m.orphanLocked(key)
 	}
 }
@@ -129,21 +133,21 @@ func (m *memory) complete(key types.NamespacedName, uid types.UID) {
 func (m *memory) notCached(key types.NamespacedName) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.putLocked(key, record{active: m.records[key].active})
+	m.putLocked(key, runRecord{active: m.records[key].active})
 	m.orphanLocked(key)
 }
 
 // orphanLocked frees a run's active state, except for its started attempts.
 func (m *memory) orphanLocked(key types.NamespacedName) {
 	active := m.records[key].active
-	if active == nil || len(active.started) == 0 {
-		m.putLocked(key, record{settled: m.records[key].settled})
+	if active == nil || len(active.startedAttempts) == 0 {
+		m.putLocked(key, runRecord{settled: m.records[key].settled})
 		return
 	}
 	if active.orphan {
 		return
 	}
-	*active = activeRun{orphan: true, started: active.started}
+	*active = activeRun{orphan: true, startedAttempts: active.startedAttempts}
 	m.orphans = append(slices.DeleteFunc(m.orphans, func(k types.NamespacedName) bool { return k == key }), key)
 	if len(m.orphans) > maxOrphans {
 		if oldest := m.records[m.orphans[0]].active; oldest != nil && oldest.orphan {
@@ -153,9 +157,9 @@ func (m *memory) orphanLocked(key types.NamespacedName) {
 	}
 }
 
-// exchange updates the record from an observation, which is nil for a missing run, and
+// sync updates the record from an observation, which is nil for a missing run, and
 // completes the observation from the record.
-func (m *memory) exchange(key types.NamespacedName, o *observation) {
+func (m *memory) sync(key types.NamespacedName, o *observation) {
 	switch {
 	case o == nil:
 		m.notCached(key)
@@ -167,44 +171,46 @@ func (m *memory) exchange(key types.NamespacedName, o *observation) {
 			attempt := currentAttempt(o.Run)
 			if o.Pod != nil {
 				a.retryAt, a.secrets = time.Time{}, cachedSecrets{}
-				if madeFor(o.Pod) == attempt.run && podBegun(o.Pod) {
+				if runUIDOf(o.Pod) == attempt.run && status.PodStarted(o.Pod) {
 					a.markStarted(attempt)
-					a.events = inquiry{}
+					a.events = plan.EventCheck{}
 				}
-				o.Told = a.events
+				o.Events = a.events
 			}
-			o.Witnessed = slices.Contains(a.started, attempt)
+			o.StartObserved = slices.Contains(a.startedAttempts, attempt)
 		})
 	}
 }
 
-func (m *memory) noteRefusal(key types.NamespacedName, o *observation, result reconcile.Result) {
-	if o.Refused != nil && result.RequeueAfter > 0 {
-		m.update(key, func(a *activeRun) { a.rejected, a.retryAt = currentAttempt(o.Run), time.Now().Add(result.RequeueAfter) })
+func (m *memory) recordRejection(key types.NamespacedName, o *observation, result reconcile.Result) {
+	if o.CreateErr != nil && result.RequeueAfter > 0 {
+		m.update(key, func(a *activeRun) {
+			a.rejectedAttempt, a.retryAt = currentAttempt(o.Run), time.Now().Add(result.RequeueAfter)
+		})
 	}
 }
 
 // credentials returns the attempt's credentials if these Secrets were read recently.
-func (m *memory) credentials(run *crds.TaskRun, names []string, now time.Time) ([]credential, bool) {
-	cached := m.get(keyOf(run)).secrets
-	if cached.attempt != currentAttempt(run) || !slices.Equal(cached.names, names) || !now.Before(cached.until) {
+func (m *memory) credentials(run *crds.TaskRun, names []string, now time.Time) ([]pod.Credential, bool) {
+	cached := m.get(runKey(run)).secrets
+	if cached.attempt != currentAttempt(run) || !slices.Equal(cached.names, names) || !now.Before(cached.expires) {
 		return nil, false
 	}
 	return slices.Clone(cached.credentials), true
 }
 
-func (m *memory) keepCredentials(run *crds.TaskRun, names []string, credentials []credential, now time.Time) {
-	m.update(keyOf(run), func(a *activeRun) {
-		a.secrets = cachedSecrets{currentAttempt(run), names, slices.Clone(credentials), now.Add(recallFor)}
+func (m *memory) cacheCredentials(run *crds.TaskRun, names []string, credentials []pod.Credential, now time.Time) {
+	m.update(runKey(run), func(a *activeRun) {
+		a.secrets = cachedSecrets{currentAttempt(run), names, slices.Clone(credentials), now.Add(credentialsTTL)}
 	})
 }
 
 func (m *memory) settle(key types.NamespacedName, o *observation) {
-	missing, foreign := o.lacking()
+	missing, foreign := o.missingPod()
 	m.complete(key, o.Run.UID)
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.putLocked(key, record{m.records[key].active, settledRun{o.Run.ResourceVersion, missing, foreign}})
+	m.putLocked(key, runRecord{m.records[key].active, settledRun{o.Run.ResourceVersion, missing, foreign}})
 }
 
 // settledAt reports whether the run settled in this version.
@@ -214,7 +220,7 @@ func (m *memory) settledAt(key types.NamespacedName, resourceVersion string) (se
 	r := m.records[key]
 	ok := resourceVersion != "" && r.settled.resourceVersion == resourceVersion
 	if !ok {
-		m.putLocked(key, record{active: r.active})
+		m.putLocked(key, runRecord{active: r.active})
 	}
 	return r.settled, ok
 }
@@ -223,14 +229,14 @@ func (m *memory) settledAt(key types.NamespacedName, resourceVersion string) (se
 // Call it before enqueueing the run, and on a standby too. known says whether the pod's
 // run is in the cache. It is safe for concurrent use.
 func (r *Reconciler) PodGone(pod *corev1.Pod, known bool) {
-	key := types.NamespacedName{Namespace: pod.Namespace, Name: pod.Labels[labelTaskRun]}
+	key := types.NamespacedName{Namespace: pod.Namespace, Name: pod.Labels[layout.LabelTaskRun]}
 	if controller := metav1.GetControllerOf(pod); controller != nil && controller.Kind == crds.KindTaskRun {
 		key.Name = controller.Name
 	}
-	if key.Name == "" || madeFor(pod) == "" || !podBegun(pod) {
+	if key.Name == "" || runUIDOf(pod) == "" || !status.PodStarted(pod) {
 		return
 	}
-	r.memory.update(key, func(a *activeRun) { a.markStarted(attemptID{madeFor(pod), pod.Name}) })
+	r.memory.update(key, func(a *activeRun) { a.markStarted(attemptID{runUIDOf(pod), pod.Name}) })
 	if !known {
 		r.memory.notCached(key)
 	}
@@ -243,6 +249,23 @@ func (r *Reconciler) Forget(key types.NamespacedName, uid types.UID) { r.memory.
 // RunEnded is [Reconciler.Forget] for every run of that name. Prefer Forget, which is
 // also correct when the run has been recreated.
 func (r *Reconciler) RunEnded(key types.NamespacedName) {
-	r.memory.update(key, func(a *activeRun) { a.started = nil })
+	r.memory.update(key, func(a *activeRun) { a.startedAttempts = nil })
 	r.memory.complete(key, "")
+}
+
+func runKey(run *crds.TaskRun) types.NamespacedName {
+	return types.NamespacedName{Namespace: run.Namespace, Name: run.Name}
+}
+
+// runUIDOf is the UID of the run that a pod was made for. Its label outlives an owner
+// reference that somebody has changed or taken away: such a pod is ours no more, and
+// what it has begun has begun.
+func runUIDOf(pod *corev1.Pod) types.UID {
+	if uid := pod.Labels[layout.LabelTaskRunUID]; uid != "" {
+		return types.UID(uid)
+	}
+	if controller := metav1.GetControllerOf(pod); controller != nil && controller.Kind == crds.KindTaskRun {
+		return controller.UID
+	}
+	return ""
 }

@@ -11,6 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/reconcile/taskrun/internal/layout"
+	"millrace/reconcile/taskrun/internal/plan"
 )
 
 // A replica that does not lead hears of pods and runs, and reconciles none. When it
@@ -30,8 +32,8 @@ func TestWhoDoesNotReconcileRemembersWhatBegan(t *testing.T) {
 	}
 	var r Reconciler
 	r.PodGone(pod, true)
-	o := &observation{Run: run}
-	if r.memory.exchange(key, o); !o.Witnessed {
+	o := &observation{Observation: plan.Observation{Run: run}}
+	if r.memory.sync(key, o); !o.StartObserved {
 		t.Error("the pod had begun, and nobody remembers")
 	}
 	r.RunEnded(key)
@@ -61,9 +63,9 @@ func TestARunThatNobodyKnowsYetIsRemembered(t *testing.T) {
 	_, _, gone := begun("gone")
 	r.PodGone(gone, false)
 	r.PodGone(latePod, false)
-	r.memory.exchange(late, nil) // a reconcile that finds no run does not forget it either
-	o := &observation{Run: lateRun}
-	if r.memory.exchange(late, o); !o.Witnessed {
+	r.memory.sync(late, nil) // a reconcile that finds no run does not forget it either
+	o := &observation{Observation: plan.Observation{Run: lateRun}}
+	if r.memory.sync(late, o); !o.StartObserved {
 		t.Error("the pod had begun, and nobody remembers")
 	}
 	for i := range maxOrphans {
@@ -73,7 +75,7 @@ func TestARunThatNobodyKnowsYetIsRemembered(t *testing.T) {
 	if n := len(r.memory.records); n > maxOrphans+1 {
 		t.Errorf("%d runs are remembered that nobody knows", n)
 	}
-	if r.memory.exchange(late, o); !o.Witnessed {
+	if r.memory.sync(late, o); !o.StartObserved {
 		t.Error("a run that is known by now made room for others")
 	}
 	if _, seen := r.memory.records[types.NamespacedName{Namespace: "ci", Name: "gone"}]; seen {
@@ -85,7 +87,7 @@ func TestARunThatNobodyKnowsYetIsRemembered(t *testing.T) {
 func TestWhoIsNotedAgainIsOneOfTheLast(t *testing.T) {
 	pod := func(name string) *corev1.Pod {
 		return &corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: name, Labels: map[string]string{labelTaskRun: name, labelTaskRunUID: "uid-" + name}},
+			ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: name, Labels: map[string]string{layout.LabelTaskRun: name, layout.LabelTaskRunUID: "uid-" + name}},
 			Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}}},
 			Status:     corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{Name: "step-a", State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}},
 		}
@@ -94,7 +96,7 @@ func TestWhoIsNotedAgainIsOneOfTheLast(t *testing.T) {
 	key := types.NamespacedName{Namespace: "ci", Name: "again"}
 	r.PodGone(pod("again"), false)
 	r.PodGone(pod("0"), false)
-	r.memory.exchange(key, &observation{Run: &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "again", UID: "uid-again"}}})
+	r.memory.sync(key, &observation{Observation: plan.Observation{Run: &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "again", UID: "uid-again"}}}})
 	r.PodGone(pod("again"), false)
 	for i := range maxOrphans { // the first one is noted, and makes room for the last one
 		r.PodGone(pod(fmt.Sprint(i)), false)
@@ -128,11 +130,11 @@ func TestWhatTheCacheHasSeenBeginHasBegun(t *testing.T) {
 		Client: podless{},
 		Caches: Caches{Pod: func(types.NamespacedName) (corev1.Pod, bool, error) { return cached, true, nil }},
 	})
-	o := &observation{Run: run}
+	o := &observation{Observation: plan.Observation{Run: run}}
 	if err := r.observePod(t.Context(), true, o); err != nil || o.Pod != nil {
 		t.Fatalf("observed %v: %v", o.Pod, err)
 	}
-	if r.memory.exchange(key, o); !o.Witnessed {
+	if r.memory.sync(key, o); !o.StartObserved {
 		t.Error("the pod that had begun would be made again")
 	}
 }
@@ -140,7 +142,7 @@ func TestWhatTheCacheHasSeenBeginHasBegun(t *testing.T) {
 func TestLateEventsDoNotEraseAStartedAttempt(t *testing.T) {
 	startedPod := func(name, run string) *corev1.Pod {
 		return &corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: name, Labels: map[string]string{labelTaskRun: "build", labelTaskRunUID: run}},
+			ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: name, Labels: map[string]string{layout.LabelTaskRun: "build", layout.LabelTaskRunUID: run}},
 			Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}}},
 			Status:     corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{Name: "step-a", State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}},
 		}
@@ -149,19 +151,19 @@ func TestLateEventsDoNotEraseAStartedAttempt(t *testing.T) {
 	run.Status.RetriesStatus = make([]crds.TaskRunStatus, 1)
 	old := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "build", UID: "old", ResourceVersion: "7"}}
 	old.Status.Conditions = crds.Conditions{{Type: crds.ConditionSucceeded, Status: corev1.ConditionTrue}}
-	key := keyOf(run)
+	key := runKey(run)
 	for name, event := range map[string]func(*Reconciler){
 		"old run deleted":         func(r *Reconciler) { r.Forget(key, old.UID) },
-		"old run reconciled":      func(r *Reconciler) { r.memory.exchange(key, &observation{Run: old}) },
-		"old run settled":         func(r *Reconciler) { r.memory.settle(key, &observation{Run: old}) },
+		"old run reconciled":      func(r *Reconciler) { r.memory.sync(key, &observation{Observation: plan.Observation{Run: old}}) },
+		"old run settled":         func(r *Reconciler) { r.memory.settle(key, &observation{Observation: plan.Observation{Run: old}}) },
 		"old run's pod deleted":   func(r *Reconciler) { r.PodGone(startedPod("build-pod", "old"), false) },
 		"earlier attempt deleted": func(r *Reconciler) { r.PodGone(startedPod("build-pod", "new"), true) },
 	} {
 		var r Reconciler
 		r.PodGone(startedPod("build-pod-retry1", "new"), false)
 		event(&r)
-		o := &observation{Run: run}
-		if r.memory.exchange(key, o); !o.Witnessed {
+		o := &observation{Observation: plan.Observation{Run: run}}
+		if r.memory.sync(key, o); !o.StartObserved {
 			t.Errorf("%s: the started attempt would run again", name)
 		}
 	}
@@ -174,15 +176,45 @@ func (podless) GetPod(_ context.Context, key types.NamespacedName) (*corev1.Pod,
 	return nil, apierrors.NewNotFound(corev1.Resource("pods"), key.Name)
 }
 
-func isActive(r record) bool { return r.active != nil }
+func isActive(r runRecord) bool { return r.active != nil }
 
-func isSettled(r record) bool { return r.settled != settledRun{} }
+func isSettled(r runRecord) bool { return r.settled != settledRun{} }
 
-func (m *memory) count(match func(record) bool) (n int) {
+func (m *memory) count(match func(runRecord) bool) (n int) {
 	for _, r := range m.records {
 		if match(r) {
 			n++
 		}
 	}
 	return n
+}
+
+// Somebody changes the owner of a pod before its step begins: the pod is not the
+// run's any more, and goes. But its step has begun, for this run.
+func TestAPodThatLostItsOwnerHasBegunAllTheSame(t *testing.T) {
+	yes := true
+	run := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "build", UID: "u1"}}
+	for what, owners := range map[string][]metav1.OwnerReference{
+		"no owner":   nil,
+		"a stranger": {{Kind: crds.KindTaskRun, Name: run.Name, UID: "u9", Controller: &yes}},
+	} {
+		pod := &corev1.Pod{
+			ObjectMeta: metav1.ObjectMeta{
+				Namespace: "ci", Name: podName(run), OwnerReferences: owners,
+				Labels: map[string]string{layout.LabelTaskRun: run.Name, layout.LabelTaskRunUID: string(run.UID)},
+			},
+			Spec:   corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}}},
+			Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{Name: "step-a", State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}},
+		}
+		var seen, gone Reconciler
+		key := types.NamespacedName{Namespace: run.Namespace, Name: run.Name}
+		seen.memory.sync(key, &observation{Observation: plan.Observation{Run: run, Pod: pod}})
+		gone.PodGone(pod, true)
+		for how, r := range map[string]*Reconciler{"was looked at": &seen, "was told to be gone": &gone} {
+			o := &observation{Observation: plan.Observation{Run: run}}
+			if r.memory.sync(key, o); !o.StartObserved {
+				t.Errorf("%s: the pod %s, and nobody remembers that it had begun", what, how)
+			}
+		}
+	}
 }

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
+	"millrace/reconcile/taskrun/internal/layout"
 )
 
 // A run was deleted and another is made under its name at once, and the garbage collector
@@ -34,7 +35,7 @@ func inTheWay(t *testing.T, goes time.Duration, says string) {
 	first := &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{
 			Name: "run-pod", Namespace: "default", UID: "first",
-			Labels:          map[string]string{labelTaskRun: "run", labelTaskRunUID: "before"},
+			Labels:          map[string]string{layout.LabelTaskRun: "run", layout.LabelTaskRunUID: "before"},
 			OwnerReferences: []metav1.OwnerReference{{APIVersion: crds.APIVersion, Kind: crds.KindTaskRun, Name: "run", UID: "before", Controller: &yes}},
 		},
 		Spec:   corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}}},

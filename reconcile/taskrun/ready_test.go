@@ -14,6 +14,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/testing/fakeapi"
+	"millrace/reconcile/taskrun/internal/layout"
 )
 
 const withProbedSidecar = oneStep + "    sidecars: [{name: db, image: db, readinessProbe: {tcpSocket: {port: 1}}}]\n"
@@ -72,7 +73,7 @@ func TestStepsWaitForSidecars(t *testing.T) {
 				} else {
 					c.report(status, sidecar)
 				}
-				if got := markedReady(c.pod()); got != (sidecar.Ready || !tc.waits) {
+				if got := (c.pod().Annotations[layout.AnnotationReady] != ""); got != (sidecar.Ready || !tc.waits) {
 					t.Errorf("sidecar ready: %t, pod marked ready: %t", sidecar.Ready, got)
 				}
 			}
@@ -84,7 +85,7 @@ func TestClientWithoutReadyMarkerGetsNativeSidecars(t *testing.T) {
 	c := newCluster(t, withProbedSidecar)
 	c.rec.parts.Client = struct{ Client }{c.server}
 	c.settle(nil)
-	if pod := c.pod(); !markedReady(pod) || len(pod.Spec.InitContainers) != 1 || pod.Spec.InitContainers[0].StartupProbe == nil {
+	if pod := c.pod(); pod.Annotations[layout.AnnotationReady] == "" || len(pod.Spec.InitContainers) != 1 || pod.Spec.InitContainers[0].StartupProbe == nil {
 		t.Errorf("want a ready pod whose native sidecar has a startup probe, got %+v", pod)
 	}
 }
@@ -108,9 +109,9 @@ func TestPodNameAppearsAfterThePod(t *testing.T) {
 func TestSignalledStepSucceedsOnlyIfItsPodWasNotStopped(t *testing.T) {
 	for want, event := range map[crds.TaskRunReason]func(*corev1.Pod){
 		crds.TaskRunReasonPodDeleted: func(p *corev1.Pod) { p.DeletionTimestamp = new(metav1.Now()) },
-		crds.TaskRunReasonPodEvicted: func(p *corev1.Pod) { p.Status.Phase, p.Status.Reason = corev1.PodFailed, podEvicted },
+		crds.TaskRunReasonPodEvicted: func(p *corev1.Pod) { p.Status.Phase, p.Status.Reason = corev1.PodFailed, "Evicted" },
 		crds.TaskRunReasonFailed:     func(p *corev1.Pod) { p.Status.Phase, p.Status.Reason = corev1.PodFailed, "Terminated" },
-		crds.TaskRunReasonSuccessful: func(*corev1.Pod) { time.Sleep(evictionDelay) },
+		crds.TaskRunReasonSuccessful: func(*corev1.Pod) { time.Sleep((40 * time.Second)) },
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			c := newCluster(t, oneStep)

@@ -20,7 +20,7 @@ import (
 )
 
 // How many images are remembered; each is a few hundred bytes.
-const maxImages = 1024
+const maxCachedImages = 1024
 
 // RegistryConfig says how images are looked up. Its zero value asks each image's
 // own registry.
@@ -39,17 +39,17 @@ type RegistryConfig struct {
 type Registry struct {
 	mirror    *name.Registry
 	transport http.RoundTripper
-	slow      slowLookups
+	pending   slowLookups
 
-	mu   sync.Mutex
-	seen map[v1.Hash]Image // at most maxImages; nothing in it ever changes
+	mu     sync.Mutex
+	images map[v1.Hash]Image // at most maxCachedImages; nothing in it ever changes
 }
 
 var _ Images = (*Registry)(nil)
 
 // NewRegistry fails where the mirror is no URL of a registry.
 func NewRegistry(config RegistryConfig) (*Registry, error) {
-	r := &Registry{seen: map[v1.Hash]Image{}, transport: cmp.Or(config.Transport, http.DefaultTransport)}
+	r := &Registry{images: map[v1.Hash]Image{}, transport: cmp.Or(config.Transport, http.DefaultTransport)}
 	if config.Mirror == "" {
 		return r, nil
 	}
@@ -89,29 +89,29 @@ func (r *Registry) Entrypoint(ctx context.Context, image string, secrets []corev
 	if r.mirror == nil { // pull secrets are not meant for the mirror
 		logins = registry.Logins(secrets, ref.Context())
 	}
-	access := v1.Hash{Algorithm: "access", Hex: fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q %q", image, logins)))}
-	if known, ok := r.recall(access); ok {
-		return known, nil
+	accessKey := v1.Hash{Algorithm: "access", Hex: fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q %q", image, logins)))}
+	if cached, ok := r.cachedImage(accessKey); ok {
+		return cached, nil
 	}
-	return r.slow.do(ctx, access.Hex, func(ctx context.Context) (Image, error) { return r.find(ctx, ref, logins, access) })
+	return r.pending.wait(ctx, accessKey.Hex, func(ctx context.Context) (Image, error) { return r.lookUp(ctx, ref, logins, accessKey) })
 }
 
-func (r *Registry) find(ctx context.Context, ref name.Reference, logins []authn.AuthConfig, access v1.Hash) (Image, error) {
-	found, digest, err := r.fetch(ctx, r.where(ref), logins)
+func (r *Registry) lookUp(ctx context.Context, ref name.Reference, logins []authn.AuthConfig, accessKey v1.Hash) (Image, error) {
+	found, digest, err := r.fetch(ctx, r.mirrored(ref), logins)
 	if err != nil {
-		return Image{}, answer(err)
+		return Image{}, classifyError(err)
 	}
 	// What a mirror has under a digest, the node may not find where it pulls from.
 	if r.mirror == nil {
 		found.Pinned = ref.Context().Digest(digest.String()).String()
 	}
 	if _, pinned := ref.(name.Digest); pinned {
-		r.remember(access, found)
+		r.cacheImage(accessKey, found)
 	}
 	return found, nil
 }
 
-func (r *Registry) where(ref name.Reference) name.Reference {
+func (r *Registry) mirrored(ref name.Reference) name.Reference {
 	if r.mirror == nil {
 		return ref
 	}
@@ -127,8 +127,8 @@ func (r *Registry) fetch(ctx context.Context, ref name.Reference, logins []authn
 	if err != nil {
 		return Image{}, v1.Hash{}, fmt.Errorf("get manifest: %w", err)
 	}
-	if known, ok := r.recall(descriptor.Digest); ok {
-		return known, descriptor.Digest, nil
+	if cached, ok := r.cachedImage(descriptor.Digest); ok {
+		return cached, descriptor.Digest, nil
 	}
 	image, err := registry.Image(descriptor)
 	if err != nil {
@@ -139,33 +139,33 @@ func (r *Registry) fetch(ctx context.Context, ref name.Reference, logins []authn
 		return Image{}, v1.Hash{}, fmt.Errorf("get image configuration: %w", err)
 	}
 	found := Image{Entrypoint: config.Config.Entrypoint, Cmd: config.Config.Cmd, StopSignal: config.Config.StopSignal}
-	r.remember(descriptor.Digest, found)
+	r.cacheImage(descriptor.Digest, found)
 	return found, descriptor.Digest, nil
 }
 
-func (r *Registry) recall(digest v1.Hash) (Image, bool) {
+func (r *Registry) cachedImage(digest v1.Hash) (Image, bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	image, ok := r.seen[digest]
+	image, ok := r.images[digest]
 	return image, ok
 }
 
-// remember forgets an arbitrary image when there are too many: looking one up
+// cacheImage forgets an arbitrary image when there are too many: looking one up
 // again costs a request, and no more.
-func (r *Registry) remember(digest v1.Hash, image Image) {
+func (r *Registry) cacheImage(digest v1.Hash, image Image) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if len(r.seen) >= maxImages {
-		for other := range r.seen {
-			delete(r.seen, other)
+	if len(r.images) >= maxCachedImages {
+		for other := range r.images {
+			delete(r.images, other)
 			break
 		}
 	}
-	r.seen[digest] = image
+	r.images[digest] = image
 }
 
-// answer tells an answer of the registry from trouble on the way to it.
-func answer(err error) error {
+// classifyError tells an answer of the registry from trouble on the way to it.
+func classifyError(err error) error {
 	if _, unusable := errors.AsType[*egress.Error](err); unusable {
 		return fmt.Errorf("%w: %w", ErrNoImage, err)
 	}

@@ -31,20 +31,21 @@ type slowLookups struct {
 }
 
 type lookupKey struct {
-	run    types.UID
-	access string // hash of the image and the credentials
+	run       types.UID
+	accessKey string // hash of the image and the credentials
 }
 
 type slowLookup struct {
-	imageAnswer
+	image Image
+	err   error
 
 	done chan struct{}
 }
 
-// do starts find, or resumes waiting for it. It returns errLookupPending after lookupWait.
-func (s *slowLookups) do(ctx context.Context, access string, find func(context.Context) (Image, error)) (Image, error) {
+// wait starts find, or resumes waiting for it. It returns errLookupPending after lookupWait.
+func (s *slowLookups) wait(ctx context.Context, accessKey string, find func(context.Context) (Image, error)) (Image, error) {
 	run, _ := ctx.Value(lookupOwnerKey{}).(types.UID)
-	key := lookupKey{run, access}
+	key := lookupKey{run, accessKey}
 	s.mu.Lock()
 	l, resumed := s.lookups[key]
 	s.mu.Unlock()
@@ -53,15 +54,15 @@ func (s *slowLookups) do(ctx context.Context, access string, find func(context.C
 	}
 	select {
 	case <-l.done:
-		if l.Err != nil {
+		if l.err != nil {
 			s.forget(key, l)
 		}
-		return l.Image, l.Err
+		return l.image, l.err
 	case <-ctx.Done():
 		return Image{}, ctx.Err()
 	case <-time.After(lookupWait):
 		if !resumed {
-			s.keep(key, l)
+			s.retain(key, l)
 		}
 		return Image{}, errLookupPending
 	}
@@ -73,17 +74,17 @@ func startLookup(ctx context.Context, find func(context.Context) (Image, error))
 		defer close(l.done)
 		defer func() { // no reconcile recovers for this goroutine
 			if cause := recover(); cause != nil {
-				l.Err = fmt.Errorf("internal error: %v", cause)
+				l.err = fmt.Errorf("internal error: %v", cause)
 			}
 		}()
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), lookupTimeout)
 		defer cancel()
-		l.Image, l.Err = find(ctx)
+		l.image, l.err = find(ctx)
 	}()
 	return l
 }
 
-func (s *slowLookups) keep(key lookupKey, l *slowLookup) {
+func (s *slowLookups) retain(key lookupKey, l *slowLookup) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.lookups == nil {

@@ -64,10 +64,10 @@ func TestSlowLookupContinuesBetweenReconciles(t *testing.T) {
 			t.Errorf("another run got %v, want the registry's new answer", err)
 		}
 		time.Sleep(lookupRetention)
-		r.slow.mu.Lock()
-		defer r.slow.mu.Unlock()
-		if len(r.slow.lookups) > 0 {
-			t.Errorf("%d lookups are kept when idle", len(r.slow.lookups))
+		r.pending.mu.Lock()
+		defer r.pending.mu.Unlock()
+		if len(r.pending.lookups) > 0 {
+			t.Errorf("%d lookups are kept when idle", len(r.pending.lookups))
 		}
 	})
 }

@@ -143,30 +143,11 @@ func TestMirrorMustBeAURL(t *testing.T) {
 
 func TestRegistryForgetsWhenItHasTooMany(t *testing.T) {
 	r := must(NewRegistry(RegistryConfig{}))
-	for i := range 2 * maxImages {
-		r.remember(v1.Hash{Hex: fmt.Sprint(i)}, Image{})
+	for i := range 2 * maxCachedImages {
+		r.cacheImage(v1.Hash{Hex: fmt.Sprint(i)}, Image{})
 	}
-	if len(r.seen) > maxImages {
-		t.Errorf("%d images, at most %d", len(r.seen), maxImages)
-	}
-}
-
-func TestCommandOfImage(t *testing.T) {
-	both := Image{Entrypoint: []string{"e"}, Cmd: []string{"c"}}
-	for _, c := range []struct {
-		image Image
-		args  bool
-		want  []string
-	}{
-		{both, true, []string{"e"}},
-		{both, false, []string{"e", "c"}},
-		{Image{Cmd: []string{"c"}}, true, []string{"c"}},
-		{Image{Cmd: []string{"c"}}, false, []string{"c"}},
-		{Image{}, true, nil},
-	} {
-		if got := c.image.command(c.args); !slices.Equal(got, c.want) {
-			t.Errorf("%+v with args %v: %v, want %v", c.image, c.args, got, c.want)
-		}
+	if len(r.images) > maxCachedImages {
+		t.Errorf("%d images, at most %d", len(r.images), maxCachedImages)
 	}
 }
 
@@ -184,4 +165,26 @@ func TestIndexWithoutTheControllersArchitecture(t *testing.T) {
 			t.Errorf("after adding %s: %+v, %v", platform, got, err)
 		}
 	}
+}
+
+// Every lookup goes to the mirror, whatever the image is called.
+func FuzzImageReferences(f *testing.F) {
+	f.Add("busybox")
+	f.Add("ghcr.io/a/b@sha256:" + strings.Repeat("a", 64))
+	f.Add("registry.example.com:5000/x:latest")
+	f.Add("evil.com/docker.io/x")
+	f.Add("a.b/c")
+	mirror, err := NewRegistry(RegistryConfig{Mirror: "http://mirror:5000"})
+	if err != nil {
+		f.Fatal(err)
+	}
+	f.Fuzz(func(t *testing.T, image string) {
+		ref, err := name.ParseReference(image, name.WeakValidation)
+		if err != nil {
+			return
+		}
+		if at := mirror.mirrored(ref).Context().RegistryStr(); at != "mirror:5000" {
+			t.Errorf("%q is asked for at %s", image, at)
+		}
+	})
 }

@@ -55,7 +55,7 @@ func TestSetSecurityContextInARootPod(t *testing.T) {
 func TestHermeticModeIsInheritedFromTheTask(t *testing.T) {
 	c := configuredCluster(t, Config{}, "taskRef: {name: t}")
 	c.server.tasks = map[string]*crds.Task{"t": {
-		ObjectMeta: metav1.ObjectMeta{Name: "t", Annotations: map[string]string{annotationExecutionMode: "hermetic"}},
+		ObjectMeta: metav1.ObjectMeta{Name: "t", Annotations: map[string]string{"experimental.tekton.dev/execution-mode": "hermetic"}},
 		Spec:       *parseRun(t, inlineTask).Spec.TaskSpec,
 	}}
 	c.settle(nil)

@@ -7,7 +7,10 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
+	"slices"
 	"strconv"
+	"strings"
+	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -16,9 +19,12 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/watch"
+	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
 	"millrace/internal/testing/fakeapi"
+	"millrace/reconcile/taskrun/internal/layout"
+	"millrace/reconcile/variables"
 )
 
 // server adds pods and the methods of Client to the fake API server. It holds one TaskRun.
@@ -333,7 +339,7 @@ func (s *server) caches() Caches {
 		},
 		KnownPod: func(key types.NamespacedName) (types.UID, string, bool) {
 			pod, ok := s.seen().pods[key.Name]
-			if !ok || pod.Labels[labelTaskRun] == "" {
+			if !ok || pod.Labels[layout.LabelTaskRun] == "" {
 				return "", "", false
 			}
 			return pod.UID, pod.ResourceVersion, true
@@ -341,7 +347,7 @@ func (s *server) caches() Caches {
 		Pod: func(key types.NamespacedName) (corev1.Pod, bool, error) {
 			s.podDecodes++
 			pod, ok := s.seen().pods[key.Name]
-			if !ok || pod.Labels[labelTaskRun] == "" { // the cache selects by that label
+			if !ok || pod.Labels[layout.LabelTaskRun] == "" { // the cache selects by that label
 				return corev1.Pod{}, false, nil
 			}
 			return *pod.DeepCopy(), true, nil
@@ -358,6 +364,20 @@ func statusError(code int, reason metav1.StatusReason, message string) error {
 	}}
 }
 
+func (s *server) MarkPodReady(_ context.Context, key types.NamespacedName, uid types.UID) (string, error) {
+	done, err := s.Begin("mark pod ready", nil)
+	pod := s.pods[key.Name]
+	if !done || pod == nil || pod.UID != uid {
+		return "", err
+	}
+	metav1.SetMetaDataAnnotation(&pod.ObjectMeta, layout.AnnotationReady, layout.ReadyValue)
+	s.setPod(pod)
+	if err != nil {
+		return "", err
+	}
+	return pod.ResourceVersion, nil
+}
+
 func must[T any](value T, err error) T {
 	check(err)
 	return value
@@ -369,16 +389,48 @@ func check(err error) {
 	}
 }
 
-func (s *server) MarkPodReady(_ context.Context, key types.NamespacedName, uid types.UID) (string, error) {
-	done, err := s.Begin("mark pod ready", nil)
-	pod := s.pods[key.Name]
-	if !done || pod == nil || pod.UID != uid {
-		return "", err
+func parseRun(t *testing.T, spec string) *crds.TaskRun {
+	t.Helper()
+	run := &crds.TaskRun{}
+	run.Name = "run"
+	if err := yaml.UnmarshalStrict([]byte(spec), &run.Spec); err != nil {
+		t.Fatalf("%s: %v", spec, err)
 	}
-	metav1.SetMetaDataAnnotation(&pod.ObjectMeta, annotationReady, readyValue)
-	s.setPod(pod)
-	if err != nil {
-		return "", err
+	return run
+}
+
+// paramsFromResults marks a run's params as its parent would if they were task results.
+func paramsFromResults(run *crds.TaskRun) {
+	for i, param := range run.Spec.Params {
+		run.Spec.Params[i].Value = variables.LiteralValue(param.Value)
 	}
-	return pod.ResourceVersion, nil
+	run.Spec = must(variables.Seal(&run.ObjectMeta, run.Spec))
+}
+
+// kubelet is how Kubernetes expands $(NAME) in args: $$ is a dollar, and a
+// reference to a variable that the container has not stays.
+func kubelet(arg string) string {
+	var out strings.Builder
+	for i := 0; i < len(arg); i++ {
+		if strings.HasPrefix(arg[i:], "$$") {
+			out.WriteByte('$')
+			i++
+			continue
+		}
+		if strings.HasPrefix(arg[i:], "$(HOME)") {
+			out.WriteString("/root")
+			i += len("$(HOME)") - 1
+			continue
+		}
+		out.WriteByte(arg[i])
+	}
+	return out.String()
+}
+
+// flagOf is the value of a flag of the step's entrypoint, empty if it is not there.
+func flagOf(step corev1.Container, name string) string {
+	if i := slices.Index(step.Args, name); i >= 0 {
+		return step.Args[i+1]
+	}
+	return ""
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"millrace/crds"
+	"millrace/reconcile/taskrun/internal/layout"
 )
 
 // An administrator changes the default time-out and the ServiceAccount, twice, while a
@@ -20,7 +21,7 @@ func TestARunThatHasBegunKeepsItsTimeout(t *testing.T) {
 		settings := func(to *Config) { to.DefaultTimeout, to.DefaultServiceAccount = byDefault, account }
 		c.rec.parts.Settings = settings
 		c.settle(nil)
-		if deadline := *c.pod().Spec.ActiveDeadlineSeconds; deadline != activeDeadline(5*time.Minute) || c.pod().Spec.ServiceAccountName != "first" {
+		if deadline := *c.pod().Spec.ActiveDeadlineSeconds; deadline != layout.ActiveDeadline(5*time.Minute) || c.pod().Spec.ServiceAccountName != "first" {
 			t.Fatalf("%d s, as %s", deadline, c.pod().Spec.ServiceAccountName)
 		}
 		c.kubelet(running())
@@ -36,7 +37,7 @@ func TestARunThatHasBegunKeepsItsTimeout(t *testing.T) {
 
 		c.kubelet(ended(1))
 		c.settle(nil)
-		if deadline := *c.pod().Spec.ActiveDeadlineSeconds; deadline != activeDeadline(5*time.Minute) || c.pod().Spec.ServiceAccountName != "second" {
+		if deadline := *c.pod().Spec.ActiveDeadlineSeconds; deadline != layout.ActiveDeadline(5*time.Minute) || c.pod().Spec.ServiceAccountName != "second" {
 			t.Errorf("the second attempt: %d s, as %s", deadline, c.pod().Spec.ServiceAccountName)
 		}
 		c.kubelet(running())

@@ -3,28 +3,30 @@ package taskrun
 import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/reconcile/taskrun/internal/plan"
 )
 
-// settles tells whether a plan is the last one for its run: it has ended, and so has
+// isFinalPlan tells whether a plan is the last one for its run: it has ended, and so has
 // its pod.
-func (o *observation) settles(p Plan) bool {
-	if !o.Run.IsDone() || len(p.Actions) > 0 || p.asks() || p.Requeue > 0 || o.PodUncached {
+func (o *observation) isFinalPlan(p Plan) bool {
+	if !o.Run.IsDone() || len(p.Actions) > 0 || plan.NeedsRead(p) || p.Requeue > 0 || o.PodUncached {
 		return false
 	}
-	return whose(o.Pod, o.Run) != ours || o.Pod.Status.Phase == corev1.PodSucceeded || o.Pod.Status.Phase == corev1.PodFailed
+	return !o.OwnsPod() || o.Pod.Status.Phase == corev1.PodSucceeded || o.Pod.Status.Phase == corev1.PodFailed
 }
 
-// lacking is the pod that a run is settled without: it has gone, or the cache, which may
+// missingPod is the pod that a run is settled without: it has gone, or the cache, which may
 // be older than what the run says, has not come to it. Empty for one that has ended. What
 // has its name and is somebody else's is but.
-func (o *observation) lacking() (name string, but types.UID) {
-	if whose(o.Pod, o.Run) == ours {
+func (o *observation) missingPod() (name string, foreignUID types.UID) {
+	if o.OwnsPod() {
 		return "", ""
 	}
 	if o.Pod != nil {
-		but = o.Pod.UID
+		foreignUID = o.Pod.UID
 	}
-	return podName(o.Run), but
+	return podName(o.Run), foreignUID
 }
 
 // isSettled reports whether this version of a run needs no work. A run that settled

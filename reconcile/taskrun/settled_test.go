@@ -10,6 +10,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/testing/fakeapi"
+	"millrace/reconcile/taskrun/internal/status"
 )
 
 // Once a run and its pod have ended nothing that happens to them, and no resync,
@@ -70,7 +71,7 @@ func TestAPodThatComesLateToTheCacheIsStopped(t *testing.T) {
 		c.settle(nil)
 		pod := c.pod()
 		c.kubelet(running())
-		c.server.run.Status.Conditions.Set(failure(crds.TaskRunReasonStepFailed, "x"), time.Now())
+		c.server.run.Status.Conditions.Set(status.Failed(crds.TaskRunReasonStepFailed, "x"), time.Now())
 		c.server.store(c.server.run)
 		c.restart()
 		c.server.freeze()
@@ -99,7 +100,7 @@ func TestSomebodyElsesPodHasNothingDecoded(t *testing.T) {
 		c.settle(nil)
 		ours := c.pod()
 		c.kubelet(running())
-		c.server.run.Status.Conditions.Set(failure(crds.TaskRunReasonStepFailed, "x"), time.Now())
+		c.server.run.Status.Conditions.Set(status.Failed(crds.TaskRunReasonStepFailed, "x"), time.Now())
 		c.server.store(c.server.run)
 		c.restart()
 		c.server.freeze()
@@ -134,7 +135,7 @@ func TestThePodOfARunThatHasEndedIsNotDeletedOnTheWordOfTheCache(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
 					c := newCluster(t, oneStep)
 					c.settle(nil)
-					c.server.run.Status.Conditions.Set(failure(reason, "x"), time.Now())
+					c.server.run.Status.Conditions.Set(status.Failed(reason, "x"), time.Now())
 					c.server.store(c.server.run)
 					c.restart()
 					c.rec.parts.Settings = func(to *Config) { to.KeepPodOnCancel = true }

@@ -25,6 +25,7 @@ import (
 
 	"millrace/crds"
 	"millrace/reconcile"
+	"millrace/reconcile/taskrun/internal/layout"
 )
 
 var update = flag.Bool("update", false, "write the golden files instead of comparing with them")
@@ -296,7 +297,7 @@ func (w *world) happen(m moment) {
 	}
 	if m.Foreign != "" {
 		yes := true
-		pod = &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name, UID: "foreign", Labels: map[string]string{labelTaskRun: "x"},
+		pod = &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name, UID: "foreign", Labels: map[string]string{layout.LabelTaskRun: "x"},
 			OwnerReferences: []metav1.OwnerReference{{Kind: crds.KindTaskRun, Name: m.Foreign, UID: "another", Controller: &yes}}}}
 		w.server.setPod(pod)
 	}
@@ -351,12 +352,12 @@ func (w *world) reconcile(at, say string) {
 // tellPlan prints the first plan of the reconcile, and holds it to being a pure
 // function: the same arguments give the same plan, and stay the same.
 func (w *world) tellPlan(key types.NamespacedName) {
-	o := must(w.rec.observe(context.Background(), key))
+	o := must(w.rec.readState(context.Background(), key))
 	w.rec.memory.update(key, func(a *activeRun) { a.secrets = cachedSecrets{} }) // the reconcile itself is told of below
 	w.server.Calls = nil
 	before := string(must(yaml.Marshal(o.Run))) + string(must(yaml.Marshal(o.Pod))) + string(must(yaml.Marshal(o.Task)))
-	first := plan(*o, time.Now(), w.rec.config)
-	second := plan(*o, time.Now(), w.rec.config)
+	first := makePlan(*o, time.Now(), w.rec.config)
+	second := makePlan(*o, time.Now(), w.rec.config)
 	after := string(must(yaml.Marshal(o.Run))) + string(must(yaml.Marshal(o.Pod))) + string(must(yaml.Marshal(o.Task)))
 	if diff := cmp.Diff(before, after); diff != "" {
 		w.t.Errorf("plan has changed its arguments:\n%s", diff)

@@ -1,0 +1,106 @@
+package taskrun
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+	"millrace/reconcile/call"
+	"millrace/reconcile/resolution"
+	"millrace/reconcile/taskrun/internal/layout"
+	"millrace/reconcile/taskrun/internal/taskspec"
+)
+
+// A definitionLoader loads the Task and the StepActions of a run.
+type definitionLoader struct{ parts *Parts }
+
+// observeTask fetches the Task of a run that has not resolved it yet. A Task
+// that was created together with its run may reach its cache later than the run
+// did, so the server is asked before a run fails for the want of one.
+func (l definitionLoader) observeTask(ctx context.Context, o *observation) error {
+	run := o.Run
+	if run.Status.TaskSpec != nil || run.IsDone() {
+		return nil
+	}
+	if ref := run.Spec.TaskRef; ref != nil && ref.Name == "" && ref.Resolver == "" { // admission may not have run
+		ref.Resolver = o.config.DefaultResolver
+	}
+	_, failed := taskspec.Source(run, taskspec.Config{Namespace: o.config.Namespace, ResolverEnabled: o.config.resolverEnabled})
+	if failed != nil || o.Pod == nil && (run.IsPending() && !run.HasStarted() || run.IsCancelled()) {
+		return nil //nolint:nilerr // the plan reports it, or needs no Task
+	}
+	scope := l.resolutionScope(o)
+	task, outcome, err := resolution.Load(ctx, scope, crds.KindTask, taskspec.Reference(run), l.getTask)
+	if o.TaskLookup = outcome; task == nil {
+		return err
+	}
+	if run.Spec.TaskRef == nil {
+		run.Spec.TaskSpec = &task.Spec
+	} else {
+		o.Task = task
+	}
+	return l.observeActions(ctx, o, scope)
+}
+
+func (l definitionLoader) observeActions(ctx context.Context, o *observation, scope *resolution.Scope) error {
+	o.StepActions = taskspec.Actions{}
+	for _, name := range taskspec.ActionNames(taskspec.Written(o.Run, o.Task)) {
+		action, outcome, err := resolution.Load(ctx, scope, crds.KindStepAction, resolution.Reference[crds.StepAction]{Name: name}, l.getStepAction)
+		if err != nil {
+			return err
+		}
+		o.StepActions[name] = taskspec.ActionLookup{Action: action, Outcome: outcome}
+	}
+	return l.observeRemoteActions(ctx, o, scope)
+}
+
+// observeRemoteActions starts the lookups of all steps, so that they run concurrently.
+func (l definitionLoader) observeRemoteActions(ctx context.Context, o *observation, scope *resolution.Scope) error {
+	spec := taskspec.Written(o.Run, o.Task)
+	if !taskspec.NeedsResolvers(o.Run, spec) {
+		return nil
+	}
+	refs, refsErr := taskspec.StepResolverRefs(o.Run, o.Task)
+	for i, step := range spec.Steps {
+		if !taskspec.UsesResolver(step) {
+			continue
+		}
+		lookup := taskspec.ActionLookup{Outcome: resolution.Outcome{Err: refsErr}}
+		if refsErr == nil {
+			var err error
+			if lookup.Action, lookup.Outcome, err = resolution.Lookup(ctx, scope, crds.KindStepAction, refs[i], l.getStepAction); err != nil {
+				return err
+			}
+		}
+		o.StepActions[taskspec.ActionKey(step, i)] = lookup
+	}
+	return nil
+}
+
+func (l definitionLoader) resolutionScope(o *observation) *resolution.Scope {
+	rules := o.config.validationOptions()
+	rules.Artifacts, rules.Defaults.Resolver = o.config.Artifacts, o.config.DefaultResolver
+	return &resolution.Scope{
+		Hooks: l.parts.Resolution, Run: o.Run, Owner: layout.Owner(o.Run), GetRequest: l.parts.Client.GetRequest,
+		Watched: o.config.Namespace, External: o.config.Resolver, Timeout: o.config.ResolutionTimeout, Now: time.Now(), Rules: &rules,
+	}
+}
+
+// getTask returns the Task, or why there is none, or trouble with finding out.
+func (l definitionLoader) getTask(ctx context.Context, key types.NamespacedName) (task *crds.Task, notFound, err error) {
+	task, notFound, err = call.Find(ctx, key, l.parts.Caches.Task, l.parts.Client.GetTask)
+	if err != nil {
+		err = fmt.Errorf("get Task: %w", err)
+	}
+	return task, notFound, err
+}
+
+func (l definitionLoader) getStepAction(ctx context.Context, key types.NamespacedName) (action *crds.StepAction, notFound, err error) {
+	if action, notFound, err = call.Find(ctx, key, l.parts.Caches.StepAction, l.parts.Client.GetStepAction); err != nil {
+		err = fmt.Errorf("get StepAction: %w", err)
+	}
+	return action, notFound, err
+}

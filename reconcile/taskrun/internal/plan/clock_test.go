@@ -1,0 +1,72 @@
+package plan
+
+import (
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/crds"
+	"millrace/reconcile"
+	"millrace/reconcile/taskrun/internal/status"
+)
+
+func newPlanner(o Observation, now time.Time) planner {
+	c := Config{ExplainPendingAfter: 5 * time.Second}
+	return planner{Observation: o, clock: newRunClock(o.Run, now, c), config: c}
+}
+
+// A run lasts as long as it may by one clock, this machine's, though the server's
+// be an hour off.
+func TestAServersClockDoesNotMakeTheTimeOfARun(t *testing.T) {
+	now := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
+	for _, off := range []time.Duration{-time.Hour, -time.Second, 30 * time.Second, time.Hour} {
+		run := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "build", UID: "u1", CreationTimestamp: metav1.NewTime(now.Add(off))}}
+		d := newPlanner(Observation{Run: run}, now)
+		if late := d.clock.startTime().Sub(now); late < 0 || late > reconcile.MaxSkew {
+			t.Errorf("the server is %s ahead: the run starts in %s", off, late)
+		}
+
+		// A run that has waited for quota has no start until its pod is seen.
+		waited := now.Add(-20 * time.Second)
+		run.Status.Conditions.Set(status.InProgress(crds.TaskRunReasonExceededResourceQuota, "full"), waited)
+		d.Pod = &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "build-pod", CreationTimestamp: metav1.NewTime(now.Add(off))}}
+		if at := d.statusForPod().StartTime; at.Time.Before(waited) || at.After(now) {
+			t.Errorf("the server is %s ahead: a run that waited for quota until now starts at %s", off, at)
+		}
+	}
+}
+
+// The second attempt has waited for quota. It does not begin before the first ended.
+func TestAnAttemptBeginsAfterTheOneBefore(t *testing.T) {
+	now := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
+	run := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "build", UID: "u1"}}
+	run.Status.Conditions.Set(status.InProgress(crds.TaskRunReasonStarted, ""), now.Add(-time.Minute))
+	ended := metav1.NewTime(now.Add(-30 * time.Second))
+	run.Status.RetriesStatus = []crds.TaskRunStatus{{}}
+	run.Status.RetriesStatus[0].CompletionTime = &ended
+	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "build-pod", CreationTimestamp: metav1.NewTime(now.Add(-time.Hour))}}
+	d := newPlanner(Observation{Run: run, Pod: pod}, now)
+	if at := d.statusForPod().StartTime; at.Before(&ended) {
+		t.Errorf("it began at %s, and the first ended at %s", at, ended)
+	}
+}
+
+// A server that is an hour ahead has made the pod in an hour, and the run says all the
+// same what it waits for.
+func TestWhatAPodWaitsForIsToldByThisClock(t *testing.T) {
+	now := time.Unix(10_000, 0)
+	run := &crds.TaskRun{}
+	run.Status.StartTime = &metav1.Time{Time: now.Add(-time.Minute)}
+	for made, want := range map[time.Time]time.Time{
+		now.Add(-time.Second):               now.Add(4 * time.Second),
+		now.Add(time.Hour - 59*time.Second): now.Add(-55 * time.Second),
+	} {
+		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(made)}}
+		d := newPlanner(Observation{Run: run, Pod: pod}, now)
+		if got := d.clock.explainPendingAt(d.Pod); !got.Equal(want) {
+			t.Errorf("made at %s: told at %s, want %s", made, got, want)
+		}
+	}
+}

@@ -1,0 +1,32 @@
+package plan
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"millrace/crds"
+	"millrace/reconcile/taskrun/internal/status"
+)
+
+// Each attempt is filed away as its status was, with the task that it ran and how
+// it was run; but copies of a large task would make the run too large to be stored.
+func TestAttemptsAreFiledWhole(t *testing.T) {
+	for size, filed := range map[int]bool{1: true, maxSpecCopyBytes / 2: false} {
+		run := &crds.TaskRun{}
+		run.Spec.TaskSpec = &crds.TaskSpec{Steps: []crds.Step{{Name: "a", Image: "x", Script: strings.Repeat("x", size)}}}
+		run.Spec.Retries = 2
+		run.Status.TaskSpec = run.Spec.TaskSpec
+		run.Status.Provenance = &crds.Provenance{FeatureFlags: map[string]any{"a": true}}
+		run.Status.RetriesStatus = []crds.TaskRunStatus{{PodName: "first"}}
+		p := newPlanner(Observation{Run: run, PodFromServer: true}, time.Time{}).retry(run.Status, status.Failed(crds.TaskRunReasonStepFailed, "x"))
+		runStatus := p.Actions[0].(PatchStatus).Status
+		if n := len(runStatus.RetriesStatus); n != 2 || runStatus.TaskSpec == nil || runStatus.Provenance == nil {
+			t.Fatalf("%d attempts, task %v, provenance %v", n, runStatus.TaskSpec, runStatus.Provenance)
+		}
+		attempt := runStatus.RetriesStatus[1]
+		if (attempt.TaskSpec != nil) != filed || attempt.Provenance == nil || attempt.RetriesStatus != nil {
+			t.Errorf("%d bytes: task %v, provenance %v, attempts %d", size, attempt.TaskSpec != nil, attempt.Provenance, len(attempt.RetriesStatus))
+		}
+	}
+}

@@ -1,0 +1,152 @@
+// Package plan decides what one reconcile of a TaskRun does. Start with [New].
+package plan
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"millrace/crds"
+	"millrace/reconcile/internal/pure"
+	"millrace/reconcile/taskrun/internal/failure"
+	"millrace/reconcile/taskrun/internal/status"
+)
+
+// A Plan is what one reconcile is going to do: the actions in their order, then
+// what it has to find out, after which another plan is made at once; else, a pause.
+type Plan struct {
+	Why     string        // in words, for people
+	Actions []Action      // each is safe to repeat
+	Lookups []string      // images whose entrypoint must be known to go on
+	ReadLog bool          // the log of the collector must be known to go on
+	Inquire bool          // what events tell of the pod must be known to go on
+	FindPod bool          // whether the server has the pod must be known to go on
+	Requeue time.Duration // look again after that; 0: when something changes
+}
+
+// String lists the plan, a line for the reason and a line for each step.
+func (p Plan) String() string {
+	var out strings.Builder
+	out.WriteString(p.Why)
+	for _, action := range p.Actions {
+		out.WriteString("\n  " + action.String())
+	}
+	for _, image := range p.Lookups {
+		out.WriteString("\n  look up image " + image)
+	}
+	if p.ReadLog {
+		out.WriteString("\n  read the log of the results")
+	}
+	if p.Inquire {
+		out.WriteString("\n  read the events of the pod")
+	}
+	if p.FindPod {
+		out.WriteString("\n  look for the pod on the server")
+	}
+	if p.Requeue > 0 {
+		out.WriteString("\n  look again in " + p.Requeue.String())
+	}
+	return out.String()
+}
+
+// NeedsRead reports whether the plan ends with a read, after which the caller must plan again.
+func NeedsRead(p Plan) bool { return len(p.Lookups) > 0 || p.ReadLog || p.Inquire || p.FindPod }
+
+// New decides what to do about a run. It is a function of its arguments and
+// changes none of them: no clock, no I/O, no memory of earlier plans.
+func New(o Observation, now time.Time, c Config) Plan {
+	pl := planner{Observation: o, clock: newRunClock(o.Run, now, c), config: c}
+	run := o.Run
+	switch {
+	case run.DeletionTimestamp != nil:
+		return Plan{Why: "the run is being deleted, and its pod with it"}
+	case o.OtherManager != "":
+		return Plan{Why: fmt.Sprintf("the run is managed by %q", o.OtherManager)}
+	case run.IsDone():
+		return pl.cleanUp()
+	case o.DecodeErr != nil:
+		return pl.failWithoutRetry(failure.Invalid("the TaskRun cannot be read; correct and recreate it: %v", o.DecodeErr))
+	case o.StoreErr != nil && o.attemptStarted():
+		return pl.failWithoutRetry(failure.Newf(crds.TaskRunReasonResultLargerThanAllowedLimit, "the run is too large to store with its results; make them smaller: %v", o.StoreErr))
+	case o.StoreErr != nil:
+		return pl.failWithoutRetry(failure.Invalid("the run is too large to store with status.taskSpec; make its task smaller: %v", o.StoreErr))
+	case run.IsCancelled():
+		message := fmt.Sprintf("TaskRun %q was cancelled. %s", run.Name, run.Spec.StatusMessage)
+		return pl.stopAttempt(crds.TaskRunReasonCancelled, strings.TrimSpace(message))
+	case pl.clock.timedOut(o.Pod):
+		message := fmt.Sprintf("TaskRun %q failed to finish within %q", run.Name, pl.clock.timeout)
+		return pl.stopAttempt(crds.TaskRunReasonTimedOut, message)
+	case run.IsPending() && !run.HasStarted():
+		pending := status.InProgress(crds.TaskRunReasonSpecPending, fmt.Sprintf("TaskRun %q is pending", run.Name))
+		return pl.patchStatus("spec.status keeps the run from starting", pl.withCondition(run.Status, pending))
+	case o.GroupWait != nil:
+		return pl.awaitGroupSlot()
+	default:
+		return pl.planForPod()
+	}
+}
+
+// A planner holds the arguments of one call to New.
+type planner struct {
+	Observation
+
+	clock  runClock
+	config Config
+}
+
+func (pl planner) planForPod() Plan {
+	switch podOwnership(pl.Pod, pl.Run) {
+	case noPod:
+		return pl.planWithoutPod()
+	case ownedByRun:
+		return pl.trackPod()
+	case awaitingDeletion:
+		return pl.awaitPodName()
+	default:
+		// It may be this run's pod without its owner reference, and a retry would run beside it.
+		return pl.failWithoutRetry(failure.Newf(crds.TaskRunReasonPodCreationFailed,
+			"failed to create task run pod %q: there is a pod %q that does not belong to this run; delete it or choose another name for the run", pl.Run.Name, pl.Pod.Name))
+	}
+}
+
+// awaitPodName waits until the pod's name is free, and says so where that takes time:
+// a finalizer may hold the old pod for ever.
+func (pl planner) awaitPodName() Plan {
+	waited := pl.clock.now.Sub(pl.Run.CreationTimestamp.Time)
+	p := Plan{Why: fmt.Sprintf("pod %s belongs to an earlier owner and awaits deletion", pl.Pod.Name)}
+	if waited >= pl.config.ExplainPendingAfter {
+		p = pl.patchStatus(p.Why, pl.withCondition(pl.Run.Status, status.InProgress(crds.TaskRunReasonPending, fmt.Sprintf(
+			"a pod %q that does not belong to this run still exists; the run starts after it is deleted", pl.Pod.Name))))
+	}
+	p.Requeue = pure.Pause(waited)
+	return p
+}
+
+// withCondition returns the status with that condition.
+func (pl planner) withCondition(runStatus crds.TaskRunStatus, condition crds.Condition) crds.TaskRunStatus {
+	runStatus.Conditions = slices.Clone(runStatus.Conditions)
+	runStatus.Conditions.Set(condition, pl.clock.now)
+	if verified := pl.TaskLookup.Condition; verified != nil { // second, because tkn reads only the first
+		runStatus.Conditions.Set(*verified, pl.clock.now)
+	}
+	return runStatus
+}
+
+// patchStatus plans to store the status, unless the run has it already.
+func (pl planner) patchStatus(why string, runStatus crds.TaskRunStatus) Plan {
+	runStatus.ObservedGeneration = pl.Run.Status.ObservedGeneration // a spec that changed without consequence is no reason to write
+	if pure.Same(pl.Run.Status, runStatus) {
+		return Plan{Why: why}
+	}
+	runStatus.ObservedGeneration = pl.Run.Generation
+	return Plan{Why: why, Actions: []Action{PatchStatus{runStatus}}}
+}
+
+// withPolling shortens a wait where no event will end it.
+func (pl planner) withPolling(wait time.Duration) time.Duration {
+	if pl.PodUncached {
+		return pure.Soonest(wait, 10*time.Second)
+	}
+	return wait
+}

@@ -1,0 +1,126 @@
+package plan
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/crds"
+	"millrace/reconcile/internal/pure"
+	"millrace/reconcile/taskrun/internal/failure"
+	"millrace/reconcile/taskrun/internal/status"
+)
+
+// rejectionGrace is how long after the start of an attempt a rejection is retried if an
+// object that is about to be created could lift it.
+const rejectionGrace = 5 * time.Second
+
+// A ClaimError is the API server's rejection of a workspace's PVC.
+type ClaimError struct {
+	Name string
+	Err  error
+}
+
+func (e *ClaimError) Error() string {
+	return fmt.Sprintf("PVC creation error for %s: %v", e.Name, e.Err)
+}
+func (e *ClaimError) Unwrap() error { return e.Err }
+
+// handlePodRejection plans for a pod or PVC that the API server rejected. As in Tekton, the
+// attempt waits if the pod exceeds a quota, and fails for other rejections.
+func (pl planner) handlePodRejection(runStatus crds.TaskRunStatus) Plan {
+	err := pl.CreateErr
+	_, isClaim := errors.AsType[*ClaimError](err)
+	switch {
+	case isQuotaConflict(err):
+		p := pl.patchStatus("the quota is being updated", pl.withCondition(runStatus, status.InProgress(crds.TaskRunReasonPending, "tried to create pod, but it failed with ResourceQuotaConflictError")))
+		p.Requeue = time.Second
+		return p
+	case isQuotaExceeded(err) && !isClaim:
+		return pl.awaitQuota(runStatus, err)
+	case apierrors.IsUnauthorized(err): // with that token, Tekton cannot store a failure either
+		return pl.retryRejected("pod", runStatus, pl.clock.retryDelay())
+	case mayBeTransient(err, pl.WebhookUnavailable) && pl.clock.inRejectionGrace(runStatus):
+		return pl.retryRejected("pod", runStatus, time.Second)
+	case isClaim:
+		return pl.fail(failure.Newf(crds.TaskRunReasonCouldntCreateWorkspacePVC, "failed to create PVC for TaskRun %s/%s workspaces correctly: %v", pl.Run.Namespace, pl.Run.Name, err))
+	case isPodSecurity(err):
+		return pl.fail(&failure.Error{Reason: crds.TaskRunReasonPodAdmissionFailed, Message: err.Error()})
+	default:
+		return pl.fail(failure.PodCreation(pl.Run, err))
+	}
+}
+
+// handleRequestRejection plans for a ResolutionRequest that the API server rejected.
+func (pl planner) handleRequestRejection() Plan {
+	if pl.CreateErrRetriable {
+		return pl.retryRejected("ResolutionRequest", pl.Run.Status, pl.clock.retryDelay())
+	}
+	return pl.fail(failure.Unresolved("error requesting remote resource: %v", pl.CreateErr))
+}
+
+func (pl planner) retryRejected(kind string, runStatus crds.TaskRunStatus, after time.Duration) Plan {
+	message := fmt.Sprintf("%s creation was rejected and will be retried: %v", kind, pl.CreateErr)
+	p := pl.patchStatus("the "+kind+" is refused for now", pl.withCondition(runStatus, status.InProgress(crds.TaskRunReasonPending, message)))
+	p.Requeue = pure.Soonest(pl.clock.untilTimeout(runStatus), after)
+	return p
+}
+
+// mayBeTransient reports whether a rejection is for something that is not there yet: a
+// ServiceAccount, PriorityClass or RuntimeClass, the status of a new quota, the
+// controller's RBAC permission, or a webhook's server.
+func mayBeTransient(err error, webhookUnavailable bool) bool {
+	if !apierrors.IsForbidden(err) {
+		return webhookUnavailable || apierrors.IsNotFound(err) || apierrors.IsConflict(err)
+	}
+	return slices.ContainsFunc([]string{"not found", "was found", "status unknown for quota", "cannot create resource"},
+		func(phrase string) bool { return strings.Contains(err.Error(), phrase) })
+}
+
+// awaitQuota takes the start back: a run that waits for its turn does not use up
+// its time. It is the one thing for which a start time ever changes, and it
+// happens only while the attempt has had no pod.
+func (pl planner) awaitQuota(runStatus crds.TaskRunStatus, err error) Plan {
+	runStatus.StartTime = nil
+	runStatus.PodName = ""
+	p := pl.patchStatus("the pod exceeds the quota", pl.withCondition(runStatus, status.InProgress(crds.TaskRunReasonExceededResourceQuota, fmt.Sprintf("TaskRun Pod exceeded available resources: %v", err))))
+	p.Requeue = pl.clock.retryDelay()
+	return p
+}
+
+// isQuotaConflict is kubernetes issue 67761: two pods were counted at once.
+func isQuotaConflict(err error) bool {
+	var apiErr apierrors.APIStatus
+	if !errors.As(err, &apiErr) {
+		return false
+	}
+	s := apiErr.Status()
+	return s.Reason == metav1.StatusReasonConflict && s.Details != nil && s.Details.Kind == "resourcequotas"
+}
+
+func isQuotaExceeded(err error) bool {
+	return apierrors.IsForbidden(err) && strings.Contains(err.Error(), "exceeded quota")
+}
+
+// isPodSecurity is a refusal by a profile that the pod will never meet.
+func isPodSecurity(err error) bool {
+	return apierrors.IsForbidden(err) &&
+		(strings.Contains(err.Error(), "violates PodSecurity") || strings.Contains(err.Error(), "security context constraint"))
+}
+
+// MayRejectImageVolume reports whether the image volume could be why a pod was rejected.
+// A policy's message is free text, so only a pod without that volume can confirm it.
+func MayRejectImageVolume(err error) bool {
+	if isQuotaExceeded(err) || apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) ||
+		strings.Contains(err.Error(), "error looking up service account") {
+		return false
+	}
+	return apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err) ||
+		strings.Contains(err.Error(), "denied the request")
+}

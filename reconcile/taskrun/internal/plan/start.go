@@ -1,0 +1,206 @@
+package plan
+
+import (
+	"errors"
+	"fmt"
+	"time"
+
+	"millrace/crds"
+	"millrace/reconcile/frozen"
+	"millrace/reconcile/internal/pure"
+	"millrace/reconcile/resolution"
+	"millrace/reconcile/taskrun/internal/failure"
+	"millrace/reconcile/taskrun/internal/pod"
+	"millrace/reconcile/taskrun/internal/status"
+	"millrace/reconcile/taskrun/internal/taskspec"
+	"millrace/reconcile/variables"
+)
+
+// planWithoutPod starts the attempt, or starts it again if its pod vanished before a
+// step had begun. Half-done steps are not repeated without being asked.
+func (pl planner) planWithoutPod() Plan {
+	if pl.attemptStarted() {
+		runStatus := pl.Run.Status
+		runStatus.PodName = pl.PodName
+		return pl.completeAttempt(runStatus, status.Failed(crds.TaskRunReasonPodDeleted, fmt.Sprintf("pod %q was deleted before its steps completed", pl.PodName)), nil)
+	}
+	if pl.Run.Status.TaskSpec != nil {
+		if failed := taskspec.CheckStored(pl.Run); failed != nil {
+			return pl.fail(failed)
+		}
+		return pl.createPod("the run has no pod", nil, pl.currentAttemptStatus())
+	}
+	_, failed := taskspec.Source(pl.Run, pl.config.Task)
+	switch {
+	case pl.TaskLookup.Pending:
+		return pl.awaitResolver(crds.TaskRunReasonResolvingTaskRef, "task", pl.TaskLookup)
+	case pl.TaskLookup.Rejected != nil:
+		failed = &failure.Error{Reason: crds.TaskRunReasonResourceVerificationFailed, Message: pl.TaskLookup.Rejected.Error()}
+	case errors.Is(pl.TaskLookup.Err, resolution.ErrInvalid):
+		failed = &failure.Error{Reason: crds.TaskRunReasonTaskFailedValidation, Message: pl.TaskLookup.Err.Error()}
+	case pl.TaskLookup.Err != nil:
+		failed = failure.Unresolved("error when listing tasks for taskRun %s: %v", pl.Run.Name, pl.TaskLookup.Err)
+	}
+	if failed != nil {
+		return pl.fail(failed)
+	}
+	written := taskspec.Written(pl.Run, pl.Task)
+	if failed := pl.StepActions.Check(written); failed != nil {
+		return pl.failWithMetadata(failed)
+	}
+	if pending := pl.StepActions.Pending(written); len(pending) > 0 {
+		return pl.awaitResolver(crds.TaskRunReasonResolvingStepActionRef, "StepActions", pending...)
+	}
+	spec, failed := taskspec.Resolve(pl.Run, pl.Task, pl.StepActions, pl.config.Task)
+	if failed != nil {
+		return pl.failWithMetadata(failed)
+	}
+	return pl.joinOrStart(spec)
+}
+
+// start writes down what is going to be run before it makes anything run. From
+// then on a crash at any point finds the same spec, the same start and the same
+// pod name; a Task that was edited meanwhile cannot get in between.
+func (pl planner) start(spec *crds.TaskSpec) Plan {
+	preceding := []Action{}
+	run := *pl.Run
+	if metadata := inheritedMetadata(pl.Run, pl.Task, pl.config.Pod); metadata != nil {
+		preceding = append(preceding, *metadata)
+		run.Labels = pure.Merged(run.Labels, metadata.Labels)
+		run.Annotations = pure.Merged(run.Annotations, metadata.Annotations)
+		pl.Run = &run
+	}
+	runStatus := withFrozenSpec(pl.Run, pl.config, pl.Run.Status, spec)
+	runStatus.Provenance, runStatus.Steps = provenance(&pl.Observation, pl.config), pl.StepActions.Provenance(taskspec.Written(pl.Run, pl.Task), spec)
+	return pl.createPod("the run has not begun", preceding, pl.startedStatus(runStatus))
+}
+
+// withFrozenSpec writes down what the run is from then on, and what it takes from the settings
+// of now to its end.
+func withFrozenSpec(run *crds.TaskRun, c Config, runStatus crds.TaskRunStatus, spec *crds.TaskSpec) crds.TaskRunStatus {
+	runStatus.TaskSpec = spec
+	if run.Spec.Timeout == nil {
+		runStatus.Annotations = frozen.Keep(runStatus.Annotations, c.DefaultTimeout)
+	}
+	return runStatus
+}
+
+func (pl planner) startedStatus(runStatus crds.TaskRunStatus) crds.TaskRunStatus {
+	runStatus.StartTime = pl.clock.startTime()
+	return pl.withCondition(runStatus, status.InProgress(crds.TaskRunReasonStarted, ""))
+}
+
+// currentAttemptStatus is the status of a run whose attempt has no pod. An attempt after a failed
+// one begins now; one that waits for quota does when it has its pod.
+func (pl planner) currentAttemptStatus() crds.TaskRunStatus {
+	if pl.Run.HasStarted() || pl.Run.Succeeded().Reason != string(crds.TaskRunReasonToBeRetried) {
+		return pl.Run.Status
+	}
+	return pl.startedStatus(pl.Run.Status)
+}
+
+// createPod plans the pod of the attempt, after the first actions and after status
+// if that is not what the run has.
+func (pl planner) createPod(why string, preceding []Action, runStatus crds.TaskRunStatus) Plan {
+	if pl.CreateErr != nil {
+		return pl.handlePodRejection(runStatus)
+	}
+	if pl.LostClaim != "" {
+		return pl.failWithoutRetry(claimLostError(pl.Run, pl.LostClaim))
+	}
+	if wait := pl.NotBefore.Sub(pl.clock.now); wait > 0 {
+		return Plan{Why: "the pod was refused a moment ago", Requeue: pure.Soonest(pl.clock.untilTimeout(runStatus), wait)}
+	}
+	if pl.SecretErr != nil && !pl.clock.inRejectionGrace(runStatus) {
+		return pl.failAfter(preceding, runStatus, failure.PodCreation(pl.Run, pl.SecretErr))
+	}
+	if pl.SecretErr != nil {
+		return pl.retryOrFail(why, preceding, runStatus, pl.SecretErr)
+	}
+	built, err := pod.Build(pod.Input{
+		Name: pl.PodName, Run: pl.Run, Spec: runStatus.TaskSpec, Timeout: pl.clock.timeout, ImageVolume: pl.ImageVolume,
+		Images: pl.Images, Credentials: pl.Credentials, LimitRanges: pl.LimitRanges, Config: pl.config.Pod,
+	})
+	if err != nil {
+		return pl.retryOrFail(why, preceding, runStatus, err)
+	}
+	p := pl.patchStatus(why, runStatus)
+	p.Actions = append(preceding, p.Actions...)
+	if len(built.MissingImages) > 0 { // the status is written first, because a registry may be slow
+		p.Lookups = built.MissingImages
+		return p
+	}
+	p.Actions = append(p.Actions, ensureClaims(pl.Run, built.Claims)...)
+	p.Actions = append(p.Actions, CreatePod{Pod: built.Pod})
+	p.Requeue = pure.Soonest(pl.clock.untilTimeout(runStatus), firstPodEventTimeout)
+	return p
+}
+
+// firstPodEventTimeout is how long to wait for the first news of a pod that was made. They come
+// within milliseconds; but of a pod that was made and deleted while the watch was
+// down, the list after it shows nothing, and nobody would ever ask again.
+const firstPodEventTimeout = 10 * time.Second
+
+// retryOrFail is for a pod that cannot be made yet, since something about it is not
+// known: what a step runs, or what a secret is for.
+func (pl planner) retryOrFail(why string, preceding []Action, runStatus crds.TaskRunStatus, err error) Plan {
+	if failed := new(failure.Error); errors.As(err, &failed) {
+		return pl.failAfter(preceding, runStatus, failed)
+	}
+	p := pl.patchStatus(why, pl.withCondition(runStatus, status.InProgress(crds.TaskRunReasonPending, err.Error())))
+	p.Actions = append(preceding, p.Actions...)
+	p.Requeue = pl.clock.retryDelay()
+	return p
+}
+
+// joinOrStart starts a valid run, unless it must first join a concurrency group.
+func (pl planner) joinOrStart(spec *crds.TaskSpec) Plan {
+	run, patch := *pl.Run, PatchMetadata{}
+	if inherited := inheritedMetadata(pl.Run, pl.Task, pl.config.Pod); inherited != nil {
+		patch = *inherited
+		run.Labels, run.Annotations = pure.Merged(run.Labels, patch.Labels), pure.Merged(run.Annotations, patch.Annotations)
+	}
+	labels, annotations, err := pl.JoinGroup(&run, func() variables.Set {
+		return taskspec.WithContext(&run, taskspec.RunVariables(&run, spec))
+	})
+	switch {
+	case err != nil:
+		return pl.failWithMetadata(failure.Invalid("%v", err))
+	case labels == nil:
+		return pl.start(spec)
+	}
+	patch = PatchMetadata{pure.Merged(patch.Labels, labels), pure.Merged(patch.Annotations, annotations)}
+	return Plan{Why: "the run joins its concurrency group", Actions: []Action{patch}, Requeue: time.Millisecond}
+}
+
+func (pl planner) awaitGroupSlot() Plan {
+	p := Plan{Why: "the run waits for its concurrency group"}
+	if pl.GroupWait.Message != "" {
+		p = pl.patchStatus(p.Why, pl.withCondition(pl.Run.Status, status.InProgress(crds.ReasonQueued, pl.GroupWait.Message)))
+	}
+	p.Requeue = pl.GroupWait.Retry
+	return p
+}
+
+// awaitResolver waits for lookups and creates the ResolutionRequests that they need.
+func (pl planner) awaitResolver(reason crds.TaskRunReason, subject string, pending ...resolution.Outcome) Plan {
+	if pl.CreateErr != nil {
+		return pl.handleRequestRejection()
+	}
+	if limit := pl.clock.timeout; resolution.Overdue(pending, limit, pl.clock.now) {
+		return pl.stopAttempt(crds.TaskRunReasonTimedOut, fmt.Sprintf("TaskRun %q failed to finish within %q", pl.Run.Name, limit))
+	}
+	p := Plan{Why: "a resolver fetches the " + subject, Requeue: resolution.QuietAll(pending, pl.clock.now)}
+	if p.Requeue == 0 {
+		runStatus := pl.withCondition(pl.Run.Status, status.InProgress(reason, resolution.Awaiting(crds.KindTaskRun, pl.Run, pending)))
+		if len(pl.ArrivalAnnotations) > 0 {
+			runStatus.Annotations = pure.Merged(runStatus.Annotations, pl.ArrivalAnnotations)
+		}
+		p = pl.patchStatus(p.Why, runStatus)
+		p.Requeue = pl.clock.retryDelay()
+	}
+	for _, request := range resolution.Requests(pending) {
+		p.Actions, p.Requeue = append(p.Actions, CreateRequest{request}), time.Second
+	}
+	return p
+}

@@ -1,0 +1,157 @@
+package plan
+
+import (
+	"fmt"
+	"time"
+
+	"millrace/crds"
+	"millrace/reconcile/internal/pure"
+	"millrace/reconcile/taskrun/internal/failure"
+	"millrace/reconcile/taskrun/internal/status"
+	"millrace/reconcile/taskrun/internal/taskspec"
+)
+
+// trackPod brings the status of the run up to that of its pod.
+func (pl planner) trackPod() Plan {
+	pod := pl.Pod
+	if cause := status.ImageVolumeFailure(pod, pl.Events.warningFor(pod.UID), pl.config.Pod.EntrypointImage); cause != "" && pl.MayFallBack && pod.DeletionTimestamp == nil {
+		return pl.replaceImageVolumePod(cause)
+	}
+	runStatus := pl.statusForPod()
+	notStarted := !status.PodStarted(pod) && !status.StepsStarted(runStatus.Steps)
+	switch {
+	case pod.DeletionTimestamp != nil && notStarted:
+		return Plan{Why: "the pod is being deleted", Requeue: pl.withPolling(pl.clock.untilTimeout(runStatus))}
+	case status.IsComplete(pod):
+		if wait := status.EvictionWait(pod, pl.clock.now); wait > 0 {
+			return Plan{Why: "a step received a signal, and the pod may yet report an eviction", Requeue: pl.withPolling(wait)}
+		}
+		return pl.reportCompleted(runStatus)
+	case pod.DeletionTimestamp != nil:
+		// Written down now, since the pod may vanish before it is looked at again,
+		// and would then be taken for one that had not begun.
+		return pl.reportRunning("the pod is being deleted", runStatus)
+	}
+	if sidecarErr := status.CrashLoopingSidecar(pod); sidecarErr != nil {
+		return pl.abandonPod(runStatus, sidecarErr)
+	}
+	startErr, failAt := status.StartFailure(pod, pl.Run, pl.clock.now, pl.config.GracePeriods)
+	if startErr != nil {
+		return pl.abandonPod(runStatus, startErr)
+	}
+	var p Plan
+	if status.IsPending(pod) && !status.PodStarted(pod) {
+		p = pl.awaitClaims(runStatus, pl.withUnblock(pl.awaitPodStart(runStatus, failAt)))
+	} else if p = pl.reportRunning("steps are running", runStatus); !failAt.IsZero() {
+		p.Requeue = pure.Soonest(p.Requeue, failAt.Sub(pl.clock.now))
+	}
+	if status.NeedsReadyMark(pod) && !NeedsRead(p) {
+		p.Actions = append(p.Actions, MarkPodReady{pod.Name, pod.UID})
+	}
+	return p
+}
+
+// replaceImageVolumePod replaces a pod that cannot mount the entrypoint's image. All new pods are made
+// otherwise then, which is not done on the word of a cache: the pod may have begun.
+func (pl planner) replaceImageVolumePod(cause string) Plan {
+	if !pl.PodFromServer {
+		return Plan{Why: "the pod cannot mount the entrypoint's image, according to the cache", FindPod: true}
+	}
+	return Plan{
+		Why:     "the pod cannot mount the entrypoint's image",
+		Actions: []Action{FallBack{cause}, deleteIfUnchanged(pl.Pod)},
+		Requeue: time.Second,
+	}
+}
+
+func (pl planner) reportRunning(why string, runStatus crds.TaskRunStatus) Plan {
+	runStatus = pl.withCondition(status.Running(runStatus, pl.Pod))
+	p := pl.patchStatus(why, runStatus)
+	p.Requeue = pl.withPolling(pl.clock.untilTimeout(runStatus))
+	return p
+}
+
+// statusForPod fills in what the status should say of a pod that exists. The start is
+// missing after a wait for quota, which does not count; the spec is missing only
+// if somebody has erased the status, and stays so if its Task is gone, too.
+func (pl planner) statusForPod() crds.TaskRunStatus {
+	runStatus := pl.Run.Status
+	runStatus.PodName = pl.Pod.Name
+	if runStatus.StartTime == nil {
+		runStatus.StartTime = pl.clock.podCreationTime(pl.Pod)
+	}
+	if runStatus.TaskSpec == nil && taskspec.Written(pl.Run, pl.Task) != nil {
+		if spec, failed := taskspec.Resolve(pl.Run, pl.Task, pl.StepActions, pl.config.Task); failed == nil {
+			runStatus = withFrozenSpec(pl.Run, pl.config, runStatus, spec)
+		}
+	}
+	return runStatus
+}
+
+func (pl planner) reportCompleted(runStatus crds.TaskRunStatus) Plan {
+	if status.HasCollector(pl.Pod) && pl.ResultsLog == nil {
+		return Plan{Why: "the results are in a log", ReadLog: true}
+	}
+	runStatus, condition := status.Completed(pl.Run, runStatus, pl.Pod, pl.ResultsLog, pl.ResultsLogErr)
+	if status.NeedsStop(pl.Pod) {
+		return pl.completeAttempt(runStatus, condition, StopPod{pl.Pod.Name, pl.Pod.UID})
+	}
+	return pl.completeAttempt(runStatus, condition, nil)
+}
+
+// abandonPod ends an attempt whose pod will never start. The cache alone is not believed: its
+// watch may stand still, and the pod have begun.
+func (pl planner) abandonPod(runStatus crds.TaskRunStatus, failed *failure.Error) Plan {
+	if !pl.PodFromServer {
+		return Plan{Why: "the pod will not start, according to the cache: " + string(failed.Reason), FindPod: true}
+	}
+	runStatus = status.WithContainers(runStatus, pl.Pod)
+	if status.PodStarted(pl.Pod) { // keep its logs
+		return pl.completeAttempt(runStatus, status.Failed(failed.Reason, failed.Message), StopPod{pl.Pod.Name, pl.Pod.UID})
+	}
+	return pl.completeAttempt(runStatus, status.Failed(failed.Reason, failed.Message), deleteIfUnchanged(pl.Pod))
+}
+
+// awaitPodStart says what a pod waits for, unless it is too early to say.
+func (pl planner) awaitPodStart(runStatus crds.TaskRunStatus, failAt time.Time) Plan {
+	condition, abnormal := status.PendingCondition(pl.Pod)
+	explainAt := pl.clock.explainPendingAt(pl.Pod)
+	if !abnormal && pl.clock.now.Before(explainAt) {
+		if pl.Run.HasStarted() && pl.Run.Succeeded().Reason == string(crds.TaskRunReasonStarted) {
+			return Plan{Why: "the pod is starting", Requeue: pl.withPolling(explainAt.Sub(pl.clock.now))}
+		}
+		condition = status.InProgress(crds.TaskRunReasonPending, "Pending")
+	}
+	needsEvents := !abnormal && !pl.clock.now.Before(explainAt) && status.IsSilent(pl.Pod)
+	switch {
+	case needsEvents && !pl.Events.isFresh(pl.Pod.UID, pl.clock.now):
+		return Plan{Why: "the pod does not say why it has not started", Inquire: true}
+	case needsEvents && pl.Events.warning != "":
+		condition = status.InProgress(crds.TaskRunReasonPending, fmt.Sprintf("pod %q has not started: %s", pl.Pod.Name, pl.Events.warning))
+	}
+	p := pl.patchStatus("the pod has not started", pl.withCondition(runStatus, condition))
+	p.Requeue = pl.clock.untilTimeout(runStatus)
+	if needsEvents { // no change of the pod will tell of another trouble
+		p.Requeue = pure.Soonest(p.Requeue, pl.Events.remaining(pl.clock.now))
+	}
+	if !failAt.IsZero() {
+		p.Requeue = pure.Soonest(p.Requeue, failAt.Sub(pl.clock.now))
+	}
+	if pl.clock.now.Before(explainAt) {
+		p.Requeue = pure.Soonest(p.Requeue, explainAt.Sub(pl.clock.now))
+	}
+	p.Requeue = pl.withPolling(p.Requeue)
+	return p
+}
+
+// withUnblock adds that check to the plan for a pending pod.
+func (pl planner) withUnblock(p Plan) Plan {
+	if NeedsRead(p) || !pl.PodBlocked {
+		return p
+	}
+	if !pl.clock.now.Before(pl.clock.explainPendingAt(pl.Pod)) {
+		p.Actions = append(p.Actions, UnblockPod{deleteIfUnchanged(pl.Pod)})
+	}
+	p.Requeue = pure.Soonest(p.Requeue, 10*time.Second)
+	return p
+}

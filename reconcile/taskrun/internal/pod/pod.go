@@ -1,0 +1,339 @@
+// Package pod builds the pod for a resolved task. Start with [Build].
+package pod
+
+import (
+	"cmp"
+	"encoding/json"
+	"maps"
+	"slices"
+	"strconv"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/crds"
+	"millrace/crds/defaulting"
+	"millrace/reconcile/resolution"
+	"millrace/reconcile/taskrun/internal/failure"
+	"millrace/reconcile/taskrun/internal/layout"
+	"millrace/reconcile/taskrun/internal/taskspec"
+	"millrace/reconcile/taskrun/internal/workspace"
+	"millrace/reconcile/variables"
+)
+
+// Config holds the settings for building pods. The fields match those of taskrun.Config, with the
+// defaults applied.
+type Config struct {
+	EntrypointImage       string
+	EntrypointPullPolicy  corev1.PullPolicy
+	DefaultServiceAccount string
+	ManagedByLabel        string
+	Release               string
+	PodTemplate           *crds.PodTemplate
+	ContainerResources    map[string]corev1.ResourceRequirements
+	ForbiddenEnv          []string
+	Workspaces            workspace.Config
+
+	ResultsFromLogs, CompressMessages, Artifacts bool
+	MaxResultSize                                int
+
+	SkipSidecarReadiness, NoInjectedSidecars, NativeSidecars bool
+	NoReadyMarker                                            bool // the controller cannot set the ready annotation
+
+	DisableCredentials, RequireKnownHosts, RequireSPIRE, SetSecurityContext bool
+}
+
+// Input determines the pod of an attempt.
+type Input struct {
+	Name        string
+	Run         *crds.TaskRun
+	Spec        *crds.TaskSpec // the resolved task
+	Timeout     time.Duration
+	ImageVolume bool // mount the entrypoint's image instead of copying the entrypoint
+	Images      map[string]ImageLookup
+	Credentials []Credential
+	LimitRanges []corev1.LimitRange
+	Config      Config
+}
+
+// Output holds either a pod and its PVCs, or the images that Input.Images lacks.
+type Output struct {
+	Pod           *corev1.Pod
+	Claims        []*corev1.PersistentVolumeClaim // to create before the pod
+	MissingImages []string
+}
+
+// Build returns the pod of an attempt. Equal inputs produce equal pods, so creation is idempotent.
+// A *failure.Error is permanent; any other error is a failed image lookup that may be retried.
+func Build(in Input) (Output, error) {
+	b := builder(in)
+	if failed := b.checkSecurity(); failed != nil {
+		return Output{}, failed
+	}
+	parts, failed := b.resolveParts()
+	if failed != nil {
+		return Output{}, failed
+	}
+	if images := b.missingImages(parts.steps); len(images) > 0 {
+		return Output{MissingImages: images}, nil
+	}
+	if err := b.resolveCommands(parts.steps); err != nil {
+		return Output{}, err
+	}
+	pod, failed := b.assemble(parts)
+	if failed != nil {
+		return Output{}, failed
+	}
+	return Output{Pod: pod, Claims: parts.workspaces.Claims(b.Run)}, nil
+}
+
+type builder Input
+
+// entrypointInImage is where the entrypoint's image has it.
+const entrypointInImage = "/entrypoint"
+
+// A sketch is a pod of which it may not be known yet what its images run.
+type podParts struct {
+	template   crds.PodTemplate
+	workspaces workspace.Set
+	steps      []mergedStep
+}
+
+func (b *builder) resolveParts() (podParts, *failure.Error) {
+	var parts podParts
+	var err error
+	var failed *failure.Error
+	if b.Spec, failed = taskspec.ForAttempt(b.Run, b.Spec); failed != nil {
+		return parts, failed
+	}
+	v := taskspec.RunVariables(b.Run, b.Spec)
+	if parts.workspaces, err = workspace.Bind(b.Run, b.Spec.Workspaces, taskspec.WithContext(b.Run, v), b.Config.Workspaces); err != nil {
+		return parts, failure.Invalid("%v", err)
+	}
+	if parts.template, err = variables.Apply(v, Template(b.Run, b.Config.PodTemplate)); err != nil {
+		return parts, failure.Invalid("spec.podTemplate %v", err)
+	}
+	if failed := checkRepeatedSize(b.Spec, parts.template); failed != nil {
+		return parts, failed
+	}
+	if parts.steps, err = mergeTemplate(b.Spec, parts.workspaces); err != nil {
+		return parts, failure.Invalid("stepTemplate: %v", err)
+	}
+	applyStepResources(b.Run, parts.steps)
+	for i, step := range parts.steps {
+		parts.steps[i].container.Resources = b.Config.resourcesFor(layout.StepContainer(step.Step, i), step.container.Resources)
+	}
+	splitDefaultRequests(parts.steps, b.LimitRanges)
+	return parts, nil
+}
+
+// assemble completes a sketch whose steps all have something to run. The same
+// blueprint always gives the same pod: making it twice is making it once.
+func (b builder) assemble(parts podParts) (*corev1.Pod, *failure.Error) {
+	pod := &corev1.Pod{
+		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
+		ObjectMeta: b.objectMeta(),
+		Spec:       b.podSpec(parts.template),
+	}
+	native, regular := b.sidecars(parts.workspaces)
+	pod.Spec.InitContainers = slices.Concat(b.entrypointInstaller(parts.template), b.workingDirInitializer(parts.steps, parts.template), native)
+	for i, c := range pod.Spec.InitContainers {
+		pod.Spec.InitContainers[i].Resources = b.Config.resourcesFor(c.Name, c.Resources)
+	}
+	for i, c := range regular {
+		regular[i].Resources = b.Config.resourcesFor(c.Name, c.Resources)
+	}
+	containerCount := len(pod.Spec.InitContainers) + len(parts.steps) + len(regular)
+	if b.needsCollector() {
+		containerCount++
+	}
+	pod.Spec.Containers = append(b.stepContainers(parts, messageLimit(containerCount)), regular...)
+	if b.needsCollector() {
+		pod.Spec.Containers = append(pod.Spec.Containers, b.collector(parts.template))
+	}
+	pod.Spec.Volumes = slices.Concat(b.internalVolumes(), b.credentialVolumes(), b.Spec.Volumes, parts.workspaces.Volumes(), parts.template.Volumes)
+	b.addArtifacts(&pod.Spec)
+	b.addBreakpoints(&pod.Spec)
+	b.addHermetic(&pod.Spec)
+	if name := duplicateVolume(pod.Spec.Volumes); name != "" {
+		return nil, failure.Invalid("there is more than one volume with the name %q; the names of volumes in the task, in the pod template and of this controller (%s*) must differ", name, layout.VolumePrefix)
+	}
+	return pod, nil
+}
+
+func (b builder) objectMeta() metav1.ObjectMeta {
+	annotations := b.podAnnotations()
+	annotations[crds.AnnotationRelease] = cmp.Or(b.Config.Release, "unknown")
+	if !b.awaitsReady() {
+		annotations[layout.AnnotationReady] = layout.ReadyValue
+	}
+	return metav1.ObjectMeta{
+		Namespace:       b.Run.Namespace,
+		Name:            b.Name,
+		Labels:          b.podLabels(),
+		Annotations:     annotations,
+		OwnerReferences: []metav1.OwnerReference{layout.Owner(b.Run)},
+	}
+}
+
+func (b builder) podSpec(t crds.PodTemplate) corev1.PodSpec {
+	deadline := layout.ActiveDeadline(b.Timeout)
+	spec := corev1.PodSpec{
+		RestartPolicy:                corev1.RestartPolicyNever,
+		ActiveDeadlineSeconds:        &deadline,
+		ServiceAccountName:           cmp.Or(b.Run.Spec.ServiceAccountName, b.Config.DefaultServiceAccount),
+		NodeSelector:                 t.NodeSelector,
+		Tolerations:                  t.Tolerations,
+		Affinity:                     t.Affinity,
+		SecurityContext:              t.SecurityContext,
+		RuntimeClassName:             t.RuntimeClassName,
+		AutomountServiceAccountToken: t.AutomountServiceAccountToken,
+		DNSConfig:                    t.DNSConfig,
+		EnableServiceLinks:           t.EnableServiceLinks,
+		SchedulerName:                t.SchedulerName,
+		ImagePullSecrets:             t.ImagePullSecrets,
+		HostAliases:                  t.HostAliases,
+		HostNetwork:                  t.HostNetwork,
+		HostUsers:                    t.HostUsers,
+		TopologySpreadConstraints:    t.TopologySpreadConstraints,
+	}
+	if t.DNSPolicy != nil {
+		spec.DNSPolicy = *t.DNSPolicy
+	}
+	if t.PriorityClassName != nil {
+		spec.PriorityClassName = *t.PriorityClassName
+	}
+	return spec
+}
+
+// entrypointInstaller copies the entrypoint into the pod where no image volume does.
+func (b builder) entrypointInstaller(template crds.PodTemplate) []corev1.Container {
+	if b.ImageVolume {
+		return nil
+	}
+	command := []string{entrypointInImage, "init", entrypointInImage, layout.Entrypoint}
+	if evaluatesInPod(b.Spec) {
+		command = append(command, celInImage, crds.PathBin+celInImage)
+	}
+	return []corev1.Container{{
+		Name:            "prepare",
+		Image:           b.Config.EntrypointImage,
+		ImagePullPolicy: b.Config.EntrypointPullPolicy,
+		WorkingDir:      "/",
+		Command:         command,
+		VolumeMounts:    []corev1.VolumeMount{{Name: layout.BinVolume, MountPath: crds.PathBin}},
+		SecurityContext: b.securityContext(template),
+	}}
+}
+
+// stepContainers are those of the steps, each of which may leave a termination message
+// of that size.
+func (b builder) stepContainers(parts podParts, maxMessageSize int) []corev1.Container {
+	containers := make([]corev1.Container, 0, len(parts.steps))
+	for i, step := range parts.steps {
+		c := step.container
+		c.Name = layout.StepContainer(step.Step, i)
+		c.Env = append(slices.Clip(c.Env), b.allowedEnv(parts.template.Env)...)
+		c.Args = append(b.layoutArgs(parts, i), b.entrypointArgs(step, c.Env, i, maxMessageSize)...)
+		c.Command = []string{layout.Entrypoint}
+		c.TerminationMessagePath = crds.PathTermination
+		c.VolumeMounts = withMounts(c.VolumeMounts, append(b.internalMounts(i), b.credentialMounts(i)...))
+		containers = append(containers, c)
+	}
+	return containers
+}
+
+func (b builder) allowedEnv(env []corev1.EnvVar) []corev1.EnvVar {
+	return slices.DeleteFunc(slices.Clone(env), func(e corev1.EnvVar) bool {
+		return slices.Contains(b.Config.ForbiddenEnv, e.Name)
+	})
+}
+
+// maxMessageBytes and maxPodMessageBytes are how many bytes of termination messages the kubelet
+// keeps, of a container and of a pod.
+const (
+	maxMessageBytes    = 4 << 10
+	maxPodMessageBytes = 12 << 10
+)
+
+// messageLimit is how much the kubelet keeps of each message. Containers that an
+// admission webhook adds to the pod make it less.
+func messageLimit(containers int) int { return maxPodMessageBytes / containers }
+
+func (b builder) podLabels() map[string]string {
+	labels := map[string]string{}
+	maps.Copy(labels, b.Run.Labels)
+	labels[layout.LabelManagedBy] = b.Config.ManagedByLabel
+	labels[layout.LabelTaskRun] = b.Run.Name
+	labels[layout.LabelTaskRunUID] = string(b.Run.UID)
+	if b.Run.Spec.TaskRef != nil {
+		labels[crds.LabelTask] = taskspec.Name(b.Run)
+	}
+	return labels
+}
+
+// podAnnotations returns the annotations that a pod takes from its run.
+func (b builder) podAnnotations() map[string]string {
+	annotations := map[string]string{}
+	for key, value := range b.Run.Annotations {
+		if resolution.IsInheritable(key) && key != layout.LabelManagedBy && key != layout.AnnotationReady {
+			annotations[key] = value
+		}
+	}
+	if b.Config.Release != "" {
+		annotations[crds.AnnotationRelease] = b.Config.Release
+	}
+	return annotations
+}
+
+// Template returns the run's pod template, merged with the default. Admission may not have run.
+func Template(run *crds.TaskRun, defaults *crds.PodTemplate) crds.PodTemplate {
+	if merged := defaulting.MergePodTemplate(run.Spec.PodTemplate, defaults); merged != nil {
+		return *merged
+	}
+	return crds.PodTemplate{}
+}
+
+// maxRepeatedBytes is how many bytes the steps of a pod have at most because all of them have them.
+// What an author writes once is meant for each; what is beyond this could not be sent
+// anyway (the API server takes 3 MiB), and no run that anybody has meant comes near it.
+const maxRepeatedBytes = 3 << 20
+
+// checkRepeatedSize weighs what each step of the pod has because all have it.
+func checkRepeatedSize(spec *crds.TaskSpec, template crds.PodTemplate) *failure.Error {
+	if len(spec.Steps) < 2 {
+		return nil
+	}
+	shared, err := json.Marshal([]any{spec.StepTemplate, template.Env, spec.Results})
+	if err != nil {
+		return failure.Invalid("%v", err)
+	}
+	if total := len(shared) * len(spec.Steps); total > maxRepeatedBytes {
+		return failure.Invalid("the pod would be too large: each of %d steps repeats stepTemplate, podTemplate.env and the result names (%d bytes each, %d total); shorten them, or use fewer steps", len(spec.Steps), len(shared), total)
+	}
+	return nil
+}
+
+const (
+	debugDir    = "/tekton/debug"
+	debugVolume = layout.VolumePrefix + "debug-"
+)
+
+// addBreakpoints gives each step of a debugged run a volume for its debug scripts.
+// Validation ensures that any breakpoints include onFailure.
+func (b builder) addBreakpoints(pod *corev1.PodSpec) {
+	debug := b.Run.Spec.Debug
+	if debug == nil || debug.Breakpoints == nil {
+		return
+	}
+	for i, step := range b.Spec.Steps {
+		c, volume := &pod.Containers[i], debugVolume+strconv.Itoa(i)
+		pod.Volumes = append(pod.Volumes, emptyDir(volume))
+		c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: volume, MountPath: debugDir})
+		c.Args = withFlags(c.Args, "-debug_dir", debugDir)
+		if slices.Contains(debug.Breakpoints.BeforeSteps, layout.StepName(step, i)) {
+			c.Args = withFlags(c.Args, "-debug_before_step")
+		}
+	}
+}

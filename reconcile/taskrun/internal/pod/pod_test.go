@@ -1,0 +1,321 @@
+package pod
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/yaml"
+
+	"millrace/crds"
+	"millrace/crds/validation"
+	"millrace/reconcile/taskrun/internal/taskspec"
+	"millrace/reconcile/variables"
+)
+
+func parseRun(t *testing.T, spec string) *crds.TaskRun {
+	t.Helper()
+	run := &crds.TaskRun{}
+	run.Name = "run"
+	if err := yaml.UnmarshalStrict([]byte(spec), &run.Spec); err != nil {
+		t.Fatalf("%s: %v", spec, err)
+	}
+	return run
+}
+
+func must[T any](value T, err error) T {
+	check(err)
+	return value
+}
+
+func check(err error) {
+	if err != nil {
+		panic(err)
+	}
+}
+
+// paramsFromResults marks a run's params as its parent would if they were task results.
+func paramsFromResults(run *crds.TaskRun) {
+	for i, param := range run.Spec.Params {
+		run.Spec.Params[i].Value = variables.LiteralValue(param.Value)
+	}
+	run.Spec = must(variables.Seal(&run.ObjectMeta, run.Spec))
+}
+
+// podOf returns the pod of a run whose images need no lookup.
+func podOf(t *testing.T, spec string) *corev1.Pod {
+	t.Helper()
+	return podOfRun(t, parseRun(t, spec))
+}
+
+func podOfRun(t *testing.T, run *crds.TaskRun) *corev1.Pod {
+	t.Helper()
+	resolved, failed := taskspec.Resolve(run, nil, nil, taskspec.Config{})
+	if failed != nil {
+		t.Fatal(failed)
+	}
+	built, err := Build(Input{Run: run, Spec: resolved, ImageVolume: true, Config: Config{EntrypointImage: "entry"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return built.Pod
+}
+
+// A step's variable takes the place of the template's, whatever each of them is:
+// mixed, they would be one that the server refuses.
+func TestVariableOfTheStepReplacesThatOfTheTemplate(t *testing.T) {
+	pod := podOf(t, `
+taskSpec:
+  stepTemplate:
+    env:
+    - {name: FIRST, value: template}
+    - {name: FIELD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+    - {name: SECRET, valueFrom: {secretKeyRef: {name: s, key: k, optional: true}}}
+    - {name: PLAIN, value: template}
+  steps:
+  - image: x
+    script: x
+    env:
+    - {name: OWN, value: step}
+    - {name: FIELD, value: step}
+    - {name: SECRET, valueFrom: {configMapKeyRef: {name: c, key: k}}}
+    - {name: PLAIN, valueFrom: {fieldRef: {fieldPath: metadata.uid}}}
+`)
+	from := func(source corev1.EnvVarSource) *corev1.EnvVarSource { return &source }
+	want := []corev1.EnvVar{ // in Tekton's order: what is the template's alone comes after what is the step's alone
+		{Name: "OWN", Value: "step"},
+		{Name: "FIRST", Value: "template"},
+		{Name: "FIELD", Value: "step"},
+		{Name: "SECRET", ValueFrom: from(corev1.EnvVarSource{ConfigMapKeyRef: &corev1.ConfigMapKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: "c"}, Key: "k"}})},
+		{Name: "PLAIN", ValueFrom: from(corev1.EnvVarSource{FieldRef: &corev1.ObjectFieldSelector{FieldPath: "metadata.uid"}})},
+	}
+	if diff := cmp.Diff(want, pod.Spec.Containers[0].Env); diff != "" {
+		t.Errorf("-want +got:\n%s", diff)
+	}
+}
+
+// One claim, bound to be read in one place and written in another: one volume
+// that can be written, one mount that cannot.
+func TestClaimIsReadOnlyWhereItsBindingIs(t *testing.T) {
+	pod := podOf(t, `
+workspaces:
+- {name: in, subPath: one, persistentVolumeClaim: {claimName: c, readOnly: true}}
+- {name: out, subPath: two, persistentVolumeClaim: {claimName: c}}
+- {name: other, persistentVolumeClaim: {claimName: d, readOnly: true}}
+taskSpec: {steps: [{image: x, script: x}]}
+`)
+	claims := map[string]bool{}
+	for _, volume := range pod.Spec.Volumes {
+		if claim := volume.PersistentVolumeClaim; claim != nil {
+			claims[claim.ClaimName] = claim.ReadOnly
+		}
+	}
+	mounts := map[string]bool{}
+	for _, mount := range pod.Spec.Containers[0].VolumeMounts[:3] {
+		mounts[mount.MountPath+" "+mount.SubPath] = mount.ReadOnly
+	}
+	if diff := cmp.Diff(map[string]bool{"c": false, "d": true}, claims); diff != "" {
+		t.Errorf("claims -want +got:\n%s", diff)
+	}
+	if diff := cmp.Diff(map[string]bool{"/workspace/in one": true, "/workspace/out two": false, "/workspace/other ": true}, mounts); diff != "" {
+		t.Errorf("mounts -want +got:\n%s", diff)
+	}
+}
+
+// A value put in for a variable is not looked at again: not in the status, and
+// not when the pod is made from the status.
+func TestMountPathIsReplacedOnce(t *testing.T) {
+	const params = `
+params: [{name: p, value: "/x/$(params.q)"}, {name: q, value: token}]
+workspaces: [{name: w, emptyDir: {}}]
+`
+	for name, spec := range map[string]string{
+		"of the task": params + `
+taskSpec:
+  workspaces: [{name: w, mountPath: $(params.p)}]
+  steps: [{image: x, command: [$(workspaces.w.path)]}]
+`,
+		"of the step": params + `
+taskSpec:
+  workspaces: [{name: w}]
+  steps: [{image: x, command: [$(workspaces.w.path)], workspaces: [{name: w, mountPath: $(params.p)}]}]
+`,
+	} {
+		step := podOf(t, spec).Spec.Containers[0]
+		const want = "/x/$(params.q)"
+		if path, command := step.VolumeMounts[0].MountPath, step.Args[len(step.Args)-2]; path != want || command != want {
+			t.Errorf("mount path %s: mounted at %s, known as %s, want %s", name, path, command, want)
+		}
+	}
+}
+
+// What the kubelet would cut off the messages of many containers, the entrypoint
+// is told not to write.
+func TestMessagesFitTheirPod(t *testing.T) {
+	for steps, want := range map[int]string{1: "", 3: "", 4: "3072", 8: "1536"} {
+		spec := "taskSpec:\n  steps:\n" + strings.Repeat("  - {image: x, script: x}\n", steps)
+		if got := flagOf(podOf(t, spec).Spec.Containers[0], "-max_message"); got != want {
+			t.Errorf("%d steps: %q, want %q", steps, got, want)
+		}
+	}
+}
+
+// Where only the steps say that they do not run as root, a namespace under the
+// restricted profile would refuse the pod for the controller's own container.
+func TestPrepareIsRestrictedByItself(t *testing.T) {
+	for user, want := range map[string]bool{"{}": true, "{securityContext: {runAsUser: 1}}": true, "{securityContext: {runAsUser: 0}}": false} {
+		run := parseRun(t, "podTemplate: "+user)
+		got := builder{Spec: parseRun(t, "taskSpec: {}").Spec.TaskSpec}.entrypointInstaller(*run.Spec.PodTemplate)[0].SecurityContext
+		if *got.RunAsNonRoot != want || *got.AllowPrivilegeEscalation || got.Capabilities.Drop[0] != "ALL" || got.SeccompProfile.Type != corev1.SeccompProfileTypeRuntimeDefault {
+			t.Errorf("%s: %v, want runAsNonRoot %v", user, got, want)
+		}
+	}
+}
+
+func TestWorkingDir(t *testing.T) {
+	for dir, want := range map[string]struct{ container, initializer string }{
+		"":                  {"", ""},
+		"/":                 {"/", ""},
+		"/workspace":        {"/workspace", ""},
+		"/workspaces/x":     {"/workspaces/x", ""},
+		"/workspace/../etc": {"/workspace/../etc", ""},
+		"/workspace/x":      {"/workspace/x", "/workspace/x"},
+		"sub/dir":           {"sub/dir", ""},
+		"/workspace/w":      {"/workspace/w", ""},
+		"/workspace/w/repo": {"/workspace/w/repo", ""},
+		"/workspace/w2":     {"/workspace/w2", "/workspace/w2"},
+	} {
+		pod := podOf(t, "workspaces: [{name: w, emptyDir: {}}]\ntaskSpec: {workspaces: [{name: w}], steps: [{image: x, script: x, workingDir: '"+dir+"'}]}")
+		created := ""
+		for _, c := range pod.Spec.InitContainers {
+			created += strings.Join(c.Args, " ")
+			if !*c.SecurityContext.RunAsNonRoot || c.SecurityContext.RunAsUser != nil {
+				t.Errorf("%q: the initializer must run as the pod's non-root user: %v", dir, c.SecurityContext)
+			}
+		}
+		if got := pod.Spec.Containers[0].WorkingDir; got != want.container || created != want.initializer {
+			t.Errorf("%q: container in %q, initializer creates %q, want %+v", dir, got, created, want)
+		}
+	}
+}
+
+// flagOf is the value of a flag of the step's entrypoint, empty if it is not there.
+func flagOf(step corev1.Container, name string) string {
+	if i := slices.Index(step.Args, name); i >= 0 {
+		return step.Args[i+1]
+	}
+	return ""
+}
+
+// Each attempt of a run has its own number, in the fields of the task and of a
+// StepAction; a result that looks like the reference keeps its looks.
+func TestEachAttemptHasItsNumber(t *testing.T) {
+	run := parseRun(t, `
+retries: 2
+params: [{name: sly, value: $(context.task.retry-count)}]
+taskSpec:
+  steps:
+  - {name: own, image: x, script: "$$(params.sly) $(params.sly) $(context.task.retry-count)", args: [$(context.task.retry-count), $(params.sly)]}
+  - {name: action, ref: {name: a}, params: [{name: p, value: "$(context.task.retry-count)$(params.sly)"}]}
+`)
+	paramsFromResults(run)
+	action := &crds.StepAction{Spec: crds.StepActionSpec{Image: "x", Script: "$(params.p) $(context.task.retry-count)", Params: crds.ParamSpecs{{Name: "p"}}}}
+	spec, refused := taskspec.Resolve(run, nil, taskspec.Actions{"a": {Action: action}}, taskspec.Config{})
+	if refused != nil {
+		t.Fatal(refused)
+	}
+	run.Status.RetriesStatus = make([]crds.TaskRunStatus, 2)
+	b := builder{Run: run, Spec: spec}
+	if _, refused := b.resolveParts(); refused != nil {
+		t.Fatal(refused)
+	}
+	const literal = "$(context.task.retry-count)"
+	if got, want := b.Spec.Steps[0].Script, "$"+literal+" "+literal+" 2"; got != want {
+		t.Errorf("script %q, want %q", got, want)
+	}
+	if got, want := strings.Join(b.Spec.Steps[0].Args, " "), "2 "+literal; got != want {
+		t.Errorf("args %q, want %q", got, want)
+	}
+	if got, want := b.Spec.Steps[1].Script, "2"+literal+" 2"; got != want {
+		t.Errorf("script of the action %q, want %q", got, want)
+	}
+}
+
+// The pod template of the run is another way in.
+func TestPodTemplateHasAnEnd(t *testing.T) {
+	run := parseRun(t, "podTemplate: {env: [{name: A, value: '"+strings.Repeat("$(params.v)", 1000)+"'}]}\ntaskSpec: {steps: [{image: x, script: x}]}")
+	run.Spec.Params = crds.Params{{Name: "v", Value: crds.NewString(strings.Repeat("v", 100<<10))}}
+	b := builder{Run: run, Spec: run.Spec.TaskSpec, ImageVolume: true}
+	if _, refused := b.resolveParts(); refused == nil || !strings.Contains(refused.Message, "spec.podTemplate") {
+		t.Errorf("%.200v", refused)
+	}
+}
+
+// So are many steps that all have what one place says.
+func TestWhatAllStepsHaveIsWeighed(t *testing.T) {
+	run := parseRun(t, "taskSpec: {stepTemplate: {args: ['"+strings.Repeat("a", 40<<10)+"']}, steps: ["+strings.Repeat("{image: x, script: x},", validation.MaxContainers)+"]}")
+	b := builder{Run: run, Spec: run.Spec.TaskSpec, ImageVolume: true}
+	if _, refused := b.resolveParts(); refused == nil || !strings.Contains(refused.Message, "too large") {
+		t.Errorf("%.200v", refused)
+	}
+	run.Spec.TaskSpec.Steps = append(run.Spec.TaskSpec.Steps, run.Spec.TaskSpec.Steps[0])
+	if _, refused := taskspec.Resolve(run, nil, nil, taskspec.Config{}); refused == nil || !strings.Contains(refused.Message, "the task has 101 steps and sidecars and the limit is 100") {
+		t.Errorf("%.200v", refused)
+	}
+}
+
+// As many steps as there may be can all say how they ended.
+func TestMessageOfManyStepsFits(t *testing.T) {
+	longest := `[{"key":"StartedAt","value":"2026-11-30T04:18:52.123Z","type":3},{"key":"Reason","value":"TimeoutExceeded","type":3}]`
+	if size := messageLimit(validation.MaxContainers + 2); size < len(longest) { // and prepare, and the collector
+		t.Errorf("%d bytes for a message of %d", size, len(longest))
+	}
+}
+
+// What a run says of its pod stands; what it leaves out, the administrator says.
+func FuzzPodTemplates(f *testing.F) {
+	f.Add(`{"nodeSelector":{"a":"b"},"env":[{"name":"X","value":"1"}]}`, `{"nodeSelector":{"c":"d"},"env":[{"name":"X","value":"2"},{"name":"Y"}],"hostNetwork":true}`)
+	f.Add(`{"volumes":[{"name":"v"}]}`, `{"volumes":[{"name":"v"},{"name":"w"}],"tolerations":[]}`)
+	f.Add(`{}`, `{"env":[{"name":"X"},{"name":"X"}]}`)
+	f.Fuzz(func(t *testing.T, own, base string) {
+		var run crds.TaskRun
+		var c Config
+		if json.Unmarshal([]byte(own), &run.Spec.PodTemplate) != nil || json.Unmarshal([]byte(base), &c.PodTemplate) != nil || run.Spec.PodTemplate == nil || c.PodTemplate == nil {
+			return
+		}
+		before, otherwise := text(run.Spec.PodTemplate), text(c.PodTemplate)
+		got := Template(&run, c.PodTemplate)
+		if text(run.Spec.PodTemplate) != before || text(c.PodTemplate) != otherwise {
+			t.Fatal("a template was changed")
+		}
+		var said, have map[string]json.RawMessage
+		if json.Unmarshal([]byte(before), &said) != nil || json.Unmarshal([]byte(text(got)), &have) != nil {
+			t.Fatal("it cannot be read again")
+		}
+		for field, value := range said {
+			if field != "env" && field != "volumes" && string(have[field]) != string(value) {
+				t.Errorf("%s is %s, and the run says %s", field, have[field], value)
+			}
+		}
+		for i, e := range run.Spec.PodTemplate.Env {
+			if text(got.Env[i]) != text(e) {
+				t.Errorf("variable %d is %+v, and the run says %+v", i, got.Env[i], e)
+			}
+		}
+		run.Spec.PodTemplate = &got
+		if again := Template(&run, c.PodTemplate); text(again) != text(got) {
+			t.Errorf("merged once: %s, twice: %s", text(got), text(again))
+		}
+	})
+}
+
+func text(v any) string {
+	raw, err := json.Marshal(v)
+	if err != nil {
+		panic(err)
+	}
+	return string(raw)
+}

@@ -1,0 +1,174 @@
+package pod
+
+import (
+	"maps"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"millrace/crds"
+)
+
+// applyStepResources gives the steps what the run says about them: for single steps
+// over what the task says, for all together instead of it.
+func applyStepResources(run *crds.TaskRun, steps []mergedStep) {
+	for i := range steps {
+		for _, override := range run.Spec.StepSpecs {
+			if override.Name == steps[i].Name {
+				steps[i].container.Resources = mergeResources(steps[i].container.Resources, override.ComputeResources)
+			}
+		}
+	}
+	if total := run.Spec.ComputeResources; total != nil && len(total.Requests)+len(total.Limits)+len(total.Claims) > 0 {
+		for i := range steps {
+			steps[i].container.Resources = splitResources(*total, steps[i].container.Resources, len(steps))
+		}
+	}
+}
+
+// sidecarResources likewise.
+func sidecarResources(run *crds.TaskRun, sidecar crds.Sidecar) corev1.ResourceRequirements {
+	resources := sidecar.ComputeResources
+	for _, override := range run.Spec.SidecarSpecs {
+		if override.Name == sidecar.Name {
+			resources = mergeResources(resources, override.ComputeResources)
+		}
+	}
+	return resources
+}
+
+func mergeResources(base, override corev1.ResourceRequirements) corev1.ResourceRequirements {
+	base.Requests = mergeResourceList(base.Requests, override.Requests)
+	base.Limits = mergeResourceList(base.Limits, override.Limits)
+	if len(override.Claims) > 0 {
+		base.Claims = override.Claims
+	}
+	return base
+}
+
+func mergeResourceList(base, override corev1.ResourceList) corev1.ResourceList {
+	if len(override) == 0 {
+		return base
+	}
+	merged := maps.Clone(base)
+	if merged == nil {
+		merged = corev1.ResourceList{}
+	}
+	maps.Copy(merged, override)
+	return merged
+}
+
+// splitResources is what each of n steps requests so that their pod requests the whole:
+// Kubernetes adds up all containers, though steps take turns. Any of them may use
+// up to the whole limit. If neither the run nor the step has requests, the limits are
+// divided instead; a step's own requests are dropped, as in Tekton.
+func splitResources(total, step corev1.ResourceRequirements, n int) corev1.ResourceRequirements {
+	requests := total.Requests
+	if len(requests) == 0 && len(step.Requests) == 0 {
+		requests = total.Limits
+	}
+	perStep := corev1.ResourceList{}
+	for name, quantity := range requests {
+		perStep[name] = divide(name, quantity, n)
+	}
+	step.Requests, step.Limits = perStep, total.Limits
+	if len(total.Claims) > 0 {
+		step.Claims = total.Claims
+	}
+	return step
+}
+
+// divide rounds down: rounded up, the parts could exceed a quota that the whole
+// just meets.
+func divide(name corev1.ResourceName, quantity resource.Quantity, n int) resource.Quantity {
+	if name == corev1.ResourceCPU {
+		return *resource.NewMilliQuantity(quantity.MilliValue()/int64(n), quantity.Format)
+	}
+	return *resource.NewQuantity(quantity.Value()/int64(n), quantity.Format)
+}
+
+const (
+	defaultResourcesKey = "default" // the key for every container
+	prefixKeyMarker     = "prefix-" // of keys for all whose names begin with the rest, and "-"
+)
+
+// resourcesFor are what a container of that name gets if it says nothing itself: what
+// is for its name, else for the longest prefix of it, else for all.
+func (c Config) resourcesFor(container string, specified corev1.ResourceRequirements) corev1.ResourceRequirements {
+	if len(specified.Requests) > 0 || len(specified.Limits) > 0 || len(specified.Claims) > 0 {
+		return specified
+	}
+	if named := c.ContainerResources[container]; named.Size() > 0 && container != defaultResourcesKey {
+		return named
+	}
+	best := defaultResourcesKey
+	for key, resources := range c.ContainerResources {
+		prefix, isPrefix := strings.CutPrefix(key, prefixKeyMarker)
+		if isPrefix && resources.Size() > 0 && strings.HasPrefix(container, prefix+"-") && (best == defaultResourcesKey || len(key) > len(best)) {
+			best = key
+		}
+	}
+	return c.ContainerResources[best]
+}
+
+// splitDefaultRequests divides the namespace's default request among the steps that request
+// nothing. Steps run one at a time, but the API server would give each the whole
+// default, or its limit, and the scheduler would add them up. Limits, sidecars and
+// other resources are left to the API server.
+func splitDefaultRequests(steps []mergedStep, ranges []corev1.LimitRange) {
+	var items []corev1.LimitRangeItem
+	for _, r := range ranges {
+		for _, item := range r.Spec.Limits {
+			if item.Type == corev1.LimitTypeContainer {
+				items = append(items, item)
+			}
+		}
+	}
+	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory, corev1.ResourceEphemeralStorage} {
+		request := defaultRequest(items, name, len(steps))
+		for i := range steps {
+			resources := &steps[i].container.Resources
+			if current := resources.Requests[name]; current.IsZero() && !request.IsZero() && withinLimits(items, name, request, resources.Limits) {
+				resources.Requests = mergeResourceList(resources.Requests, corev1.ResourceList{name: request})
+			}
+		}
+	}
+}
+
+// defaultRequest returns one step's share of the smallest default request, raised to
+// the largest minimum.
+func defaultRequest(items []corev1.LimitRangeItem, name corev1.ResourceName, steps int) resource.Quantity {
+	var request resource.Quantity
+	for _, item := range items {
+		if q := item.DefaultRequest[name]; !q.IsZero() && (request.IsZero() || q.Cmp(request) < 0) {
+			request = q
+		}
+	}
+	request = divide(name, request, max(steps, 1))
+	for _, item := range items {
+		if q := item.Min[name]; q.Cmp(request) > 0 {
+			request = q
+		}
+	}
+	return request
+}
+
+// withinLimits reports whether the API server accepts the request with these limits: it
+// must not exceed the limit, nor fall below it by more than maxLimitRequestRatio.
+func withinLimits(items []corev1.LimitRangeItem, name corev1.ResourceName, request resource.Quantity, limits corev1.ResourceList) bool {
+	limit, limited := limits[name]
+	if limited && request.Cmp(limit) > 0 {
+		return false
+	}
+	for _, item := range items {
+		if !limited {
+			limit = item.Default[name]
+		}
+		ratio, bounded := item.MaxLimitRequestRatio[name]
+		if bounded && float64(limit.MilliValue())*1000 > float64(request.MilliValue())*float64(ratio.MilliValue()) {
+			return false
+		}
+	}
+	return true
+}

@@ -1,0 +1,86 @@
+package pod
+
+import (
+	"encoding/json"
+	"strconv"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"millrace/crds"
+	"millrace/reconcile/taskrun/internal/layout"
+)
+
+// needsCollector tells whether the pod is to have a collector.
+func (b builder) needsCollector() bool {
+	return b.Config.ResultsFromLogs && (hasResults(b.Spec) || b.writesArtifacts())
+}
+
+func hasResults(spec *crds.TaskSpec) bool {
+	if len(spec.Results) > 0 {
+		return true
+	}
+	for _, step := range spec.Steps {
+		if len(step.Results) > 0 {
+			return true
+		}
+	}
+	return false
+}
+
+func (b builder) collector(template crds.PodTemplate) corev1.Container {
+	wait := make([]string, 0, len(b.Spec.Steps))
+	args := []string{"results", "-steps", b.stepList()}
+	for i, step := range b.Spec.Steps {
+		wait = append(wait, stepRunDir(i)+"/out")
+		for _, name := range stepResultNames(step) {
+			args = append(args, "-step_result", layout.StepContainer(step, i)+"/"+name)
+		}
+	}
+	args = append(args, "-wait_file", strings.Join(wait, ","), "-results", strings.Join(taskResultNames(b.Spec), ","), layout.MaxSizeFlag, strconv.Itoa(b.Config.MaxResultSize))
+	return corev1.Container{
+		Name:            layout.CollectorName,
+		Image:           b.Config.EntrypointImage,
+		ImagePullPolicy: b.Config.EntrypointPullPolicy,
+		WorkingDir:      "/",
+		Command:         []string{entrypointInImage},
+		Args:            args,
+		SecurityContext: b.securityContext(template),
+		Resources:       b.Config.resourcesFor(layout.CollectorName, corev1.ResourceRequirements{}),
+		VolumeMounts:    append(b.runMounts(), corev1.VolumeMount{Name: layout.VolumePrefix + "results", MountPath: crds.PathResults, ReadOnly: true}),
+	}
+}
+
+const (
+	artifactsVolume = layout.VolumePrefix + "artifacts"
+	artifactsDir    = "/tekton/artifacts"
+)
+
+// writesArtifacts reports whether a step names an artifact path.
+func (b builder) writesArtifacts() bool {
+	if !b.Config.Artifacts {
+		return false
+	}
+	raw, err := json.Marshal(b.Spec)
+	return err != nil || strings.Contains(string(raw), layout.ArtifactsFile)
+}
+
+// addArtifacts makes the steps and the collector report artifacts.
+func (b builder) addArtifacts(pod *corev1.PodSpec) {
+	if !b.Config.Artifacts {
+		return
+	}
+	pod.Volumes = append(pod.Volumes, emptyDir(artifactsVolume))
+	for i := range pod.Containers {
+		c := &pod.Containers[i]
+		switch {
+		case layout.IsStep(c.Name):
+			c.Args = withFlags(c.Args, "-artifacts")
+		case c.Name == layout.CollectorName:
+			c.Args = append(c.Args, "-artifacts")
+		default:
+			continue
+		}
+		c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: artifactsVolume, MountPath: artifactsDir, ReadOnly: !layout.IsStep(c.Name)})
+	}
+}

@@ -1,0 +1,65 @@
+package pod
+
+import (
+	corev1 "k8s.io/api/core/v1"
+
+	"millrace/crds"
+	"millrace/reconcile/taskrun/internal/failure"
+)
+
+const annotationExecutionMode = "experimental.tekton.dev/execution-mode"
+
+// nonRootUser is the user of the entrypoint's image.
+const nonRootUser int64 = 65532
+
+// checkSecurity rejects a pod that would violate a security setting.
+func (b builder) checkSecurity() *failure.Error {
+	if b.Config.RequireSPIRE {
+		return failure.Invalid(`enforce-nonfalsifiability is "spire", but SPIRE is not supported: set it to "none" in the feature-flags ConfigMap to run without attestation`)
+	}
+	for _, c := range b.Credentials {
+		if b.Config.RequireKnownHosts && c.NoKnownHosts {
+			return failure.Invalid("SSH Secret %q has no known_hosts, which require-git-ssh-secret-known-hosts requires: add this key to the Secret", c.Secret)
+		}
+	}
+	return nil
+}
+
+// addHermetic removes the network from the steps of a hermetic run. Tekton ignores the
+// annotation without enable-api-fields: alpha; here it always applies. An entrypoint
+// that is too old for the flag fails instead of running the step.
+func (b builder) addHermetic(pod *corev1.PodSpec) {
+	if b.Run.Annotations[annotationExecutionMode] != "hermetic" {
+		return
+	}
+	for i := range b.Spec.Steps {
+		c := &pod.Containers[i]
+		c.Args = withFlags(c.Args, "-hermetic")
+		c.Env = append(c.Env, corev1.EnvVar{Name: "TEKTON_HERMETIC", Value: "1"})
+	}
+}
+
+// securityContext is for the containers that the controller adds to a pod.
+func (b builder) securityContext(template crds.PodTemplate) *corev1.SecurityContext {
+	context := restrictedContext(template)
+	if b.Config.SetSecurityContext && !*context.RunAsNonRoot {
+		context.RunAsNonRoot, context.RunAsUser = new(true), new(nonRootUser)
+	}
+	return context
+}
+
+// restrictedContext asks for nothing that a namespace under the restricted profile would
+// refuse. Which user it is is for the image, whose user is not root, and the pod
+// template to say.
+func restrictedContext(template crds.PodTemplate) *corev1.SecurityContext {
+	no, yes := false, true
+	asRoot := template.SecurityContext != nil && template.SecurityContext.RunAsUser != nil && *template.SecurityContext.RunAsUser == 0
+	nonRoot := !asRoot
+	return &corev1.SecurityContext{
+		AllowPrivilegeEscalation: &no,
+		RunAsNonRoot:             &nonRoot,
+		ReadOnlyRootFilesystem:   &yes,
+		Capabilities:             &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}},
+		SeccompProfile:           &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault},
+	}
+}

@@ -1,0 +1,153 @@
+package pod
+
+import (
+	"math"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"millrace/crds"
+	"millrace/reconcile/taskrun/internal/layout"
+	"millrace/reconcile/taskrun/internal/workspace"
+)
+
+func (b builder) sidecars(w workspace.Set) (native, regular []corev1.Container) {
+	for i, sidecar := range b.Spec.Sidecars {
+		c := sidecarContainer(sidecar, i)
+		c.Resources = sidecarResources(b.Run, sidecar)
+		c.VolumeMounts = withMounts(sidecar.VolumeMounts, w.Mounts(b.Spec, sidecar.Workspaces))
+		if sidecar.Script != "" {
+			b.wrapScript(&c, sidecar, i)
+		}
+		if b.maySupervise(sidecar) {
+			b.supervise(&c)
+		}
+		if b.Config.NoReadyMarker {
+			c.StartupProbe = startupProbe(sidecar)
+		}
+		if b.Config.NativeSidecars { // as in Tekton, restartPolicy alone has no effect
+			c.RestartPolicy = new(corev1.ContainerRestartPolicyAlways)
+			native = append(native, c)
+		} else {
+			regular = append(regular, c)
+		}
+	}
+	return native, regular
+}
+
+func alwaysRestarts(s crds.Sidecar) bool {
+	return s.RestartPolicy != nil && *s.RestartPolicy == corev1.ContainerRestartPolicyAlways
+}
+
+func sidecarContainer(s crds.Sidecar, i int) corev1.Container {
+	return corev1.Container{
+		Name:                     layout.SidecarContainer(s, i),
+		Image:                    s.Image,
+		Command:                  s.Command,
+		Args:                     s.Args,
+		WorkingDir:               s.WorkingDir,
+		Ports:                    s.Ports,
+		EnvFrom:                  s.EnvFrom,
+		Env:                      s.Env,
+		VolumeDevices:            s.VolumeDevices,
+		LivenessProbe:            s.LivenessProbe,
+		ReadinessProbe:           s.ReadinessProbe,
+		StartupProbe:             s.StartupProbe,
+		Lifecycle:                s.Lifecycle,
+		TerminationMessagePath:   s.TerminationMessagePath,
+		TerminationMessagePolicy: s.TerminationMessagePolicy,
+		ImagePullPolicy:          s.ImagePullPolicy,
+		SecurityContext:          s.SecurityContext,
+		Stdin:                    s.Stdin,
+		StdinOnce:                s.StdinOnce,
+		TTY:                      s.TTY,
+	}
+}
+
+// startupProbe has the kubelet wait until the sidecar is ready. It waits for
+// startup probes only, so a readiness probe is one, too; but unlike one it never
+// gets the sidecar killed, and where nobody says how often to ask it asks each second.
+func startupProbe(s crds.Sidecar) *corev1.Probe {
+	if s.StartupProbe != nil || s.ReadinessProbe == nil {
+		return s.StartupProbe
+	}
+	probe := *s.ReadinessProbe
+	probe.SuccessThreshold = 0 // which is 1, and the only one allowed
+	probe.FailureThreshold = math.MaxInt32
+	if probe.PeriodSeconds == 0 {
+		probe.PeriodSeconds = 1
+	}
+	return &probe
+}
+
+// wrapScript has the entrypoint write the script and run it.
+func (b builder) wrapScript(c *corev1.Container, s crds.Sidecar, i int) {
+	file := crds.PathScripts + "/sidecar-script-" + strconv.Itoa(i)
+	mode := "-exec"
+	if b.Config.NativeSidecars && !alwaysRestarts(s) {
+		mode = "-stay"
+	}
+	args := append([]string{mode, "-termination_path", ""}, scriptArgs(s.Script, file)...)
+	args = append(args, "-entrypoint", file, "--")
+	c.Command, c.Args = []string{layout.Entrypoint}, slices.Concat(args, s.Args)
+	c.VolumeMounts = withMounts(c.VolumeMounts, []corev1.VolumeMount{
+		{Name: layout.BinVolume, MountPath: crds.PathBin, ReadOnly: true},
+		{Name: sidecarScriptsVolume, MountPath: crds.PathScripts},
+	})
+}
+
+// stopSignal returns the Linux number of an image's STOPSIGNAL. SIGRTMIN+3 is left out,
+// because it identifies images that run systemd.
+func stopSignal(image Image) (number int, known bool) {
+	numbers := map[string]int{
+		"": 15, "TERM": 15, "15": 15, "HUP": 1, "1": 1, "INT": 2, "2": 2, "QUIT": 3, "3": 3,
+		"KILL": 9, "9": 9, "USR1": 10, "10": 10, "USR2": 12, "12": 12, "WINCH": 28, "28": 28,
+	}
+	number, known = numbers[strings.TrimPrefix(strings.ToUpper(image.StopSignal), "SIG")]
+	return number, known
+}
+
+// maySupervise reports whether a sidecar's image should be looked up. Only the kubelet can
+// run a preStop hook, and an image that is never pulled may differ from the registry's.
+func (b builder) maySupervise(s crds.Sidecar) bool {
+	kubeletStops := s.Lifecycle != nil && (s.Lifecycle.PreStop != nil || s.Lifecycle.StopSignal != nil)
+	return s.Script == "" && len(s.Command) == 0 && !b.Config.NativeSidecars &&
+		!kubeletStops && s.ImagePullPolicy != corev1.PullNever
+}
+
+// supervise runs the sidecar under the entrypoint. It leaves the container unchanged if
+// the image lookup failed, or if the image runs an init system, which must be process 1.
+func (b builder) supervise(c *corev1.Container) {
+	lookup := b.Images[c.Image]
+	command := sidecarCommand(lookup.Image, c.Args)
+	signal, known := stopSignal(lookup.Image)
+	if lookup.Err != nil || !known || len(command) == 0 || slices.Contains([]string{"init", "systemd"}, path.Base(command[0])) {
+		return
+	}
+	last := b.runMounts()[len(b.Spec.Steps)-1]
+	flags := []string{"-stop_file", last.MountPath + "/out", "-stop_signal", strconv.Itoa(signal)}
+	if c.TerminationMessagePath != "" {
+		flags = append(flags, "-termination_path", escape(c.TerminationMessagePath))
+	}
+	c.Command, c.Args = []string{layout.Entrypoint, layout.SuperviseCommand}, slices.Concat(flags, []string{"--"}, command)
+	c.VolumeMounts = withMounts(c.VolumeMounts, []corev1.VolumeMount{{Name: layout.BinVolume, MountPath: crds.PathBin, ReadOnly: true}, last})
+	if lookup.Image.Pinned != "" {
+		c.Image = lookup.Image.Pinned
+	}
+}
+
+// sidecarCommand is what Kubernetes runs for a container without a command. The kubelet
+// expands variables in args, but not in what comes from the image.
+func sidecarCommand(image Image, args []string) []string {
+	command := slices.Clone(image.Entrypoint)
+	if len(args) == 0 {
+		command = append(command, image.Cmd...)
+	}
+	for i := range command {
+		command[i] = escape(command[i])
+	}
+	return append(command, args...)
+}

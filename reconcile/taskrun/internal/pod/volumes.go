@@ -1,0 +1,121 @@
+package pod
+
+import (
+	"slices"
+	"strconv"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"millrace/crds"
+	"millrace/crds/validation"
+	"millrace/reconcile/taskrun/internal/layout"
+)
+
+// Each step has volumes that no other container can write. Its run volume
+// holds its post file, exit code and results. Its steps volume holds its
+// own copy of the links in /tekton/steps, which saves an init container. A script
+// has a volume to itself, because /tekton/scripts must hold only scripts.
+
+// linksDir is where the entrypoint writes what the step sees in /tekton/steps.
+const linksDir = "/tekton/links"
+
+// scriptSourceDir is where the entrypoint writes what the step sees in /tekton/scripts.
+const scriptSourceDir = "/tekton/script-source"
+
+func scriptVolume(step int) string { return layout.VolumePrefix + "script-" + strconv.Itoa(step) }
+func runVolume(step int) string    { return layout.VolumePrefix + "run-" + strconv.Itoa(step) }
+func stepsVolume(step int) string  { return layout.VolumePrefix + "steps-" + strconv.Itoa(step) }
+func stepRunDir(step int) string   { return crds.PathRun + "/" + strconv.Itoa(step) }
+
+// runMounts mounts the run volumes of all steps read-only.
+func (b builder) runMounts() []corev1.VolumeMount {
+	mounts := make([]corev1.VolumeMount, len(b.Spec.Steps))
+	for i := range mounts {
+		mounts[i] = corev1.VolumeMount{Name: runVolume(i), MountPath: stepRunDir(i), ReadOnly: true}
+	}
+	return mounts
+}
+
+// internalMounts returns the mounts that the controller adds to step i.
+func (b builder) internalMounts(i int) []corev1.VolumeMount {
+	run := b.runMounts()
+	run[i].ReadOnly = false
+	mounts := append([]corev1.VolumeMount{
+		{Name: layout.BinVolume, MountPath: crds.PathBin, ReadOnly: true},
+		{Name: layout.VolumePrefix + "workspace", MountPath: crds.PathWorkspaces},
+		{Name: layout.VolumePrefix + "home", MountPath: crds.PathHome},
+		{Name: layout.VolumePrefix + "results", MountPath: crds.PathResults},
+		{Name: stepsVolume(i), MountPath: crds.PathSteps, ReadOnly: true},
+		{Name: stepsVolume(i), MountPath: linksDir},
+	}, run...)
+	if b.Spec.Steps[i].Script != "" {
+		mounts = append(mounts,
+			corev1.VolumeMount{Name: scriptVolume(i), MountPath: crds.PathScripts, ReadOnly: true},
+			corev1.VolumeMount{Name: scriptVolume(i), MountPath: scriptSourceDir})
+	}
+	if i == 0 && b.awaitsReady() {
+		mounts = append(mounts, corev1.VolumeMount{Name: downwardVolume, MountPath: downwardDir, ReadOnly: true})
+	}
+	return mounts
+}
+
+// Sidecars do not share script volumes with steps: a sidecar runs while the steps write their
+// scripts, possibly as another user.
+const sidecarScriptsVolume = layout.VolumePrefix + "sidecar-scripts"
+
+func (b builder) internalVolumes() []corev1.Volume {
+	bin := emptyDir(layout.BinVolume)
+	if b.ImageVolume {
+		bin.VolumeSource = corev1.VolumeSource{Image: &corev1.ImageVolumeSource{
+			Reference:  b.Config.EntrypointImage,
+			PullPolicy: b.Config.EntrypointPullPolicy,
+		}}
+	}
+	volumes := []corev1.Volume{bin}
+	for _, name := range []string{"workspace", "home", "results"} {
+		volumes = append(volumes, emptyDir(layout.VolumePrefix+name))
+	}
+	for i := range b.Spec.Steps {
+		volumes = append(volumes, emptyDir(runVolume(i)), emptyDir(stepsVolume(i)))
+		if b.Spec.Steps[i].Script != "" {
+			volumes = append(volumes, emptyDir(scriptVolume(i)))
+		}
+	}
+	if b.awaitsReady() {
+		volumes = append(volumes, readyVolume())
+	}
+	if slices.ContainsFunc(b.Spec.Sidecars, func(s crds.Sidecar) bool { return s.Script != "" }) {
+		volumes = append(volumes, emptyDir(sidecarScriptsVolume))
+	}
+	return volumes
+}
+
+func emptyDir(name string) corev1.Volume {
+	return corev1.Volume{Name: name, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}}
+}
+
+func duplicateVolume(volumes []corev1.Volume) string {
+	seen := map[string]bool{}
+	for _, volume := range volumes {
+		if seen[volume.Name] {
+			return volume.Name
+		}
+		seen[volume.Name] = true
+	}
+	return ""
+}
+
+// withMounts adds mounts where nothing is mounted yet.
+func withMounts(mounts, extra []corev1.VolumeMount) []corev1.VolumeMount {
+	taken := map[string]bool{}
+	for _, mount := range mounts {
+		taken[validation.InContainer(mount.MountPath)] = true
+	}
+	all := slices.Clip(mounts)
+	for _, mount := range extra {
+		if !taken[validation.InContainer(mount.MountPath)] {
+			all = append(all, mount)
+		}
+	}
+	return all
+}

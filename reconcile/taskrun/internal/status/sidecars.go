@@ -1,0 +1,168 @@
+package status
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"millrace/crds"
+	"millrace/reconcile/taskrun/internal/failure"
+	"millrace/reconcile/taskrun/internal/layout"
+)
+
+// sidecarStatuses are the statuses of the task's sidecars, in the order of the
+// pod's spec.
+func sidecarStatuses(pod *corev1.Pod) []corev1.ContainerStatus {
+	var statuses []corev1.ContainerStatus
+	all := slices.Concat(pod.Status.ContainerStatuses, pod.Status.InitContainerStatuses)
+	for _, container := range slices.Concat(pod.Spec.Containers, pod.Spec.InitContainers) {
+		if !strings.HasPrefix(container.Name, layout.SidecarPrefix) {
+			continue
+		}
+		if status, ok := findStatus(all, container.Name); ok {
+			statuses = append(statuses, status)
+		}
+	}
+	return statuses
+}
+
+// isNativeSidecar tells init containers that run beside the steps.
+func isNativeSidecar(container corev1.Container) bool {
+	return container.RestartPolicy != nil && *container.RestartPolicy == corev1.ContainerRestartPolicyAlways
+}
+
+// sidecarStates is the sidecars part of a run's status.
+func sidecarStates(pod *corev1.Pod) []crds.SidecarState {
+	statuses := sidecarStatuses(pod)
+	states := make([]crds.SidecarState, 0, len(statuses))
+	for _, status := range statuses {
+		if isSupervised(pod, status.Name) {
+			status.State = supervisedState(status.State)
+		}
+		states = append(states, crds.SidecarState{
+			ContainerState: crds.ContainerState(status.State),
+			Name:           strings.TrimPrefix(status.Name, layout.SidecarPrefix),
+			Container:      status.Name,
+			ImageID:        status.ImageID,
+		})
+	}
+	return states
+}
+
+// WithStoppedSidecars updates the states of sidecars that terminated after the run completed.
+func WithStoppedSidecars(states []crds.SidecarState, pod *corev1.Pod) []crds.SidecarState {
+	states = slices.Clone(states)
+	for _, current := range sidecarStates(pod) {
+		i := slices.IndexFunc(states, func(s crds.SidecarState) bool { return s.Container == current.Container })
+		if i >= 0 && states[i].Terminated == nil && current.Terminated != nil {
+			states[i] = current
+		}
+	}
+	return states
+}
+
+// A native sidecar that ends badly is started again by the kubelet, which waits longer
+// each time. While steps run that is all; but one that has never come up so often
+// keeps the steps from starting, and is not waited for until the time-out.
+const maxSidecarStarts = 4
+
+// CrashLoopingSidecar is why the steps will not start; nil if they may.
+func CrashLoopingSidecar(pod *corev1.Pod) *failure.Error {
+	if PodStarted(pod) && markedReady(pod) {
+		return nil
+	}
+	for _, status := range sidecarStatuses(pod) {
+		last := lastTermination(status)
+		started := status.Started != nil && *status.Started
+		if last == nil || last.ExitCode == 0 || started || int(status.RestartCount) < maxSidecarStarts-1 || status.State.Running != nil {
+			continue
+		}
+		reason := crds.TaskRunReasonSidecarFailed
+		if last.Reason == oomKilled {
+			reason = crds.TaskRunReasonSidecarOOM
+		}
+		return failure.Newf(reason, "%q exited with code %d: %s; it was started %d times, and the steps wait for it", status.Name, last.ExitCode, last.Reason, status.RestartCount+1)
+	}
+	return nil
+}
+
+func lastTermination(status corev1.ContainerStatus) *corev1.ContainerStateTerminated {
+	if status.State.Terminated != nil {
+		return status.State.Terminated
+	}
+	return status.LastTerminationState.Terminated
+}
+
+// sidecarCrashes tells of sidecars that have ended badly beside a step that
+// failed: they may be why.
+func sidecarCrashes(pod *corev1.Pod) string {
+	var message strings.Builder
+	for _, status := range sidecarStatuses(pod) {
+		if last := status.LastTerminationState.Terminated; last != nil && last.ExitCode != 0 {
+			fmt.Fprintf(&message, "; %q had exited with code %d: %s", status.Name, last.ExitCode, last.Reason)
+		}
+	}
+	return message.String()
+}
+
+// sidecarFailure finds a regular sidecar that failed before the steps finished.
+// As in Tekton, it takes precedence as the reason for a step's failure.
+func sidecarFailure(pod *corev1.Pod) (crds.TaskRunReason, string, bool) {
+	last := FinishedAt(pod)
+	early := slices.DeleteFunc(slices.Clone(pod.Status.ContainerStatuses), func(s corev1.ContainerStatus) bool {
+		t := s.State.Terminated
+		return !strings.HasPrefix(s.Name, layout.SidecarPrefix) || t == nil || t.FinishedAt.After(last) || beingStopped(pod) && t.FinishedAt.Time.Equal(last)
+	})
+	return firstFailure(early, crds.TaskRunReasonSidecarOOM, crds.TaskRunReasonSidecarFailed)
+}
+
+func markedReady(pod *corev1.Pod) bool { return pod.Annotations[layout.AnnotationReady] != "" }
+
+// NeedsReadyMark reports whether the steps wait only for the annotation: every
+// sidecar, declared or injected, is ready or has finished.
+func NeedsReadyMark(pod *corev1.Pod) bool {
+	if markedReady(pod) {
+		return false
+	}
+	for _, c := range pod.Spec.Containers {
+		status, _ := findStatus(pod.Status.ContainerStatuses, c.Name)
+		if !layout.IsStep(c.Name) && c.Name != layout.CollectorName && !status.Ready && status.State.Terminated == nil {
+			return false
+		}
+	}
+	// The kubelet starts native sidecars before the steps, but ignores their readiness.
+	for _, c := range pod.Spec.InitContainers {
+		status, _ := findStatus(pod.Status.InitContainerStatuses, c.Name)
+		finished := lastTermination(status) != nil && lastTermination(status).ExitCode == 0
+		if isNativeSidecar(c) && c.ReadinessProbe != nil && !status.Ready && !finished {
+			return false
+		}
+	}
+	return true
+}
+
+func isSupervised(pod *corev1.Pod, container string) bool {
+	return slices.ContainsFunc(pod.Spec.Containers, func(c corev1.Container) bool {
+		return c.Name == container && slices.Equal(c.Command, []string{layout.Entrypoint, layout.SuperviseCommand})
+	})
+}
+
+// supervisedState replaces the supervisor's exit code with the one that it reported for
+// the sidecar's command.
+func supervisedState(state corev1.ContainerState) corev1.ContainerState {
+	if state.Terminated == nil {
+		return state
+	}
+	line, message, _ := strings.Cut(state.Terminated.Message, "\n")
+	number, reported := strings.CutPrefix(line, "stopped after the steps with exit code ")
+	code, err := strconv.ParseUint(number, 10, 8)
+	if !reported || err != nil {
+		return state
+	}
+	terminated := *state.Terminated
+	terminated.ExitCode, terminated.Message = int32(code), message
+	return corev1.ContainerState{Terminated: &terminated}
+}

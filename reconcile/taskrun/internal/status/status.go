@@ -1,0 +1,81 @@
+// Package status derives a TaskRun's step states, results and condition from its pod.
+package status
+
+import (
+	"cmp"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"millrace/crds"
+	"millrace/reconcile/internal/pure"
+	"millrace/reconcile/taskrun/internal/failure"
+)
+
+// Running returns the status and the condition of a run whose pod is not complete.
+func Running(status crds.TaskRunStatus, pod *corev1.Pod) (crds.TaskRunStatus, crds.Condition) {
+	status = WithContainers(status, pod)
+	if status.TaskSpec != nil {
+		status.Steps = readResults(pod, nil).addToSteps(status.TaskSpec, status.Steps)
+	}
+	condition := InProgress(crds.TaskRunReasonRunning, "Not all Steps in the Task have finished executing")
+	if IsPending(pod) && len(waitingContainers(pod)) > 0 {
+		condition, _ = PendingCondition(pod)
+	}
+	return status, condition
+}
+
+// Completed returns the status and the final condition of a run whose pod is complete. log is the
+// collector's log, and logErr is the reason that the log could not be read.
+func Completed(run *crds.TaskRun, status crds.TaskRunStatus, pod *corev1.Pod, log []byte, logErr error) (crds.TaskRunStatus, crds.Condition) {
+	status, invalidResults := WithResults(status, pod, log)
+	condition := applyPipelineOnError(run, finalCondition(pod))
+	if failed := cmp.Or(collectorFailure(pod, logErr), invalidResults); failed != nil && condition.Status == corev1.ConditionTrue {
+		condition = Failed(failed.Reason, failed.Message)
+	}
+	return status, condition
+}
+
+// WithResults is like WithContainers, and also adds results and artifacts. The error describes
+// results that are truncated or differ from their declarations.
+func WithResults(status crds.TaskRunStatus, pod *corev1.Pod, log []byte) (crds.TaskRunStatus, *failure.Error) {
+	status = WithContainers(status, pod)
+	if status.TaskSpec == nil {
+		return status, nil
+	}
+	raw := readResults(pod, log)
+	parsed := parseTaskResults(status.TaskSpec, raw)
+	status.Steps = raw.addToSteps(status.TaskSpec, status.Steps)
+	status.Results, status.Artifacts = parsed.results, raw.artifacts
+	return status, cmp.Or(truncatedResults(pod, status.TaskSpec, raw), parsed.check(collectorMaxSize(pod)))
+}
+
+// WithContainers returns the status with the step and sidecar states of the pod.
+func WithContainers(status crds.TaskRunStatus, pod *corev1.Pod) crds.TaskRunStatus {
+	status.Steps = stepStates(pod, status.Steps)
+	status.Sidecars = sidecarStates(pod)
+	return status
+}
+
+func Failed(reason crds.TaskRunReason, message string) crds.Condition {
+	if reason == crds.TaskRunReasonFailedValidation || reason == crds.TaskRunReasonInvalidParamValue {
+		message = pure.UserError(message)
+	}
+	return crds.Condition{Type: crds.ConditionSucceeded, Status: corev1.ConditionFalse, Reason: string(reason), Message: truncateMessage(message)}
+}
+
+func InProgress(reason crds.TaskRunReason, message string) crds.Condition {
+	return crds.Condition{Type: crds.ConditionSucceeded, Status: corev1.ConditionUnknown, Reason: string(reason), Message: truncateMessage(message)}
+}
+
+// maxConditionMessage is more than a person reads. Messages go into the status, an event
+// and tables, and what they cite (every unknown variable of a script, the whole
+// value that the server finds invalid) may be as large as the run itself.
+const maxConditionMessage = 4 << 10
+
+func truncateMessage(message string) string {
+	if len(message) <= maxConditionMessage {
+		return message
+	}
+	return strings.ToValidUTF8(message[:maxConditionMessage], "") + " (and more)"
+}

@@ -1,0 +1,176 @@
+package status
+
+import (
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/crds"
+	"millrace/reconcile/taskrun/internal/layout"
+)
+
+// stepStatuses are the statuses of the step containers in the order of the
+// pod's spec. The kubelet reports them in an order of its own, and leaves out
+// containers that it has not come to.
+func stepStatuses(pod *corev1.Pod) []corev1.ContainerStatus {
+	var statuses []corev1.ContainerStatus
+	for _, container := range pod.Spec.Containers {
+		if !layout.IsStep(container.Name) {
+			continue
+		}
+		if status, ok := findStatus(pod.Status.ContainerStatuses, container.Name); ok {
+			statuses = append(statuses, status)
+		}
+	}
+	return statuses
+}
+
+func findStatus(statuses []corev1.ContainerStatus, name string) (corev1.ContainerStatus, bool) {
+	i := slices.IndexFunc(statuses, func(s corev1.ContainerStatus) bool { return s.Name == name })
+	if i < 0 {
+		return corev1.ContainerStatus{}, false
+	}
+	return statuses[i], true
+}
+
+// countSteps is how many step containers the pod is to have.
+func countSteps(pod *corev1.Pod) int {
+	n := 0
+	for _, container := range pod.Spec.Containers {
+		if layout.IsStep(container.Name) {
+			n++
+		}
+	}
+	return n
+}
+
+// stepStates is the steps part of a run's status. A step that has been seen to
+// end stays as it was seen then, also if the pod is now seen as it was before that:
+// after a restart a cache may be behind what this program's predecessor wrote.
+func stepStates(pod *corev1.Pod, previous []crds.StepState) []crds.StepState {
+	var states []crds.StepState
+	for _, container := range pod.Spec.Containers {
+		if !layout.IsStep(container.Name) {
+			continue
+		}
+		if old, ok := findState(previous, container.Name); ok && old.Terminated != nil {
+			states = append(states, old)
+		} else if status, ok := findStatus(pod.Status.ContainerStatuses, container.Name); ok {
+			state := stepState(status)
+			state.Provenance = old.Provenance
+			states = append(states, state)
+		} else if old.Provenance != nil {
+			states = append(states, old)
+		}
+	}
+	return states
+}
+
+// findStep is the step that the container runs.
+func findStep(spec *crds.TaskSpec, container string) crds.Step {
+	for i, step := range spec.Steps {
+		if layout.StepContainer(step, i) == container {
+			return step
+		}
+	}
+	return crds.Step{}
+}
+
+func findState(states []crds.StepState, container string) (crds.StepState, bool) {
+	i := slices.IndexFunc(states, func(s crds.StepState) bool { return s.Container == container })
+	if i < 0 {
+		return crds.StepState{}, false
+	}
+	return states[i], true
+}
+
+func stepState(status corev1.ContainerStatus) crds.StepState {
+	state := crds.StepState{
+		ContainerState: crds.ContainerState(status.State),
+		Name:           strings.TrimPrefix(status.Name, layout.StepPrefix),
+		Container:      status.Name,
+		ImageID:        status.ImageID,
+	}
+	if status.State.Terminated == nil {
+		return state
+	}
+	terminated := *status.State.Terminated
+	report := parseReport(terminated.Message)
+	terminated.Message = report.userMessage
+	if report.startedAt != nil {
+		terminated.StartedAt = *report.startedAt
+	}
+	state.TerminationReason = terminationReason(terminated.Reason, report)
+	if report.exitCode != nil {
+		terminated.ExitCode = *report.exitCode
+	}
+	state.Terminated = &terminated
+	return state
+}
+
+func terminationReason(containerReason string, report stepReport) string {
+	switch {
+	case report.reason != "":
+		return report.reason
+	case report.exitCode != nil:
+		return "Continued"
+	default:
+		return containerReason
+	}
+}
+
+// TerminateSteps marks steps that had not ended as ended by the run's own end. Those
+// that waited for a step that failed were skipped, though nobody told them.
+func TerminateSteps(states []crds.StepState, reason string, finishedAt metav1.Time) []crds.StepState {
+	terminationReason := reason
+	if reason == string(crds.TaskRunReasonStepFailed) || reason == string(crds.TaskRunReasonStepOOM) {
+		terminationReason = "Skipped"
+	}
+	updated := slices.Clone(states)
+	for i, state := range updated {
+		if state.Terminated != nil {
+			continue
+		}
+		terminated := corev1.ContainerStateTerminated{ExitCode: 1, Reason: reason, FinishedAt: finishedAt}
+		if state.Running != nil {
+			terminated.StartedAt = state.Running.StartedAt
+		}
+		updated[i].ContainerState = crds.ContainerState{Terminated: &terminated}
+		updated[i].TerminationReason = terminationReason
+	}
+	return updated
+}
+
+// StepsStarted tells whether the first step was ever seen to run. The others' containers
+// run from the start and wait inside.
+func StepsStarted(states []crds.StepState) bool {
+	return len(states) > 0 && (states[0].Running != nil || hasRun(states[0].Terminated))
+}
+
+// PodStarted is begun for what the pod itself says.
+func PodStarted(pod *corev1.Pod) bool {
+	statuses := stepStatuses(pod)
+	if len(statuses) == 0 {
+		return false
+	}
+	first := statuses[0].State
+	return first.Running != nil || hasRun(first.Terminated)
+}
+
+// hasRun is false for a container that could not be started at all, or that never
+// came to be because its pod was deleted: the kubelet reports both as ended.
+func hasRun(terminated *corev1.ContainerStateTerminated) bool {
+	if terminated == nil {
+		return false
+	}
+	switch terminated.Reason {
+	case "StartError", "ContainerCannotRun":
+		return false
+	case "ContainerStatusUnknown":
+		return !terminated.StartedAt.IsZero()
+	default:
+		return true
+	}
+}

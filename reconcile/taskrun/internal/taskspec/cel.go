@@ -1,0 +1,80 @@
+package taskspec
+
+import (
+	"slices"
+	"strconv"
+
+	"millrace/crds"
+	"millrace/crds/expression"
+	"millrace/reconcile/taskrun/internal/failure"
+	"millrace/reconcile/taskrun/internal/layout"
+	"millrace/reconcile/variables"
+)
+
+// maxCELExpressions is how many conditions in CEL a task can have: each takes its time.
+const maxCELExpressions = 25
+
+// ForAttempt is the spec as the attempt runs it: with its number in place of the
+// reference to that, and with every expression decided that uses no step result.
+func ForAttempt(run *crds.TaskRun, spec *crds.TaskSpec) (*crds.TaskSpec, *failure.Error) {
+	var err error
+	if run.Spec.Retries > 0 {
+		if spec, err = variables.Apply(variables.AttemptNumber(strconv.Itoa(layout.Attempt(run))), spec); err != nil {
+			return nil, failure.Invalid("%v", err)
+		}
+	}
+	out := *spec
+	out.Steps = slices.Clone(spec.Steps)
+	for i, step := range out.Steps {
+		if out.Steps[i].When, err = evaluateWhen(step.When); err != nil {
+			return nil, failure.Invalid("step %q: when.cel: %v", layout.StepName(step, i), err)
+		}
+	}
+	return &out, nil
+}
+
+// evaluateWhen puts what has come of each expression in its place.
+func evaluateWhen(when crds.WhenExpressions) (crds.WhenExpressions, error) {
+	evaluated := slices.Clone(when)
+	for i, w := range when {
+		if w.CEL == "" || variables.RefersLater(w.CEL) {
+			continue
+		}
+		matches, err := expression.Evaluate(variables.Split(w.CEL, []string{variables.LaterResult})[0].Text)
+		if err != nil {
+			return nil, err
+		}
+		evaluated[i] = crds.WhenExpression{Input: strconv.FormatBool(matches), Operator: crds.WhenIn, Values: []string{"true"}}
+	}
+	return evaluated, nil
+}
+
+// withoutCEL are the conditions with nothing in the place of expressions,
+// which apply would take for any other text.
+func withoutCEL(when crds.WhenExpressions) crds.WhenExpressions {
+	out := slices.Clone(when)
+	for i := range out {
+		out[i].CEL = ""
+	}
+	return out
+}
+
+// checkCEL refuses expressions where Tekton would, too.
+func checkCEL(spec *crds.TaskSpec, c Config) *failure.Error {
+	n := 0
+	for i, step := range spec.Steps {
+		for _, when := range step.When {
+			if when.CEL != "" {
+				n++
+			}
+			switch {
+			case when.CEL == "":
+			case n > maxCELExpressions:
+				return failure.Invalid("step %q: the task has more than %d CEL expressions; combine some with &&", layout.StepName(step, i), maxCELExpressions)
+			case !c.Validation.CEL:
+				return failure.Invalid("step %q: feature flag enable-cel-in-whenexpression should be set to true to use CEL: %s in WhenExpression", layout.StepName(step, i), when.CEL)
+			}
+		}
+	}
+	return nil
+}

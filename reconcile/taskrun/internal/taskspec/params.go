@@ -1,0 +1,79 @@
+package taskspec
+
+import (
+	"slices"
+	"strings"
+
+	"millrace/crds"
+	"millrace/crds/reference"
+	"millrace/reconcile/variables"
+)
+
+// paramValues returns the value of each param of a run. A cycle among defaults is an
+// error only if the task uses one of its params.
+func paramValues(spec *crds.TaskSpec, passed crds.Params, budget *variables.Budget) (map[string]crds.ParamValue, error) {
+	specs := pinDefaults(spec.Params, budget)
+	if values, err := variables.Resolve(specs, passed, budget); err == nil {
+		return values, nil
+	}
+	body := *spec
+	body.Params = nil
+	return variables.ResolveUsed(body, specs, passed, budget)
+}
+
+// pinDefaults applies a rule that Tekton has for Tasks only: a string default that
+// refers to a single other param takes that param's default, even if the run
+// overrides it. Tekton leaves all other references in a Task's defaults unexpanded;
+// here they get the run's values.
+func pinDefaults(specs crds.ParamSpecs, budget *variables.Budget) crds.ParamSpecs {
+	defaults := variables.New().Marked()
+	defaults.Budget = budget
+	for _, spec := range specs {
+		if spec.Default != nil && len(paramReferences(spec.Default.StringVal)) == 0 {
+			defaults.SetParam("params."+spec.Name, *spec.Default)
+		}
+	}
+	specs = slices.Clone(specs)
+	for i, spec := range specs {
+		if spec.Default == nil {
+			continue
+		}
+		if names := paramReferences(spec.Default.StringVal); len(names) == 1 && defaults.Known(names[0]) {
+			pinned := crds.NewString(defaults.Text(spec.Default.StringVal))
+			specs[i].Default = &pinned
+			defaults.SetParam("params."+spec.Name, pinned)
+		}
+	}
+	return specs
+}
+
+// paramReferences returns the distinct $(params.*) references of a string.
+func paramReferences(s string) []string {
+	var names []string
+	reference.Each(s, func(name string) {
+		if strings.HasPrefix(name, "params.") {
+			names = append(names, name)
+		}
+	})
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// RunVariables returns the params of a run, for the fields of the run
+// itself: workspace bindings and the pod template. They are
+// replaced in one pass, so no value is expanded.
+func RunVariables(run *crds.TaskRun, spec *crds.TaskSpec) variables.Set {
+	v := variables.New()
+	values, err := paramValues(spec, run.Spec.Params, variables.NewBudget())
+	if err != nil { // resolve reports it, unless an earlier version started the run
+		values = variables.Values(spec.Params, run.Spec.Params)
+	}
+	v.SetParams(values)
+	return v
+}
+
+// WithContext adds the $(context.*) variables to v. Tekton does not expand them in workspace
+// bindings, but existing runs depend on the expansion to locate their data.
+func WithContext(run *crds.TaskRun, v variables.Set) variables.Set {
+	return v.With(contextVariables(run, Name(run)).Strings)
+}

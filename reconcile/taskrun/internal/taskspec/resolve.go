@@ -1,0 +1,93 @@
+// Package taskspec resolves the task of a TaskRun: it validates the task against the run,
+// substitutes variables and inlines StepActions. Start with [Resolve].
+package taskspec
+
+import (
+	"errors"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"millrace/crds"
+	"millrace/crds/validation"
+	"millrace/reconcile/taskrun/internal/failure"
+	"millrace/reconcile/taskrun/internal/workspace"
+	"millrace/reconcile/variables"
+)
+
+// Config holds the settings for resolving a task.
+type Config struct {
+	Validation validation.Options
+	Artifacts  bool
+	Namespace  string // the only namespace that may provide Tasks; empty for all
+	Workspaces workspace.Config
+	// ResolverEnabled reports whether a resolver other than cluster is available.
+	ResolverEnabled func(name string) bool
+}
+
+// Resolve turns the task of a run into what the run will execute: checked
+// against the run, and with its variables replaced. The result is stored in
+// status.Written before anything is started, and from then on only that copy is
+// read: a Task that is edited or deleted in mid-run changes nothing.
+//
+// task is the Task of spec.taskRef, and nil for an embedded one; actions are the
+// StepActions that its steps refer to.
+func Resolve(run *crds.TaskRun, task *crds.Task, actions Actions, c Config) (*crds.TaskSpec, *failure.Error) {
+	spec := Written(run, task)
+	if failed := joinErrors(validation.TooMany(spec, specPath(run))); failed != nil {
+		return nil, failed
+	}
+	if failed := checkStepRefs(run, spec, c.Validation); failed != nil {
+		return nil, failed
+	}
+	if failed := checkRun(run, c); failed != nil {
+		return nil, failed
+	}
+	if failed := checkResourceOverrides(run, spec); failed != nil {
+		return nil, failed
+	}
+	if err := variables.Check(spec.Params, run.Spec.Params); err != nil {
+		return nil, failure.Invalid("invalid input params for task %s: %v", Name(run), err)
+	}
+	if failed := checkCEL(spec, c); failed != nil {
+		return nil, failed
+	}
+	if failed := checkEnums(spec.Params, run.Spec.Params, c); failed != nil {
+		return nil, failed
+	}
+	if failed := workspace.CheckSinglePVC(run, spec, c.Workspaces); failed != nil {
+		return nil, failed
+	}
+	resolved, failed := substitute(run, task, actions, c)
+	if failed != nil {
+		return nil, failed
+	}
+	if failed := checkTask(run, resolved, c.Validation); failed != nil {
+		if causedByValues(run, spec, resolved, c.Validation) {
+			failed = failure.PodCreation(run, errors.New(failed.Message))
+		}
+		return resolved, failed
+	}
+	_, failed = ForAttempt(run, resolved)
+	return resolved, failed
+}
+
+// Written is what the author of the task wrote.
+func Written(run *crds.TaskRun, task *crds.Task) *crds.TaskSpec {
+	if task != nil {
+		return &task.Spec
+	}
+	return run.Spec.TaskSpec
+}
+
+// Claims returns the PVCs for the volumeClaimTemplates of a started run.
+func Claims(run *crds.TaskRun, c workspace.Config) []*corev1.PersistentVolumeClaim {
+	spec := run.Status.TaskSpec
+	if spec == nil {
+		return nil
+	}
+	w, err := workspace.Bind(run, spec.Workspaces, WithContext(run, RunVariables(run, spec)), c)
+	if err != nil {
+		return nil
+	}
+	return w.Claims(run)
+}

@@ -1,0 +1,109 @@
+package taskspec
+
+import (
+	"testing"
+
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/yaml"
+
+	"millrace/crds"
+	"millrace/crds/validation"
+	"millrace/reconcile/taskrun/internal/failure"
+	"millrace/reconcile/taskrun/internal/workspace"
+	"millrace/reconcile/variables"
+)
+
+// testConfig returns a Config with these validation options and no resolvers.
+func testConfig(options validation.Options) Config {
+	return Config{
+		Validation:      options,
+		Workspaces:      workspace.Config{ClaimName: func(_ types.UID, b crds.WorkspaceBinding) string { return "pvc-" + b.Name }},
+		ResolverEnabled: func(string) bool { return false },
+	}
+}
+
+func parseRun(t *testing.T, spec string) *crds.TaskRun {
+	t.Helper()
+	run := &crds.TaskRun{}
+	run.Name = "run"
+	if err := yaml.UnmarshalStrict([]byte(spec), &run.Spec); err != nil {
+		t.Fatalf("%s: %v", spec, err)
+	}
+	return run
+}
+
+func must[T any](value T, err error) T {
+	check(err)
+	return value
+}
+
+func check(err error) {
+	if err != nil {
+		panic(err)
+	}
+}
+
+func refusalText(r *failure.Error) string {
+	if r == nil {
+		return ""
+	}
+	return r.Error()
+}
+
+func failureMessage(failed *failure.Error) string {
+	if failed == nil {
+		return ""
+	}
+	return failed.Message
+}
+
+// paramsFromResults marks a run's params as its parent would if they were task results.
+func paramsFromResults(run *crds.TaskRun) {
+	for i, param := range run.Spec.Params {
+		run.Spec.Params[i].Value = variables.LiteralValue(param.Value)
+	}
+	run.Spec = must(variables.Seal(&run.ObjectMeta, run.Spec))
+}
+
+// The wanted reasons are Tekton's.
+func TestInvalidRunGetsTektonsReason(t *testing.T) {
+	const (
+		ref      = "taskSpec: {steps: [{name: s, ref: {name: a}}]}"
+		refWith  = "taskSpec: {steps: [{name: s, ref: {name: a}, params: [{name: p, value: x}]}]}"
+		task     = "\ntaskSpec: {steps: [{name: s, image: x, script: x}]}"
+		template = "volumeClaimTemplate: {spec: {}}"
+		pvc      = "persistentVolumeClaim: {claimName: c}"
+	)
+	config := testConfig(validation.Options{})
+	config.Workspaces.SinglePVC = true
+	for _, test := range []struct{ action, run, want string }{
+		{"params: [{name: p}]", ref, "TaskRunResolutionFailed"},
+		{"params: [{name: p, default: $(params.q)}]", ref, "TaskRunResolutionFailed"},
+		{"", refWith, "TaskRunResolutionFailed"},
+		{"params: [{name: p, type: array, default: [x]}]", refWith, "TaskRunResolutionFailed"},
+		{"params: [{name: p, type: array}]", refWith, "PodCreationFailed"},
+		{"", "taskSpec: {params: [{name: p, default: ignore}], steps: [{image: x, script: x, onError: $(params.p)}]}", "PodCreationFailed"},
+		{"", "taskSpec: {params: [{name: p, default: ''}], steps: [{image: $(params.p), script: x}]}", "PodCreationFailed"},
+		{"", "taskSpec: {steps: [{image: x, script: x, computeResources: {requests: {cpu: 2}, limits: {cpu: 1}}}]}", "TaskRunValidationFailed"},
+		{"", "workspaces: [{name: v, " + template + "}, {name: w, " + template + "}]" + task, "TaskRunValidationFailed"},
+		{"", "workspaces: [{name: v, " + template + "}, {name: w, " + pvc + "}]" + task, "TaskRunValidationFailed"},
+		{"", "workspaces: [{name: v, " + pvc + "}, {name: w, " + pvc + "}]" + task, ""},
+	} {
+		var action crds.StepAction
+		var run crds.TaskRun
+		run.Name = "run"
+		if err := yaml.UnmarshalStrict([]byte("image: x\ncommand: [x]\n"+test.action), &action.Spec); err != nil {
+			t.Fatal(err)
+		}
+		if err := yaml.UnmarshalStrict([]byte(test.run), &run.Spec); err != nil {
+			t.Fatal(err)
+		}
+		got := ""
+		if _, refused := Resolve(&run, nil, Actions{"a": {Action: &action}}, config); refused != nil {
+			got = string(refused.Reason)
+		}
+		if got != test.want {
+			t.Errorf("%s with %q: got %q, want %q", test.run, test.action, got, test.want)
+		}
+	}
+}

@@ -1,0 +1,245 @@
+package taskspec
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"millrace/crds"
+	"millrace/crds/defaulting"
+	"millrace/crds/reference"
+	"millrace/reconcile/resolution"
+	"millrace/reconcile/taskrun/internal/failure"
+	"millrace/reconcile/taskrun/internal/layout"
+	"millrace/reconcile/variables"
+)
+
+// ActionLookup is what became of the look for a StepAction.
+type ActionLookup struct {
+	Action *crds.StepAction
+	resolution.Outcome
+}
+
+// Actions holds the StepAction lookups of a task, by ActionKey.
+type Actions map[string]ActionLookup
+
+// Check returns an error for the first step whose StepAction could not be resolved.
+func (a Actions) Check(spec *crds.TaskSpec) *failure.Error {
+	for i, step := range spec.Steps {
+		if step.Ref == nil {
+			continue
+		}
+		if err := a[ActionKey(step, i)].Err; err != nil {
+			failed := failure.Unresolved("failed to resolve step ref for step %q (index %d): %v", layout.StepName(step, i), i, err)
+			if errors.Is(err, resolution.ErrInvalid) {
+				failed.Reason = crds.TaskRunReasonTaskFailedValidation
+			}
+			return failed
+		}
+	}
+	return nil
+}
+
+// Pending returns the lookups that are waiting for a resolver.
+func (a Actions) Pending(spec *crds.TaskSpec) []resolution.Outcome {
+	var pending []resolution.Outcome
+	for i, step := range spec.Steps {
+		if lookup := a[ActionKey(step, i)]; lookup.Pending {
+			pending = append(pending, lookup.Outcome)
+		}
+	}
+	return pending
+}
+
+// Provenance returns a step state for each StepAction that came from a resolver. The states are
+// stored with the task, because nothing is resolved again after that.
+func (a Actions) Provenance(written, resolved *crds.TaskSpec) []crds.StepState {
+	var states []crds.StepState
+	for i, step := range written.Steps {
+		if source := a[ActionKey(step, i)].Source; source != nil {
+			step = resolved.Steps[i]
+			states = append(states, crds.StepState{Name: layout.StepName(step, i), Container: layout.StepContainer(step, i), Provenance: &crds.Provenance{RefSource: source}})
+		}
+	}
+	return states
+}
+
+// ActionKey identifies a step's StepAction: by name, or by the step's index if it
+// comes from a resolver.
+func ActionKey(step crds.Step, i int) string {
+	if step.Ref == nil || UsesResolver(step) {
+		return fmt.Sprintf("steps[%d].ref", i)
+	}
+	return variables.Plain(step.Ref.Name)
+}
+
+// ActionNames are the StepActions that the steps of a task refer to, each once.
+func ActionNames(spec *crds.TaskSpec) []string {
+	var names []string
+	for _, step := range spec.Steps {
+		if step.Ref != nil && step.Ref.Name != "" && !slices.Contains(names, step.Ref.Name) {
+			names = append(names, step.Ref.Name)
+		}
+	}
+	return names
+}
+
+// An actionError is a misuse of a StepAction, with the reason that Tekton fails the run with.
+type actionError struct {
+	error
+
+	reason crds.TaskRunReason
+}
+
+// inlineAction copies what a StepAction runs into a step. given are the step's params, in
+// which the task's params have been replaced.
+func (s substitution) inlineAction(step crds.Step, action crds.StepActionSpec, passed crds.Params) (crds.Step, error) {
+	err := checkAction(action, passed)
+	if err != nil {
+		return step, actionError{err, crds.TaskRunReasonFailedResolution}
+	}
+	if s.Params, err = s.actionParams(action, passed); err != nil {
+		return step, err
+	}
+	body, err := variables.Apply(s.Passes, actionAsStep(action))
+	if err != nil {
+		return step, err
+	}
+	if err := checkActionReferences(s.Params.Faults); err != nil {
+		return step, actionError{err, crds.TaskRunReasonPodCreationFailed}
+	}
+	step.Ref, step.Params = nil, nil
+	step.Image, step.Command, step.Args, step.Script = body.Image, body.Command, body.Args, body.Script
+	step.Env, step.VolumeMounts = body.Env, body.VolumeMounts
+	step.WorkingDir = body.WorkingDir
+	step.Results = body.Results
+	for i, result := range step.Results { // unlike an inline step's, these always have a type
+		step.Results[i].Type = defaulting.ParamType(crds.ParamSpec{Type: result.Type, Properties: result.Properties})
+	}
+	if body.SecurityContext != nil {
+		step.SecurityContext = body.SecurityContext
+	}
+	return step, nil
+}
+
+func actionAsStep(spec crds.StepActionSpec) crds.Step {
+	return crds.Step{
+		Image: spec.Image, Command: spec.Command, Args: spec.Args, Env: spec.Env, Script: spec.Script,
+		WorkingDir: spec.WorkingDir, Results: spec.Results, SecurityContext: spec.SecurityContext, VolumeMounts: spec.VolumeMounts,
+	}
+}
+
+// checkAction validates a StepAction, which may have bypassed admission, and the names
+// of the params that a step passes to it.
+func checkAction(action crds.StepActionSpec, passed crds.Params) error {
+	extra := variables.Values(nil, passed)
+	unknown := unknownInDefaults(action.Params, extra)
+	var missing []string
+	for _, spec := range action.Params {
+		if _, ok := extra[spec.Name]; !ok && spec.Default == nil {
+			missing = append(missing, spec.Name)
+		}
+		delete(extra, spec.Name)
+	}
+	switch {
+	case action.Image == "":
+		return errors.New("it has no image: set spec.image")
+	case action.Script != "" && len(action.Command) > 0:
+		return errors.New("it has both a script and a command: remove one of them")
+	case len(missing) > 0:
+		return fmt.Errorf("non-existent params in Step: %v", missing)
+	case len(extra) > 0:
+		return fmt.Errorf("extra params passed by Step to StepAction: %v", slices.Sorted(maps.Keys(extra)))
+	case len(unknown) > 0:
+		return fmt.Errorf("a default references non-existent parameters %v: declare them in the StepAction, or pass the value from the step", unknown)
+	default:
+		return nil
+	}
+}
+
+// unknownInDefaults returns the undeclared params that the defaults in effect refer to.
+func unknownInDefaults(specs crds.ParamSpecs, passed map[string]crds.ParamValue) []string {
+	declared := map[string]bool{}
+	for _, spec := range specs {
+		declared[spec.Name] = true
+	}
+	var unknown []string
+	for _, spec := range specs {
+		if _, overridden := passed[spec.Name]; overridden || spec.Default == nil {
+			continue
+		}
+		for _, name := range paramReferences(spec.Default.StringVal) {
+			if v, ok := reference.Of("params", name); ok && !declared[v.Name] && !declared[v.Name+v.Rest] {
+				unknown = append(unknown, name)
+			}
+		}
+	}
+	return unknown
+}
+
+// actionParams returns the params that a StepAction sees: its own, and those of the
+// task that it does not declare.
+func (s substitution) actionParams(action crds.StepActionSpec, passed crds.Params) (variables.Set, error) {
+	v := variables.New()
+	v.Budget, v.Faults = s.Params.Budget, &variables.Faults{}
+	declared, err := variables.Resolve(action.Params, passed, v.Budget)
+	if err != nil {
+		return v, actionError{err, crds.TaskRunReasonFailedResolution}
+	}
+	inherited := maps.Clone(s.paramValues)
+	maps.DeleteFunc(inherited, func(name string, _ crds.ParamValue) bool { _, ok := declared[name]; return ok })
+	v.SetParams(inherited)
+	var mistyped []string
+	reason := crds.TaskRunReasonPodCreationFailed
+	for _, spec := range action.Params {
+		if !setActionParam(v, spec, declared[spec.Name]) {
+			mistyped = append(mistyped, spec.Name)
+			if spec.Default != nil { // Tekton notices that the value and the default conflict
+				reason = crds.TaskRunReasonFailedResolution
+			}
+		}
+	}
+	if len(mistyped) > 0 {
+		return v, actionError{fmt.Errorf("param types don't match the user-specified type: %v", mistyped), reason}
+	}
+	return v, nil
+}
+
+// setActionParam adds a param to v and reports whether the value has a usable type. An
+// array or object may be the result of an earlier step. As in Tekton, a string passed
+// for an object leaves the defaults of its keys in effect.
+func setActionParam(v variables.Set, spec crds.ParamSpec, value crds.ParamValue) bool {
+	want, got := defaulting.ParamType(spec), defaulting.ValueType(value)
+	name, whole := reference.Whole(value.StringVal)
+	switch {
+	case got == want:
+		v.SetParams(map[string]crds.ParamValue{spec.Name: value})
+	case whole && reference.IsStepResult(name):
+		for _, spelling := range reference.Spellings("params", spec.Name) {
+			v.Results[spelling] = strings.TrimSuffix(name, "[*]")
+		}
+	case want == crds.ParamTypeObject && got == crds.ParamTypeString:
+		v.SetParams(variables.Values(crds.ParamSpecs{spec}, nil))
+		v.SetParams(map[string]crds.ParamValue{spec.Name: value})
+	default:
+		return false
+	}
+	return true
+}
+
+// checkActionReferences rejects the param references that a StepAction has left over.
+func checkActionReferences(f *variables.Faults) error {
+	unknown := slices.DeleteFunc(f.Unknown, func(written string) bool { return !strings.HasPrefix(written, "$(params") })
+	switch {
+	case len(f.Outside) > 0:
+		return fmt.Errorf("non-existent param references:%v", f.Outside)
+	case len(f.Isolated) > 0:
+		return fmt.Errorf("variable is not properly isolated: %v: use an array as a whole element of command or args", f.Isolated)
+	case len(unknown) > 0:
+		return fmt.Errorf("non-existent variable: %v: declare it in params, or correct the name", unknown)
+	default:
+		return nil
+	}
+}

@@ -1,0 +1,186 @@
+package taskspec
+
+import (
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"millrace/crds"
+	"millrace/crds/reference"
+	"millrace/crds/validation"
+	"millrace/reconcile/taskrun/internal/failure"
+	"millrace/reconcile/taskrun/internal/layout"
+	"millrace/reconcile/taskrun/internal/workspace"
+	"millrace/reconcile/variables"
+)
+
+// substitute returns the task of a run with its variables replaced and its
+// StepActions inlined.
+func substitute(run *crds.TaskRun, task *crds.Task, actions Actions, c Config) (*crds.TaskSpec, *failure.Error) {
+	marked, err := variables.Unseal(&run.ObjectMeta, run.Spec)
+	if err != nil {
+		return nil, failure.Invalid("%v", err)
+	}
+	spec, name := marked.TaskSpec, Name(run)
+	if task != nil {
+		spec = &task.Spec
+		if task.Name != "" {
+			name = task.Name
+		}
+	}
+	s := substitution{Passes: variables.Passes{Params: variables.New(), Others: contextVariables(run, name)}, actions: actions}
+	s.Others.Budget = s.Params.Budget
+	if s.paramValues, err = paramValues(spec, marked.Params, s.Params.Budget); err != nil {
+		return nil, failure.Invalid("invalid input params for task %s: %v", name, err)
+	}
+	s.Params.SetParams(s.paramValues)
+	s.Params.Faults = &variables.Faults{}
+	setPathVariables(s.Others, spec)
+	w, err := workspace.Resolve(run, spec, s.Passes, WithContext(run, RunVariables(run, spec)), c.Workspaces)
+	if err != nil {
+		return nil, failure.Invalid("%v", err)
+	}
+	s.Others.AttemptLater = run.Spec.Retries > 0
+	s.Others.Artifacts = c.Artifacts
+	out := *Written(run, task) // fields that are not substituted must carry no marks
+	out.Workspaces = w.Declared
+	if failed := s.apply(spec, &out); failed != nil {
+		return nil, failed
+	}
+	return &out, joinTaskErrors(run, validation.TaskVariables(spec, s.paramValues, specPath(run)))
+}
+
+// contextVariables returns the $(context.*) variables of a run of the named task.
+func contextVariables(run *crds.TaskRun, task string) variables.Set {
+	v := variables.New()
+	v.Strings["context.taskRun.name"] = run.Name
+	v.Strings["context.taskRun.namespace"] = run.Namespace
+	v.Strings["context.taskRun.uid"] = string(run.UID)
+	v.Strings["context.task.name"] = task
+	v.Strings["context.task.retry-count"] = strconv.Itoa(layout.Attempt(run))
+	return v
+}
+
+// setPathVariables makes known where a step finds and leaves files.
+func setPathVariables(v variables.Set, spec *crds.TaskSpec) {
+	v.Strings["credentials.path"] = crds.PathCredentials
+	for _, result := range spec.Results {
+		for _, spelling := range reference.Spellings("results", result.Name) {
+			v.Strings[spelling+".path"] = crds.PathResults + "/" + result.Name
+		}
+	}
+	for i, step := range spec.Steps {
+		name := layout.StepContainer(step, i)
+		v.Strings["steps."+name+".exitCode.path"] = crds.PathSteps + "/" + name + "/exitCode"
+	}
+}
+
+// resultPaths are where a step leaves results of its own.
+func resultPaths(container string, results []crds.StepResult) map[string]string {
+	paths := map[string]string{}
+	for _, result := range results {
+		for _, spelling := range reference.Spellings("step.results", result.Name) {
+			paths[spelling+".path"] = stepResultsDir(container) + "/" + result.Name
+		}
+	}
+	return paths
+}
+
+// A substitution holds the variables and StepActions of one task.
+type substitution struct {
+	variables.Passes
+
+	paramValues map[string]crds.ParamValue
+	actions     Actions
+}
+
+// apply sets the fields of out that take variables.
+func (s substitution) apply(spec, out *crds.TaskSpec) *failure.Error {
+	var err error
+	if out.Volumes, err = variables.Apply(s.Passes, spec.Volumes); err != nil {
+		return failure.Invalid("volumes: %v", err)
+	}
+	out.Sidecars = slices.Clone(spec.Sidecars)
+	for i, sidecar := range spec.Sidecars {
+		if out.Sidecars[i], err = variables.Apply(workspace.WithMountPaths(s.Passes, sidecar.Workspaces), sidecar); err != nil {
+			return failure.Invalid("sidecar %q: %v", variables.Plain(sidecar.Name), err)
+		}
+	}
+	s.Others.OfSteps, s.Others.Faults = true, &variables.Faults{}
+	if out.StepTemplate, err = variables.Apply(s.Passes, spec.StepTemplate); err != nil {
+		return failure.Invalid("stepTemplate: %v", err)
+	}
+	out.Steps = slices.Clone(spec.Steps)
+	for i, step := range spec.Steps {
+		if out.Steps[i], err = s.substituteStep(step, i); err != nil {
+			failed := failure.Invalid("step %q: %v", layout.StepName(step, i), err)
+			if actionErr, ok := errors.AsType[actionError](err); ok {
+				failed.Reason = actionErr.reason
+			}
+			return failed
+		}
+	}
+	return s.checkReferences()
+}
+
+func (s substitution) substituteStep(step crds.Step, i int) (crds.Step, error) {
+	container := layout.StepContainer(step, i)
+	s.Passes = workspace.WithMountPaths(s.Passes, step.Workspaces)
+	s.Others = s.Others.With(resultPaths(container, step.Results))
+	if s.Others.Artifacts {
+		s.Others = s.Others.With(artifactPaths(container))
+	}
+	passed, when := step.Params, step.When
+	step.DisplayName = variables.Literal(variables.Plain(step.DisplayName)) // takes no variables
+	step.Params, step.When = nil, withoutCEL(when)
+	out, err := variables.Apply(s.Passes, step)
+	for j := range out.When {
+		if err == nil {
+			out.When[j].CEL, err = s.Expression(when[j].CEL)
+		}
+	}
+	if err != nil || step.Ref == nil {
+		out.Params = passed // for checkTask to reject
+		return out, err
+	}
+	name := ActionKey(step, i)
+	action := s.actions[name].Action
+	if action == nil {
+		return out, fmt.Errorf("StepAction %q was not resolved", name)
+	}
+	s.Others = s.Others.With(resultPaths(container, action.Spec.Results))
+	if out, err = s.inlineAction(out, action.Spec, s.Params.Marked().Params(passed)); err != nil {
+		return out, fmt.Errorf("StepAction %q: %w", name, err)
+	}
+	return out, nil
+}
+
+// checkReferences rejects references that are invalid because of the run's values.
+func (s substitution) checkReferences() *failure.Error {
+	switch params, others := s.Params.Faults, s.Others.Faults; {
+	case s.Overspent() != nil:
+		return failure.Invalid("%v", s.Overspent())
+	case len(params.Outside) > 0:
+		slices.Sort(params.Outside)
+		return failure.Invalid("non-existent param references:%v", params.Outside)
+	case len(others.Misplaced) > 0:
+		return failure.Invalid("stepResult substitutions are only allowed in env, command and args: %v", others.Misplaced)
+	case len(others.Unserved) > 0:
+		return failure.Invalid("%s: artifacts are not enabled: set enable-artifacts to \"true\" in the feature-flags ConfigMap", strings.Join(others.Unserved, ", "))
+	default:
+		return nil
+	}
+}
+
+// stepResultsDir is where a step leaves its results.
+func stepResultsDir(container string) string { return path.Join(crds.PathSteps, container, "results") }
+
+func artifactPaths(container string) map[string]string {
+	return map[string]string{
+		"artifacts.path":      "/tekton/" + layout.ArtifactsFile,
+		"step.artifacts.path": crds.PathSteps + "/" + container + "/" + layout.ArtifactsFile,
+	}
+}

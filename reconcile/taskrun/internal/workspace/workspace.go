@@ -1,0 +1,268 @@
+// Package workspace matches a task's workspaces with a run's bindings, and derives their volumes,
+// mounts, PVCs and variables.
+package workspace
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"slices"
+	"strconv"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+	"millrace/reconcile/variables"
+)
+
+// Config holds the settings for binding workspaces.
+type Config struct {
+	DefaultBinding *crds.WorkspaceBinding // for required workspaces that a run leaves unbound; may be nil
+	SinglePVC      bool                   // reject a run that binds several PVCs
+	// ClaimName returns the name of the PVC for a volumeClaimTemplate.
+	ClaimName func(run types.UID, b crds.WorkspaceBinding) string
+}
+
+// Set pairs what a task declares with what a run binds, both with their
+// variables replaced.
+type Set struct {
+	runUID     types.UID
+	Declared   []crds.WorkspaceDeclaration
+	bindings   []crds.WorkspaceBinding // those to a template name their claim, too
+	bindingErr error                   // a binding that is none
+}
+
+// Resolve matches declarations with bindings, replaces the variables of both and
+// adds $(workspaces.*) to p. An embedded task need not declare what the run binds.
+func Resolve(run *crds.TaskRun, spec *crds.TaskSpec, p variables.Passes, bindingVars variables.Set, c Config) (Set, error) {
+	declared, err := variables.Apply(variables.New(), spec.Workspaces) // a copy without marks
+	if err != nil {
+		return Set{}, err
+	}
+	w, err := Bind(run, declared, bindingVars, c)
+	if err != nil {
+		return w, err
+	}
+	for _, b := range w.bindings {
+		if _, ok := w.declaration(b.Name); !ok && run.Spec.TaskSpec != nil {
+			w.Declared = append(w.Declared, crds.WorkspaceDeclaration{Name: b.Name})
+		}
+	}
+	// A mountPath may use another workspace's path. Two rounds in order of declaration
+	// cover a chain of earlier workspaces and a reference to a later one.
+	for range 2 {
+		for i, d := range spec.Workspaces {
+			w.Declared[i].MountPath = p.Text(d.MountPath)
+			p.Others.Strings["workspaces."+d.Name+".path"] = w.Declared[i].Path()
+		}
+		setVariables(p.Others, w)
+	}
+	return w, w.check()
+}
+
+// Bind takes declarations whose variables have been replaced.
+func Bind(run *crds.TaskRun, declared []crds.WorkspaceDeclaration, v variables.Set, c Config) (Set, error) {
+	w := Set{runUID: run.UID, Declared: declared}
+	marked, err := variables.Unseal(&run.ObjectMeta, crds.TaskRunSpec{Workspaces: run.Spec.Workspaces})
+	if err != nil {
+		return w, err
+	}
+	if w.bindings, err = variables.Apply(v, withDefaultBindings(declared, marked.Workspaces, c)); err != nil {
+		return w, fmt.Errorf("spec.workspaces: %w", err)
+	}
+	for _, b := range w.bindings {
+		if sources := b.Sources(); len(sources) != 1 && w.bindingErr == nil {
+			w.bindingErr = fmt.Errorf("binding %q is invalid: it needs exactly one kind of volume and has %d %v", b.Name, len(sources), sources)
+		}
+	}
+	w.bindings = bindTemplates(run.UID, w.bindings, c)
+	return w, nil
+}
+
+func (w Set) declaration(name string) (crds.WorkspaceDeclaration, bool) {
+	i := slices.IndexFunc(w.Declared, func(d crds.WorkspaceDeclaration) bool { return d.Name == name })
+	if i < 0 {
+		return crds.WorkspaceDeclaration{}, false
+	}
+	return w.Declared[i], true
+}
+
+func (w Set) binding(name string) (crds.WorkspaceBinding, bool) {
+	i := slices.IndexFunc(w.bindings, func(b crds.WorkspaceBinding) bool { return b.Name == name })
+	if i < 0 {
+		return crds.WorkspaceBinding{}, false
+	}
+	return w.bindings[i], true
+}
+
+// check compares what the run binds with what the task declares.
+func (w Set) check() error {
+	if w.bindingErr != nil {
+		return w.bindingErr
+	}
+	for _, d := range w.Declared {
+		if _, bound := w.binding(d.Name); !bound && !d.Optional {
+			return fmt.Errorf("declared workspace %q is required but has not been bound", d.Name)
+		}
+	}
+	for _, b := range w.bindings {
+		if _, ok := w.declaration(b.Name); !ok {
+			return fmt.Errorf("workspace binding %q does not match any declared workspace", b.Name)
+		}
+	}
+	return nil
+}
+
+// volumesByName gives each bound workspace its volume. A claim that is bound twice is
+// one volume, since a pod cannot attach it twice; it is read-only if all of its
+// bindings are, and the mount is where one of them alone is.
+func (w Set) volumesByName() map[string]corev1.Volume {
+	volumes := make(map[string]corev1.Volume, len(w.bindings))
+	claims := map[string]corev1.Volume{}
+	for _, b := range w.bindings {
+		volume := corev1.Volume{Name: volumeName(w.runUID, b.Name), VolumeSource: corev1.VolumeSource{
+			PersistentVolumeClaim: b.PersistentVolumeClaim,
+			EmptyDir:              b.EmptyDir,
+			ConfigMap:             b.ConfigMap,
+			Secret:                b.Secret,
+			Projected:             b.Projected,
+			CSI:                   b.CSI,
+		}}
+		if claim := b.PersistentVolumeClaim; claim != nil {
+			if first, ok := claims[claim.ClaimName]; ok {
+				volume = first
+			}
+			volume.PersistentVolumeClaim = w.claimSource(claim.ClaimName)
+			claims[claim.ClaimName] = volume
+		}
+		volumes[b.Name] = volume
+	}
+	return volumes
+}
+
+func (w Set) claimSource(name string) *corev1.PersistentVolumeClaimVolumeSource {
+	claim := corev1.PersistentVolumeClaimVolumeSource{ClaimName: name, ReadOnly: true}
+	for _, b := range w.bindings {
+		if b.PersistentVolumeClaim != nil && b.PersistentVolumeClaim.ClaimName == name {
+			claim.ReadOnly = claim.ReadOnly && b.PersistentVolumeClaim.ReadOnly
+		}
+	}
+	return &claim
+}
+
+// Volumes are the volumes of the bindings, each once, in their order.
+func (w Set) Volumes() []corev1.Volume {
+	byWorkspace := w.volumesByName()
+	var volumes []corev1.Volume
+	for _, b := range w.bindings {
+		volume := byWorkspace[b.Name]
+		if !slices.ContainsFunc(volumes, func(v corev1.Volume) bool { return v.Name == volume.Name }) {
+			volumes = append(volumes, volume)
+		}
+	}
+	return volumes
+}
+
+// Mounts are those of one step or sidecar, which names these. A workspace that
+// any of them names in its own list is seen by those that name it only; every
+// other one is seen by all.
+func (w Set) Mounts(spec *crds.TaskSpec, usages []crds.WorkspaceUsage) []corev1.VolumeMount {
+	volumes := w.volumesByName()
+	var mounts []corev1.VolumeMount
+	for _, b := range w.bindings {
+		usage, listed := findUsage(usages, b.Name)
+		if !listed && isIsolated(spec, b.Name) {
+			continue
+		}
+		d, _ := w.declaration(b.Name)
+		path := d.Path()
+		if usage.MountPath != "" {
+			path = usage.MountPath
+		}
+		mounts = append(mounts, corev1.VolumeMount{
+			Name:      volumes[b.Name].Name,
+			MountPath: path,
+			SubPath:   b.SubPath,
+			ReadOnly:  d.ReadOnly || b.PersistentVolumeClaim != nil && b.PersistentVolumeClaim.ReadOnly,
+		})
+	}
+	return mounts
+}
+
+func findUsage(usages []crds.WorkspaceUsage, workspace string) (crds.WorkspaceUsage, bool) {
+	i := slices.IndexFunc(usages, func(u crds.WorkspaceUsage) bool { return u.Name == workspace })
+	if i < 0 {
+		return crds.WorkspaceUsage{}, false
+	}
+	return usages[i], true
+}
+
+func isIsolated(spec *crds.TaskSpec, workspace string) bool {
+	named := func(usages []crds.WorkspaceUsage) bool {
+		_, named := findUsage(usages, workspace)
+		return named
+	}
+	return slices.ContainsFunc(spec.Steps, func(s crds.Step) bool { return named(s.Workspaces) }) ||
+		slices.ContainsFunc(spec.Sidecars, func(s crds.Sidecar) bool { return named(s.Workspaces) })
+}
+
+// setVariables makes $(workspaces.<name>.*) known.
+func setVariables(v variables.Set, w Set) {
+	volumes := w.volumesByName()
+	for _, d := range w.Declared {
+		b, bound := w.binding(d.Name)
+		path, claim := "", ""
+		if bound {
+			path = d.Path()
+		}
+		if b.PersistentVolumeClaim != nil {
+			claim = b.PersistentVolumeClaim.ClaimName
+		}
+		v.Strings["workspaces."+d.Name+".bound"] = strconv.FormatBool(bound)
+		v.Strings["workspaces."+d.Name+".path"] = path
+		v.Strings["workspaces."+d.Name+".claim"] = claim
+		v.Strings["workspaces."+d.Name+".volume"] = volumes[d.Name].Name
+	}
+}
+
+// WithMountPaths returns the variables of a step or sidecar that mounts workspaces at
+// paths of its own.
+func WithMountPaths(p variables.Passes, usages []crds.WorkspaceUsage) variables.Passes {
+	paths := map[string]string{}
+	for _, usage := range usages {
+		if usage.MountPath != "" {
+			paths["workspaces."+usage.Name+".path"] = p.Text(usage.MountPath)
+		}
+	}
+	p.Others = p.Others.With(paths)
+	return p
+}
+
+// withDefaultBindings binds workspaces that a run must bind, and does not, to what the
+// administrator has for them.
+func withDefaultBindings(declared []crds.WorkspaceDeclaration, bindings []crds.WorkspaceBinding, c Config) []crds.WorkspaceBinding {
+	if c.DefaultBinding == nil {
+		return bindings
+	}
+	bindings = slices.Clip(bindings)
+	for _, d := range declared {
+		bound := slices.ContainsFunc(bindings, func(b crds.WorkspaceBinding) bool { return b.Name == d.Name })
+		if bound || d.Optional {
+			continue
+		}
+		binding := *c.DefaultBinding
+		binding.Name = d.Name
+		bindings = append(bindings, binding)
+	}
+	return bindings
+}
+
+// volumeName names the volume of a workspace. Tekton draws it by lot and so
+// cannot fill $(workspaces.x.volume) twice alike; here it follows from the run. Ten
+// digits, where Tekton has five: with five, one run in 20,000 that has ten
+// workspaces would have two that share a name, and always the same ones.
+func volumeName(run types.UID, workspace string) string {
+	sum := sha256.Sum256([]byte(string(run) + "/" + workspace))
+	return "ws-" + hex.EncodeToString(sum[:])[:10]
+}

@@ -1,0 +1,56 @@
+package workspace
+
+import (
+	"fmt"
+	"path"
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"millrace/crds"
+	"millrace/crds/validation"
+)
+
+// Two workspaces of a run with one volume name would silently be one volume. With
+// five digits of the hash that happened among these.
+func TestVolumeNamesOfWorkspacesDiffer(t *testing.T) {
+	seen := map[string]bool{}
+	for run := range 100 {
+		for workspace := range 100 {
+			seen[volumeName(types.UID(fmt.Sprint("run", run)), fmt.Sprint("workspace", workspace))] = true
+		}
+	}
+	if len(seen) != 100*100 {
+		t.Errorf("%d names", len(seen))
+	}
+}
+
+// A workspace that is accepted is mounted where its author said, and over nothing of ours.
+func FuzzWorkspaces(f *testing.F) {
+	for _, at := range []string{"", "/src", "/tekton/run", "/workspace/../tekton/./bin", "tekton/results", "//tekton//steps/x", "/tekton/home", "/tekton/runs", "/", "."} {
+		f.Add(at, "here", at)
+		f.Add("/src", "../x", at)
+	}
+	f.Fuzz(func(t *testing.T, mountPath, subPath, own string) {
+		spec := &crds.TaskSpec{Workspaces: []crds.WorkspaceDeclaration{{Name: "w", MountPath: mountPath}}}
+		step := crds.Step{Image: "x", Command: []string{"x"}, Workspaces: []crds.WorkspaceUsage{{Name: "w", MountPath: own}}}
+		spec.Steps = []crds.Step{step}
+		if len(validation.ResolvedTask(spec, field.NewPath("spec"), validation.Options{})) > 0 {
+			return
+		}
+		w := Set{runUID: "u", Declared: spec.Workspaces, bindings: []crds.WorkspaceBinding{{Name: "w", SubPath: subPath, EmptyDir: &corev1.EmptyDirVolumeSource{}}}}
+		mounts := w.Mounts(spec, step.Workspaces)
+		if len(mounts) != 1 || mounts[0].SubPath != subPath {
+			t.Fatalf("%+v", mounts)
+		}
+		at := path.Clean("/" + mounts[0].MountPath)
+		for _, dir := range []string{"/tekton/bin", "/tekton/run", "/tekton/steps", "/tekton/results", "/tekton/scripts", "/tekton/creds", "/tekton/creds-secrets", "/tekton/termination"} {
+			if at == dir || strings.HasPrefix(at, dir+"/") {
+				t.Errorf("mounted at %q", mounts[0].MountPath)
+			}
+		}
+	})
+}

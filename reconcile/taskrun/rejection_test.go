@@ -1,0 +1,125 @@
+package taskrun
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"millrace/crds"
+)
+
+const missingAccount = `pods "p" is forbidden: error looking up service account default/x: serviceaccount "x" not found`
+
+func TestLastingRejectionFailsTheRun(t *testing.T) {
+	for _, test := range []struct {
+		claim bool
+		err   error
+		want  string
+	}{
+		{false, statusError(403, "Forbidden", missingAccount), "PodCreationFailed after 5s"},
+		{false, statusError(403, "Forbidden", "no PriorityClass with name high was found"), "PodCreationFailed after 5s"},
+		{false, statusError(500, "InternalError", `failed calling webhook "w"`), "PodCreationFailed after 5s"},
+		{false, statusError(403, "Forbidden", "failed quota: q: must specify limits.memory for: step-s"), "PodCreationFailed after 0s"},
+		{false, statusError(403, "Forbidden", "maximum cpu usage per Pod is 1, but limit is 2"), "PodCreationFailed after 0s"},
+		{false, statusError(400, "BadRequest", `admission webhook "w" denied the request: no`), "PodCreationFailed after 0s"},
+		{false, statusError(403, "Forbidden", `violates PodSecurity "restricted:latest"`), "PodAdmissionFailed after 0s"},
+		{true, statusError(422, "Invalid", "spec.accessModes: Required value"), "CouldntCreateWorkspacePVC after 0s"},
+		{false, statusError(403, "Forbidden", "exceeded quota: q"), "ExceededResourceQuota after 1m0s"},
+		{true, statusError(403, "Forbidden", "exceeded quota: q"), "CouldntCreateWorkspacePVC after 0s"},
+		{false, statusError(403, "Forbidden", `User "u" cannot create resource "pods"`), "PodCreationFailed after 5s"},
+		{true, statusError(403, "Forbidden", `User "u" cannot create resource "persistentvolumeclaims"`), "CouldntCreateWorkspacePVC after 5s"},
+		{false, statusError(401, "Unauthorized", "Unauthorized"), "Pending after 1m0s"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			c := newCluster(t, "{metadata: {name: run}, spec: {workspaces: [{name: w, volumeClaimTemplate: {spec: {}}}], taskSpec: {steps: [{image: x, script: echo}]}}}")
+			if test.claim {
+				c.server.ClaimError = test.err
+			} else {
+				c.server.refuse = test.err
+			}
+			start := time.Now()
+			for c.reconcile(); !c.server.run.IsDone() && time.Since(start) < time.Minute; c.reconcile() {
+				time.Sleep(time.Second)
+			}
+			got := c.server.run.Succeeded()
+			if fmt.Sprint(got.Reason, " after ", time.Since(start)) != test.want || !strings.Contains(got.Message, test.err.Error()) {
+				t.Errorf("want %s, got %+v after %s", test.want, got, time.Since(start))
+			}
+		})
+	}
+}
+
+func TestServiceAccountThatIsCreatedWithinTheGraceIsUsed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t, oneStep)
+		c.server.refuse = statusError(403, "Forbidden", missingAccount)
+		for range 4 {
+			c.reconcile()
+			time.Sleep(time.Second)
+		}
+		c.server.refuse = nil
+		if c.settle(nil); c.pod() == nil || c.server.run.IsDone() {
+			t.Errorf("got %+v", c.server.run.Succeeded())
+		}
+	})
+}
+
+// The wanted values are Tekton's. A retry must not skip the validation that failed.
+func TestFailureBeforeThePodIsRetried(t *testing.T) {
+	const steps = "steps: [{name: s, image: x, script: echo}]"
+	for spec, want := range map[string]string{
+		"taskSpec: {params: [{name: p}], " + steps + "}":        "TaskRunValidationFailed true [User error] invalid input params",
+		"taskSpec: {workspaces: [{name: w}], " + steps + "}":    "TaskRunValidationFailed true [User error] ",
+		"stepSpecs: [{name: other}], taskSpec: {" + steps + "}": "TaskRunValidationFailed true [User error] spec.stepSpecs",
+		"taskSpec: {steps: [{ref: {name: absent}}]}":            "TaskRunResolutionFailed true failed to resolve step ref",
+		"taskRef: {name: absent}":                               "TaskRunResolutionFailed false error when listing tasks",
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			c := newCluster(t, "{metadata: {name: run}, spec: {retries: 2, "+spec+"}}")
+			time.Sleep(3 * time.Second) // a younger run waits for a missing definition
+			c.settle(nil)
+			status := c.server.run.Status
+			if len(status.RetriesStatus) != 2 || len(c.server.pods) > 0 {
+				t.Fatalf("%s: %d retries and %d pods", spec, len(status.RetriesStatus), len(c.server.pods))
+			}
+			for _, attempt := range append(status.RetriesStatus, status) {
+				condition, _ := attempt.Conditions.Get(crds.ConditionSucceeded)
+				if got := fmt.Sprint(condition.Reason, " ", attempt.TaskSpec != nil, " ", condition.Message); !strings.HasPrefix(got, want) {
+					t.Errorf("%s: got %s, want %s", spec, got, want)
+				}
+			}
+		})
+	}
+}
+
+// Somebody writes to a run 20 times a second while its pod is refused: each news has
+// the run looked at, and none has the pod asked for again before its time.
+func TestNewsOfARunDoNotHaveARefusedPodTriedAgain(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t, oneStep)
+		c.server.refuse = statusError(403, "Forbidden", `pods "run-pod" is forbidden: exceeded quota: compute`)
+		begun := time.Now()
+		tries := func() (n int) {
+			for _, call := range c.server.Calls {
+				if strings.HasPrefix(call, "create pod") {
+					n++
+				}
+			}
+			return n
+		}
+		for range 30 * 20 {
+			c.reconcile()
+			time.Sleep(50 * time.Millisecond)
+		}
+		if n := tries(); n < 4 || n > 30 {
+			t.Errorf("in %s the pod was asked for %d times: %q", time.Since(begun), n, c.server.Calls)
+		}
+		c.server.refuse = nil
+		c.settle(nil)
+		if c.pod() == nil || !c.rec.memory.get(c.key()).retryAt.IsZero() {
+			t.Errorf("the pod is %v, and remembered are %v", c.pod(), c.rec.memory.get(c.key()))
+		}
+	})
+}

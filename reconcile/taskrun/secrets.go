@@ -1,0 +1,107 @@
+package taskrun
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+	"millrace/reconcile/call"
+	"millrace/reconcile/taskrun/internal/pod"
+)
+
+// A secretReader reads the Secrets that a run's pod and image lookups need.
+type secretReader struct {
+	parts  *Parts
+	memory *memory
+	event  func(run *crds.TaskRun, eventType, reason, message string)
+}
+
+func (r *Reconciler) secrets() secretReader { return secretReader{&r.parts, &r.memory, r.runs.Event} }
+
+// observeCredentials finds what the pod's ServiceAccount has for git and registries.
+// It costs a call for each secret that the account lists, and none for accounts
+// without, which since Kubernetes 1.24 are most.
+func (s secretReader) observeCredentials(ctx context.Context, o *observation) error {
+	if o.config.DisableCredentials || o.Run.DeletionTimestamp != nil || !o.config.manages(o.Run) {
+		return nil
+	}
+	account, err := s.serviceAccount(ctx, o)
+	if account == nil || err != nil {
+		return err
+	}
+	names := pod.SecretNames(account)
+	if len(names) == 0 {
+		return nil
+	}
+	var cached bool
+	if o.Credentials, cached = s.memory.credentials(o.Run, names, time.Now()); cached {
+		return nil
+	}
+	for _, name := range names {
+		secret, err := s.parts.Client.GetSecret(ctx, types.NamespacedName{Namespace: o.Run.Namespace, Name: name})
+		switch {
+		case apierrors.IsNotFound(err):
+			s.event(o.Run, corev1.EventTypeWarning, "FailedToRetrieveSecret", fmt.Sprintf("ServiceAccount %q lists Secret %q, which does not exist: create it, or remove the entry", account.Name, name))
+		case apierrors.IsForbidden(err):
+			o.SecretErr = fmt.Errorf("the controller needs RBAC permission to get the Secrets that ServiceAccount %q lists: %w", account.Name, err)
+			return nil
+		case err != nil:
+			return fmt.Errorf("get Secret: %w", err)
+		default:
+			if credential, ok := pod.NewCredential(name, secret, o.config.RequireKnownHosts); ok {
+				o.Credentials = append(o.Credentials, credential)
+			}
+		}
+	}
+	s.memory.cacheCredentials(o.Run, names, o.Credentials, time.Now())
+	return nil
+}
+
+// pullSecrets are what the node would pull the run's images with: those of the pod
+// template, or of the ServiceAccount where that names none (as the API server's
+// admission does it). Secrets that are not there are left out, as on the node, and
+// their names are returned as missing.
+func (s secretReader) pullSecrets(ctx context.Context, o *observation) (secrets []corev1.Secret, missing []string, err error) {
+	names := pod.Template(o.Run, o.config.PodTemplate).ImagePullSecrets
+	if len(names) == 0 {
+		account, err := s.serviceAccount(ctx, o)
+		if err != nil {
+			return nil, nil, err
+		}
+		if account != nil {
+			names = account.ImagePullSecrets
+		}
+	}
+	for _, name := range names {
+		if name.Name == "" { // the kubelet passes it over, too
+			continue
+		}
+		secret, err := s.parts.Client.GetSecret(ctx, types.NamespacedName{Namespace: o.Run.Namespace, Name: name.Name})
+		switch {
+		case apierrors.IsNotFound(err):
+			missing = append(missing, o.Run.Namespace+"/"+name.Name)
+		case err != nil:
+			return nil, nil, fmt.Errorf("get the pull secret %q: %w", name.Name, err)
+		default:
+			secrets = append(secrets, *secret)
+		}
+	}
+	return secrets, missing, nil
+}
+
+// serviceAccount is the ServiceAccount of the pod; nil where there is none yet, which the
+// creation of the pod will tell.
+func (s secretReader) serviceAccount(ctx context.Context, o *observation) (*corev1.ServiceAccount, error) {
+	name := cmp.Or(o.Run.Spec.ServiceAccountName, o.config.DefaultServiceAccount, "default")
+	account, _, err := call.Find(ctx, types.NamespacedName{Namespace: o.Run.Namespace, Name: name}, s.parts.Caches.ServiceAccount, s.parts.Client.GetServiceAccount)
+	if err != nil {
+		return nil, fmt.Errorf("get ServiceAccount: %w", err)
+	}
+	return account, nil
+}
