@@ -16,12 +16,12 @@ const maxGroupBytes = 1024
 // Annotations validates the concurrency and rerun annotations of an object of that kind.
 func Annotations(kind string, annotations map[string]string) field.ErrorList {
 	r := &report{}
-	r.annotations(kind, annotations, nil)
+	r.validateAnnotations(kind, annotations, nil)
 	return r.errs
 }
 
-// annotations validates those under parent.metadata. parent is nil for the object's own.
-func (r *report) annotations(kind string, annotations map[string]string, parent *field.Path) {
+// validateAnnotations checks parent.metadata.annotations. A nil parent means the object itself.
+func (r *report) validateAnnotations(kind string, annotations map[string]string, parent *field.Path) {
 	var names []string
 	for name := range annotations {
 		if strings.HasPrefix(name, crds.AnnotationConcurrencyPrefix) || strings.HasPrefix(name, "millrace.dev/rerun") {
@@ -30,39 +30,39 @@ func (r *report) annotations(kind string, annotations map[string]string, parent 
 	}
 	slices.Sort(names)
 	for _, name := range names {
-		r.annotation(kind, name, annotations[name], parent.Child("metadata", "annotations").Key(name))
+		r.validateAnnotation(kind, name, annotations[name], parent.Child("metadata", "annotations").Key(name))
 	}
 }
 
-func (r *report) annotation(kind, name, value string, at *field.Path) {
+func (r *report) validateAnnotation(kind, name, value string, fldPath *field.Path) {
 	switch name {
 	case crds.AnnotationConcurrencyGroup:
 		if strings.TrimSpace(value) == "" || len(value) > maxGroupBytes {
-			r.invalid(at, value, "use a group name of 1 to %d bytes, or remove the annotation", maxGroupBytes)
+			r.invalid(fldPath, value, "use a group name of 1 to %d bytes, or remove the annotation", maxGroupBytes)
 		}
 	case crds.AnnotationConcurrencyLimit:
 		if n, err := strconv.ParseInt(value, 10, 32); err != nil || n < 1 {
-			r.invalid(at, value, `use a whole number from 1 to 2147483647, such as "2"`)
+			r.invalid(fldPath, value, `use a whole number from 1 to 2147483647, such as "2"`)
 		}
 	case crds.AnnotationConcurrencyPolicy:
 		if known := []string{crds.ConcurrencyQueue, crds.ConcurrencyCancel}; !slices.Contains(known, value) {
-			unsupported(r, at, value, known)
+			unsupported(r, fldPath, value, known)
 		}
 	case crds.AnnotationRerunOf:
 		if kind != crds.KindPipelineRun {
-			r.forbidden(at, "only a PipelineRun can be a rerun; remove the annotation")
+			r.forbidden(fldPath, "only a PipelineRun can be a rerun; remove the annotation")
 		} else if len(validation.IsDNS1123Subdomain(value)) > 0 {
-			r.invalid(at, value, "use the name of a PipelineRun in the same namespace, without the namespace")
+			r.invalid(fldPath, value, "use the name of a PipelineRun in the same namespace, without the namespace")
 		}
 	default:
-		r.forbidden(at, "unknown annotation; use %s, %s, %s or %s",
+		r.forbidden(fldPath, "unknown annotation; use %s, %s, %s or %s",
 			crds.AnnotationConcurrencyGroup, crds.AnnotationConcurrencyLimit, crds.AnnotationConcurrencyPolicy, crds.AnnotationRerunOf)
 	}
 }
 
-// rerunUnchanged rejects a rerun annotation that is added too late to have an effect.
-func (r *report) rerunUnchanged(now, old *crds.PipelineRun) {
-	if source := now.Annotations[crds.AnnotationRerunOf]; source != "" && source != old.Annotations[crds.AnnotationRerunOf] {
+// validateRerunUnchanged rejects a rerun annotation that is added too late to have an effect.
+func (r *report) validateRerunUnchanged(updated, old *crds.PipelineRun) {
+	if source := updated.Annotations[crds.AnnotationRerunOf]; source != "" && source != old.Annotations[crds.AnnotationRerunOf] {
 		r.forbidden(field.NewPath("metadata", "annotations").Key(crds.AnnotationRerunOf), "cannot be added or changed; create a new PipelineRun with it")
 	}
 }

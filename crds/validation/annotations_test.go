@@ -10,7 +10,7 @@ import (
 	"millrace/crds/validation"
 )
 
-func TestAnnotationsAreRejectedByName(t *testing.T) {
+func TestInvalidAnnotationErrorsNameTheAnnotation(t *testing.T) {
 	const everywhere = 6
 	for annotation, want := range map[string]int{
 		"concurrency-group=deploy-$(params.env)": 0, "concurrency-limit=2": 0, "concurrency-policy=cancel-in-progress": 0, "other=": 0,

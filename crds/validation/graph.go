@@ -11,44 +11,42 @@ import (
 	"millrace/crds/reference"
 )
 
-// graph looks at what ties tasks to each other. Tekton looks at references where it
-// thinks that they are; elsewhere it accepts what can then not be run, and we warn.
-func (r *report) graph(spec *crds.PipelineSpec, at *field.Path) {
-	g, faults := graph.Draw(spec, at)
+// validateGraph checks dependencies between tasks. It rejects only what Tekton rejects.
+func (r *report) validateGraph(spec *crds.PipelineSpec, fldPath *field.Path) {
+	g, faults := graph.Draw(spec, fldPath)
 	for _, f := range faults {
 		switch {
-		case f.Kind == graph.Cycle: // not r.invalid, which omits a long value: it names the tasks
-			r.refuse(field.Invalid(f.At, f.Value, f.Detail))
-		case looksAt(f.Final, f.Place):
+		case f.Kind == graph.Cycle: // r.invalid would omit the long value that names the tasks
+			r.addError(field.Invalid(f.At, f.Value, f.Detail))
+		case tektonChecksTaskRefs(f.Final, f.Place):
 			r.invalid(f.At, f.Value, "%s", f.Detail)
 		default:
-			r.fails(f.At, f.Value, "%s", f.Detail)
+			r.willFail(f.At, f.Value, "%s", f.Detail)
 		}
 	}
-	t := tie{report: r, graph: g, results: declaredResults(g)}
+	t := taskRefChecker{report: r, graph: g, resultTypes: declaredResults(g)}
 	for i := range spec.Tasks {
-		t.task(&g.Nodes[i], at.Child("tasks").Index(i))
+		t.checkTask(&g.Nodes[i], fldPath.Child("tasks").Index(i))
 	}
 	for i := range spec.Finally {
-		t.task(&g.Nodes[len(spec.Tasks)+i], at.Child("finally").Index(i))
+		t.checkTask(&g.Nodes[len(spec.Tasks)+i], fldPath.Child("finally").Index(i))
 	}
 }
 
-// looksAt tells whether Tekton's admission looks for other tasks' names there.
-func looksAt(final bool, place graph.Place) bool {
+// tektonChecksTaskRefs reports whether Tekton's admission checks task references in this field.
+func tektonChecksTaskRefs(final bool, place graph.Place) bool {
 	if final {
 		return place == graph.Params || place == graph.When
 	}
 	return place != graph.Spec
 }
 
-// A tie is the look at what one task has to do with others.
-type tie struct {
+type taskRefChecker struct {
 	*report
 
-	graph   *graph.Graph
-	of      *graph.Node
-	results map[resultKey]crds.ParamType
+	graph       *graph.Graph
+	current     *graph.Node
+	resultTypes map[resultKey]crds.ParamType
 }
 
 type resultKey struct{ task, result string }
@@ -67,86 +65,82 @@ func declaredResults(g *graph.Graph) map[resultKey]crds.ParamType {
 	return types
 }
 
-func (t tie) task(of *graph.Node, at *field.Path) {
-	t.of = of
-	graph.Texts(of.PipelineTask, at, func(text graph.Text) {
+func (t taskRefChecker) checkTask(node *graph.Node, fldPath *field.Path) {
+	t.current = node
+	graph.Texts(node.PipelineTask, fldPath, func(text graph.Text) {
 		var found []reference.Task
-		result := false
-		reference.EachTask(text.Text, func(one reference.Task) {
-			found = append(found, one)
-			result = result || one.Kind == reference.Result
+		hasResultRef := false
+		reference.EachTask(text.Text, func(ref reference.Task) {
+			found = append(found, ref)
+			hasResultRef = hasResultRef || ref.Kind == reference.Result
 		})
-		for _, one := range found {
-			t.reference(one, text, result)
+		for _, ref := range found {
+			t.checkReference(ref, text, hasResultRef)
 		}
 	})
 }
 
-// complain refuses where Tekton does; elsewhere the run will fail.
-func (t tie) complain(refuse bool, text graph.Text, one reference.Task, why string) {
-	what := "$(" + one.Name + "): " + why
-	if refuse {
-		t.invalid(text.At, field.OmitValueType{}, "%s", what)
-		return
-	}
-	t.fails(text.At, field.OmitValueType{}, "%s", what)
-}
-
-// misplacedState rejects a reference to a task's status where Tekton does. Elsewhere the
-// reference stays as text.
-func (t tie) misplacedState(reject bool, text graph.Text, one reference.Task, why string) {
+// addProblem rejects the reference, or reports that the run will fail.
+func (t taskRefChecker) addProblem(reject bool, text graph.Text, ref reference.Task, message string) {
+	detail := "$(" + ref.Name + "): " + message
 	if reject {
-		t.complain(true, text, one, why)
+		t.invalid(text.At, field.OmitValueType{}, "%s", detail)
 		return
 	}
-	t.warn(text.At, "$(%s): %s", one.Name, why)
+	t.willFail(text.At, field.OmitValueType{}, "%s", detail)
 }
 
-// reference looks at one. besides tells that the text has the result of a task, too,
-// which keeps Tekton from looking at states in it.
-func (t tie) reference(one reference.Task, text graph.Text, besides bool) {
-	var from *graph.Node
-	if i, there := t.graph.Find(one.Task); there {
-		from = &t.graph.Nodes[i]
+// addMisplacedStatus rejects a task status reference, or warns that it is not substituted.
+func (t taskRefChecker) addMisplacedStatus(reject bool, text graph.Text, ref reference.Task, message string) {
+	if reject {
+		t.addProblem(true, text, ref, message)
+		return
 	}
-	early := text.Place == graph.Params || text.Place == graph.When
+	t.warn(text.At, "$(%s): %s", ref.Name, message)
+}
+
+// checkReference checks one reference. Tekton skips status references if hasResultRef is true.
+func (t taskRefChecker) checkReference(ref reference.Task, text graph.Text, hasResultRef bool) {
+	var source *graph.Node
+	if i, exists := t.graph.Find(ref.Task); exists {
+		source = &t.graph.Nodes[i]
+	}
+	tektonChecks := text.Place == graph.Params || text.Place == graph.When
 	switch {
-	case one.Kind == reference.State && !t.of.Final:
-		t.misplacedState(early && !besides, text, one, "task status is available only in finally tasks: move the task to finally, or use a result")
-	case one.Kind == reference.State && one.Task != "" && (from == nil || from.Final):
-		t.misplacedState(early && !besides, text, one, fmt.Sprintf("task %q is not in the pipeline's tasks: add it, or correct the name", one.Task))
-	case one.Kind == reference.Output && !t.Artifacts:
-		t.complain(text.Place == graph.Params, text, one, artifactsDisabled)
-	case from == nil || one.Kind == reference.State: // which the graph has told
-	case (one.Kind == reference.MatrixLength || one.Kind == reference.ResultLength) && from.Matrix == nil:
-		t.complain(false, text, one, fmt.Sprintf("task %q has no matrix: remove the reference", one.Task))
-	case one.Kind == reference.Result:
-		t.result(one, text, from)
+	case ref.Kind == reference.State && !t.current.Final:
+		t.addMisplacedStatus(tektonChecks && !hasResultRef, text, ref, "task status is available only in finally tasks: move the task to finally, or use a result")
+	case ref.Kind == reference.State && ref.Task != "" && (source == nil || source.Final):
+		t.addMisplacedStatus(tektonChecks && !hasResultRef, text, ref, fmt.Sprintf("task %q is not in the pipeline's tasks: add it, or correct the name", ref.Task))
+	case ref.Kind == reference.Output && !t.Artifacts:
+		t.addProblem(text.Place == graph.Params, text, ref, artifactsDisabledMessage)
+	case source == nil || ref.Kind == reference.State: // already reported by graph.Draw
+	case (ref.Kind == reference.MatrixLength || ref.Kind == reference.ResultLength) && source.Matrix == nil:
+		t.addProblem(false, text, ref, fmt.Sprintf("task %q has no matrix: remove the reference", ref.Task))
+	case ref.Kind == reference.Result:
+		t.checkResultRef(ref, text, source)
 	}
 }
 
-// result looks at the use of a result. What a task that is given here declares is known;
-// a run knows it of all, and looks again.
-func (t tie) result(one reference.Task, text graph.Text, from *graph.Node) {
-	looks := text.Place == graph.Params && !t.of.Final
-	if from.Matrix != nil && !one.Whole {
-		t.complain(looks, text, one, fmt.Sprintf("task %q has a matrix, so its results are aggregated: use $(tasks.%s.results.%s[*])", one.Task, one.Task, one.Result))
+// checkResultRef checks a result reference. Only embedded tasks have known results at admission.
+func (t taskRefChecker) checkResultRef(ref reference.Task, text graph.Text, source *graph.Node) {
+	tektonChecks := text.Place == graph.Params && !t.current.Final
+	if source.Matrix != nil && !ref.Whole {
+		t.addProblem(tektonChecks, text, ref, fmt.Sprintf("task %q has a matrix, so its results are aggregated: use $(tasks.%s.results.%s[*])", ref.Task, ref.Task, ref.Result))
 		return
 	}
-	if from.TaskSpec == nil || from.TaskSpec.IsCustom() {
+	if source.TaskSpec == nil || source.TaskSpec.IsCustom() {
 		return
 	}
-	if kind, declared := t.results[resultKey{one.Task, one.Result}]; declared {
-		if from.Matrix != nil && kind != crds.ParamTypeString {
-			t.complain(looks, text, one, fmt.Sprintf("the result has type %s, but a matrix aggregates only strings: declare it as a string", kind))
+	if kind, declared := t.resultTypes[resultKey{ref.Task, ref.Result}]; declared {
+		if source.Matrix != nil && kind != crds.ParamTypeString {
+			t.addProblem(tektonChecks, text, ref, fmt.Sprintf("the result has type %s, but a matrix aggregates only strings: declare it as a string", kind))
 		}
 		return
 	}
-	t.warn(text.At, "the run will fail: $(%s): task %q declares no result %q: declare it in the results of its taskSpec", one.Name, one.Task, one.Result)
+	t.warn(text.At, "the run will fail: $(%s): task %q declares no result %q: declare it in the results of its taskSpec", ref.Name, ref.Task, ref.Result)
 }
 
-// contexts are what a pipeline knows of itself and of its run.
-func contexts() map[string][]string {
+func pipelineContextVariables() map[string][]string {
 	return map[string][]string{
 		"context.pipelineRun":  {"name", "namespace", "uid"},
 		"context.pipeline":     {"name"},

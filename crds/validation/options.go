@@ -2,38 +2,30 @@ package validation
 
 import "millrace/crds/defaulting"
 
-// Options are what an administrator's configuration changes about what is accepted. The
-// zero value is Tekton's defaults.
+// Options holds the cluster settings that affect validation. The zero value matches Tekton's.
 type Options struct {
-	// Alpha allows fields that Tekton has behind enable-api-fields: alpha, where they are
-	// served. Default: they are refused.
+	// Alpha allows the supported alpha fields (enable-api-fields: alpha).
 	Alpha bool
-	// Stable rejects beta fields: enable-api-fields: stable.
+	// Stable rejects beta fields (enable-api-fields: stable).
 	Stable bool
-	// Artifacts allows artifact variables: feature flag enable-artifacts.
+	// Artifacts allows artifact variables (enable-artifacts).
 	Artifacts bool
 	// DisableInlineSpec lists the kinds that may not embed a spec: taskrun, pipelinerun, pipeline.
 	DisableInlineSpec []string
-	// ParamEnum allows enum in the declaration of a parameter: feature flag
-	// enable-param-enum. Default: refused.
+	// ParamEnum allows enum in param declarations (enable-param-enum).
 	ParamEnum bool
-	// CEL allows cel in when: feature flag enable-cel-in-whenexpression. Default: refused.
+	// CEL allows CEL in when expressions (enable-cel-in-whenexpression).
 	CEL bool
-	// MaxMatrix is how many combinations a matrix can have:
-	// default-max-matrix-combinations-count. Default: 256.
+	// MaxMatrix is default-max-matrix-combinations-count. Zero means 256.
 	MaxMatrix int
-	// ForbiddenEnv are variables that no pod template may set: default-forbidden-env.
-	// Default: none.
+	// ForbiddenEnv lists variables that pod templates may not set (default-forbidden-env).
 	ForbiddenEnv []string
-	// Resolver reports whether a resolver is known to be installed. Any other causes a
-	// warning. Default: all are known.
+	// Resolver reports whether a resolver is installed, for a warning. Nil accepts all.
 	Resolver func(name string) bool
 	// CheckResolver returns why a known resolver is disabled, for a warning. Optional.
 	CheckResolver func(name string) error
-	// Strict refuses what Tekton's admission accepts and cannot work, instead of warning
-	// of it: for who is about to run the object. Default:
-	// warnings.
+	// Strict turns "the run will fail" warnings into errors. The reconcilers set it.
 	Strict bool
-	// Defaults are what is filled in where an object says nothing.
+	// Defaults supplies the values of unset fields.
 	Defaults defaulting.Defaults
 }

@@ -8,104 +8,99 @@ import (
 	"millrace/crds"
 )
 
-// Pipeline says what is wrong with a Pipeline. It declares all that its tasks use, for
-// nobody knows yet what a run will give.
+// Pipeline validates a Pipeline, which must declare everything that its tasks use.
 func Pipeline(pipeline *crds.Pipeline, o Options) (field.ErrorList, []string) {
 	r := &report{Options: o}
-	r.metadata(&pipeline.ObjectMeta)
-	r.annotations(crds.KindPipeline, pipeline.Annotations, nil)
-	at := field.NewPath("spec")
-	r.pipelineSpec(&pipeline.Spec, at)
-	r.pipelineUses(&pipeline.Spec, at)
+	r.validateMetadata(&pipeline.ObjectMeta)
+	r.validateAnnotations(crds.KindPipeline, pipeline.Annotations, nil)
+	fldPath := field.NewPath("spec")
+	r.validatePipelineSpec(&pipeline.Spec, fldPath)
+	r.validatePipelineVariables(&pipeline.Spec, fldPath)
 	return r.result()
 }
 
-// PipelineSpec says what is wrong with a pipeline that a run gives itself, or has found.
-// What its tasks use and nobody declares is no fault here: the run may give it.
-func PipelineSpec(spec *crds.PipelineSpec, at *field.Path, o Options) (field.ErrorList, []string) {
+// PipelineSpec validates a run's embedded or resolved pipeline, which may use undeclared params.
+func PipelineSpec(spec *crds.PipelineSpec, fldPath *field.Path, o Options) (field.ErrorList, []string) {
 	r := &report{Options: o}
-	r.pipelineSpec(spec, at)
+	r.validatePipelineSpec(spec, fldPath)
 	return r.result()
 }
 
-func (r *report) pipelineSpec(spec *crds.PipelineSpec, at *field.Path) {
-	r.paramTypes(spec.Params, at.Child("params"))
-	r.pipelineTasks(spec, at)
-	r.graph(spec, at)
-	r.pipelineWorkspaces(spec.Workspaces, at.Child("workspaces"))
-	r.pipelineResults(spec, at.Child("results"))
+func (r *report) validatePipelineSpec(spec *crds.PipelineSpec, fldPath *field.Path) {
+	r.validateParamTypes(spec.Params, fldPath.Child("params"))
+	r.validatePipelineTasks(spec, fldPath)
+	r.validateGraph(spec, fldPath)
+	r.validatePipelineWorkspaces(spec.Workspaces, fldPath.Child("workspaces"))
+	r.validatePipelineResults(spec, fldPath.Child("results"))
 }
 
-// pipelineTasks looks at each task by itself.
-func (r *report) pipelineTasks(spec *crds.PipelineSpec, at *field.Path) {
-	tasks, finally := at.Child("tasks"), at.Child("finally")
+func (r *report) validatePipelineTasks(spec *crds.PipelineSpec, fldPath *field.Path) {
+	tasks, finally := fldPath.Child("tasks"), fldPath.Child("finally")
 	switch {
 	case len(spec.Tasks) == 0 && len(spec.Finally) > 0:
 		r.required(tasks, "tasks must not be empty when finally is set: add a task, or move one from finally")
-	case len(spec.Tasks) == 0 && empty(spec):
+	case len(spec.Tasks) == 0 && isEmptyPipeline(spec):
 		r.required(tasks, "a pipeline needs at least one task")
 	case len(spec.Tasks) == 0:
-		r.fails(tasks, field.OmitValueType{}, "a pipeline needs at least one task")
+		r.willFail(tasks, field.OmitValueType{}, "a pipeline needs at least one task")
 	}
 	names := map[string]bool{}
 	for i := range spec.Tasks {
-		r.pipelineTask(&spec.Tasks[i], names, tasks.Index(i))
+		r.validatePipelineTask(&spec.Tasks[i], names, tasks.Index(i))
 	}
 	for i := range spec.Finally {
-		t, at := &spec.Finally[i], finally.Index(i)
-		r.pipelineTask(t, names, at)
+		t, fldPath := &spec.Finally[i], finally.Index(i)
+		r.validatePipelineTask(t, names, fldPath)
 		if len(t.RunAfter) > 0 {
-			r.forbidden(at.Child("runAfter"), "finally tasks run in parallel after all other tasks: remove runAfter")
+			r.forbidden(fldPath.Child("runAfter"), "finally tasks run in parallel after all other tasks: remove runAfter")
 		}
 	}
-	r.lastContexts(spec.Tasks, tasks)
-	r.lastContexts(spec.Finally, finally)
+	r.validateContextVariables(spec.Tasks, tasks)
+	r.validateContextVariables(spec.Finally, finally)
 }
 
-// empty tells a pipeline that says nothing at all.
-func empty(spec *crds.PipelineSpec) bool {
+func isEmptyPipeline(spec *crds.PipelineSpec) bool {
 	return spec.DisplayName == "" && spec.Description == "" &&
 		len(spec.Params)+len(spec.Tasks)+len(spec.Finally)+len(spec.Workspaces)+len(spec.Results) == 0
 }
 
-// pipelineWorkspaces looks at what a pipeline asks for.
-func (r *report) pipelineWorkspaces(declared []crds.PipelineWorkspaceDeclaration, at *field.Path) {
-	twice(declared, func(w crds.PipelineWorkspaceDeclaration) string { return w.Name }, func(i int, name string) {
-		r.invalid(at.Index(i).Child("name"), name, "duplicate workspace: remove one of the declarations")
+func (r *report) validatePipelineWorkspaces(declared []crds.PipelineWorkspaceDeclaration, fldPath *field.Path) {
+	forEachDuplicate(declared, func(w crds.PipelineWorkspaceDeclaration) string { return w.Name }, func(i int, name string) {
+		r.invalid(fldPath.Index(i).Child("name"), name, "duplicate workspace: remove one of the declarations")
 	})
 	for i, w := range declared {
 		if w.Name == "" {
-			r.required(at.Index(i).Child("name"), "specify the name of the workspace")
+			r.required(fldPath.Index(i).Child("name"), "specify the name of the workspace")
 		}
 	}
 }
 
-// pipelineUses holds the tasks of a Pipeline to what it declares.
-func (r *report) pipelineUses(spec *crds.PipelineSpec, at *field.Path) {
-	known := &scope{params: paramsOf(spec.Params), workspaces: map[string]bool{}, loose: true}
+// validatePipelineVariables checks that tasks use only declared params and workspaces.
+func (r *report) validatePipelineVariables(spec *crds.PipelineSpec, fldPath *field.Path) {
+	known := &scope{params: indexParams(spec.Params), workspaces: map[string]bool{}, isPipeline: true}
 	for _, w := range spec.Workspaces {
 		known.workspaces[w.Name] = true
 	}
-	r.tasksUse(spec.Tasks, known, at.Child("tasks"))
-	r.tasksUse(spec.Finally, known, at.Child("finally"))
+	r.validateTaskListVariables(spec.Tasks, known, fldPath.Child("tasks"))
+	r.validateTaskListVariables(spec.Finally, known, fldPath.Child("finally"))
 	if slices.ContainsFunc(slices.Concat(spec.Tasks, spec.Finally), func(t crds.PipelineTask) bool { return t.TaskSpec != nil }) {
-		r.objects(spec.Params, at.Child("params"))
+		r.requireObjectProperties(spec.Params, fldPath.Child("params"))
 	}
 }
 
-func (r *report) tasksUse(tasks []crds.PipelineTask, known *scope, at *field.Path) {
+func (r *report) validateTaskListVariables(tasks []crds.PipelineTask, known *scope, fldPath *field.Path) {
 	for i := range tasks {
-		t, at := &tasks[i], at.Index(i)
-		r.paramUses(t, known, at)
-		r.workspaceUses(t.Workspaces, known.workspaces, at.Child("workspaces"))
-		if isPlain(*t) {
-			r.embeddedUses(t, known, at.Child("taskSpec"))
+		t, fldPath := &tasks[i], fldPath.Index(i)
+		r.validateTaskParamRefs(t, known, fldPath)
+		r.validateTaskWorkspaces(t.Workspaces, known.workspaces, fldPath.Child("workspaces"))
+		if hasEmbeddedSteps(*t) {
+			r.validateEmbeddedVariables(t, known, fldPath.Child("taskSpec"))
 		}
 	}
 }
 
-// isPlain tells a task of steps that is written in its pipeline.
-func isPlain(t crds.PipelineTask) bool {
+// hasEmbeddedSteps reports whether t embeds a regular task rather than a custom task.
+func hasEmbeddedSteps(t crds.PipelineTask) bool {
 	return t.TaskSpec != nil && t.TaskSpec.APIVersion == "" && len(t.TaskSpec.Steps) > 0
 }
 
@@ -113,7 +108,7 @@ func isPlain(t crds.PipelineTask) bool {
 func passedParams(t *crds.PipelineTask) map[string]bool {
 	passed := map[string]bool{}
 	if t.Matrix != nil {
-		passed = matrixNames(t.Matrix)
+		passed = matrixParamNames(t.Matrix)
 	}
 	for _, p := range t.Params {
 		passed[p.Name] = true
@@ -121,13 +116,13 @@ func passedParams(t *crds.PipelineTask) map[string]bool {
 	return passed
 }
 
-// embeddedUses holds such a task to what it declares itself, and to what is known beyond.
-func (r *report) embeddedUses(t *crds.PipelineTask, known *scope, at *field.Path) {
-	s := scopeOf(&t.TaskSpec.TaskSpec)
-	s.beyond, s.passed = known, passedParams(t)
+// validateEmbeddedVariables checks an embedded task's variables, including inherited ones.
+func (r *report) validateEmbeddedVariables(t *crds.PipelineTask, known *scope, fldPath *field.Path) {
+	s := taskScope(&t.TaskSpec.TaskSpec)
+	s.parent, s.passedParams = known, passedParams(t)
 	for _, w := range t.Workspaces {
 		s.workspaces[w.Name] = true
 	}
-	r.objects(t.TaskSpec.Params, at.Child("params"))
-	r.taskVariables(&t.TaskSpec.TaskSpec, at, s)
+	r.requireObjectProperties(t.TaskSpec.Params, fldPath.Child("params"))
+	r.validateTaskVariables(&t.TaskSpec.TaskSpec, fldPath, s)
 }

@@ -114,11 +114,11 @@ func BenchmarkPipelineRunUpdate(b *testing.B) {
 		"defaults": Options{}.Defaults.PipelineRun,
 	} {
 		b.Run(name, func(b *testing.B) {
-			now, old := &crds.PipelineRun{}, &crds.PipelineRun{}
-			now.Spec.PipelineSpec, old.Spec.PipelineSpec = pipelineOf(500), pipelineOf(500)
-			change(now)
+			updated, old := &crds.PipelineRun{}, &crds.PipelineRun{}
+			updated.Spec.PipelineSpec, old.Spec.PipelineSpec = pipelineOf(500), pipelineOf(500)
+			change(updated)
 			for b.Loop() {
-				if errs := PipelineRunUpdate(now, old, Options{}); len(errs) > 0 {
+				if errs := PipelineRunUpdate(updated, old, Options{}); len(errs) > 0 {
 					b.Fatal(errs)
 				}
 			}
@@ -128,7 +128,7 @@ func BenchmarkPipelineRunUpdate(b *testing.B) {
 }
 
 // What fits into a request, and is made to be slow, is judged in time.
-func TestHostilePipelinesAreJudgedInTime(t *testing.T) {
+func TestWorstCasePipelinesValidateQuickly(t *testing.T) {
 	const size = 3 << 20
 	many := func(piece string) string { return strings.Repeat(piece, size/len(piece)) }
 	task := func(change func(*crds.PipelineTask)) *crds.PipelineSpec {

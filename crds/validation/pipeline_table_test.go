@@ -9,8 +9,8 @@ import (
 	"millrace/crds"
 )
 
-// See TestTables for what is in them.
-func TestTablesOfPipelines(t *testing.T) {
+// See TestTaskValidationTables for what is in them.
+func TestPipelineValidationTables(t *testing.T) {
 	pipeline := saidOf(Pipeline, func(o Options) func(*crds.Pipeline) { return o.Defaults.Pipeline })
 	run := saidOf(PipelineRun, func(o Options) func(*crds.PipelineRun) { return o.Defaults.PipelineRun })
 	for file, say := range map[string]func(t *testing.T, text string) (field.ErrorList, []string){

@@ -11,67 +11,63 @@ import (
 	"millrace/crds/reference"
 )
 
-// PipelineRun tells what is wrong with a PipelineRun, and with the pipeline that is
-// written in it. Such a pipeline, and the tasks in it, need not declare the parameters
-// and workspaces that the run gives.
+// PipelineRun validates a PipelineRun and its embedded pipeline, which may use the run's params and
+// workspaces without declaring them.
 func PipelineRun(run *crds.PipelineRun, o Options) (errs field.ErrorList, warnings []string) {
 	r := &report{Options: o}
-	r.pipelineRun(run)
+	r.validatePipelineRun(run)
 	if spec := run.Spec.PipelineSpec; spec != nil {
-		at := field.NewPath("spec", "pipelineSpec")
-		r.pipelineSpec(spec, at)
-		r.inlineUses(run, at)
-		r.missingOfRun(run, at)
+		fldPath := field.NewPath("spec", "pipelineSpec")
+		r.validatePipelineSpec(spec, fldPath)
+		r.validateInlineVariables(run, fldPath)
+		r.validateRunInputs(run, fldPath)
 	}
 	return r.result()
 }
 
-// RunningPipelineRun tells what is wrong with a PipelineRun that is about to run, apart
-// from the pipeline that it runs, wherever that is written; see PipelineSpec.
+// RunningPipelineRun strictly validates a run before it starts. [PipelineSpec] checks its pipeline.
 func RunningPipelineRun(run *crds.PipelineRun, o Options) field.ErrorList {
 	o.Strict = true
 	r := &report{Options: o}
-	r.pipelineRun(run)
+	r.validatePipelineRun(run)
 	return r.errs
 }
 
-// pipelineRun looks at what a run says itself.
-func (r *report) pipelineRun(run *crds.PipelineRun) {
-	spec, at := &run.Spec, field.NewPath("spec")
-	r.metadata(&run.ObjectMeta)
-	r.annotations(crds.KindPipelineRun, run.Annotations, nil)
-	r.pipelineOfRun(spec, at)
-	r.inlineSpec(spec.PipelineSpec != nil, "pipelinerun", at, "pipeline")
-	r.params(spec.Params, at.Child("params"))
+func (r *report) validatePipelineRun(run *crds.PipelineRun) {
+	spec, fldPath := &run.Spec, field.NewPath("spec")
+	r.validateMetadata(&run.ObjectMeta)
+	r.validateAnnotations(crds.KindPipelineRun, run.Annotations, nil)
+	r.validatePipelineRefOrSpec(spec, fldPath)
+	r.validateInlineSpec(spec.PipelineSpec != nil, "pipelinerun", fldPath, "pipeline")
+	r.validateParams(spec.Params, fldPath.Child("params"))
 	for i, param := range spec.Params {
-		r.noResults(param, at.Child("params").Index(i).Child("value"))
+		r.rejectResultRefs(param, fldPath.Child("params").Index(i).Child("value"))
 	}
-	r.pipelineRunStatus(run, at.Child("status"))
-	r.timeouts(spec, at)
-	r.taskRunSpecs(spec, at.Child("taskRunSpecs"))
-	r.podTemplate(spec.TaskRunTemplate.PodTemplate, at.Child("taskRunTemplate", "podTemplate"))
-	twice(spec.Workspaces, func(b crds.WorkspaceBinding) string { return b.Name }, func(i int, name string) {
-		r.invalid(at.Child("workspaces").Index(i).Child("name"), name, "duplicate workspace binding: remove one of them")
+	r.validatePipelineRunStatus(run, fldPath.Child("status"))
+	r.validateTimeouts(spec, fldPath)
+	r.validateTaskRunSpecs(spec, fldPath.Child("taskRunSpecs"))
+	r.validatePodTemplate(spec.TaskRunTemplate.PodTemplate, fldPath.Child("taskRunTemplate", "podTemplate"))
+	forEachDuplicate(spec.Workspaces, func(b crds.WorkspaceBinding) string { return b.Name }, func(i int, name string) {
+		r.invalid(fldPath.Child("workspaces").Index(i).Child("name"), name, "duplicate workspace binding: remove one of them")
 	})
 	for i, b := range spec.Workspaces {
-		r.workspaceBinding(b, at.Child("workspaces").Index(i))
+		r.validateWorkspaceBinding(b, fldPath.Child("workspaces").Index(i))
 	}
 }
 
-func (r *report) pipelineOfRun(spec *crds.PipelineRunSpec, at *field.Path) {
+func (r *report) validatePipelineRefOrSpec(spec *crds.PipelineRunSpec, fldPath *field.Path) {
 	switch {
 	case spec.PipelineRef == nil && spec.PipelineSpec == nil:
-		r.required(at.Child("pipelineRef"), "specify pipelineRef or pipelineSpec")
+		r.required(fldPath.Child("pipelineRef"), "specify pipelineRef or pipelineSpec")
 	case spec.PipelineRef != nil && spec.PipelineSpec != nil:
-		r.forbidden(at.Child("pipelineSpec"), "pipelineRef and pipelineSpec are mutually exclusive: remove one of them")
+		r.forbidden(fldPath.Child("pipelineSpec"), "pipelineRef and pipelineSpec are mutually exclusive: remove one of them")
 	}
 	if ref := spec.PipelineRef; ref != nil {
-		r.ref(ref.Name, ref.ResolverRef, at.Child("pipelineRef"))
+		r.validateRef(ref.Name, ref.ResolverRef, fldPath.Child("pipelineRef"))
 	}
 }
 
-// noResults: when a run begins, no task has left anything.
-func (r *report) noResults(param crds.Param, at *field.Path) {
+func (r *report) rejectResultRefs(param crds.Param, fldPath *field.Path) {
 	first := ""
 	reference.EachOf(param.Value, func(name string) {
 		if resultSource(name) != "" && first == "" {
@@ -79,56 +75,54 @@ func (r *report) noResults(param crds.Param, at *field.Path) {
 		}
 	})
 	if first != "" {
-		r.invalid(at, field.OmitValueType{}, "$(%s): task results are not available in a run's params: use it in a task's params or in the pipeline's results", first)
+		r.invalid(fldPath, field.OmitValueType{}, "$(%s): task results are not available in a run's params: use it in a task's params or in the pipeline's results", first)
 	}
 }
 
-func (r *report) pipelineRunStatus(run *crds.PipelineRun, at *field.Path) {
+func (r *report) validatePipelineRunStatus(run *crds.PipelineRun, fldPath *field.Path) {
 	known := []crds.PipelineRunSpecStatus{
 		crds.PipelineRunSpecStatusCancelled, crds.PipelineRunSpecStatusCancelledRunFinally,
 		crds.PipelineRunSpecStatusStoppedRunFinally, crds.PipelineRunSpecStatusPending,
 	}
 	switch {
 	case run.Spec.Status != "" && !slices.Contains(known, run.Spec.Status):
-		r.refuse(field.NotSupported(at, run.Spec.Status, known))
+		r.addError(field.NotSupported(fldPath, run.Spec.Status, known))
 	case run.IsPending() && run.HasStarted():
-		r.forbidden(at, "a run that has started cannot become pending: to stop it, use %s", crds.PipelineRunSpecStatusCancelled)
+		r.forbidden(fldPath, "a run that has started cannot become pending: to stop it, use %s", crds.PipelineRunSpecStatusCancelled)
 	}
 }
 
-// taskRunSpecs are what the runs of single tasks get.
-func (r *report) taskRunSpecs(spec *crds.PipelineRunSpec, at *field.Path) {
-	twice(spec.TaskRunSpecs, func(s crds.PipelineTaskRunSpec) string { return s.PipelineTaskName }, func(i int, name string) {
-		r.warn(at.Index(i).Child("pipelineTaskName"), "duplicate entry for task %q, only the last one applies: merge them", name)
+func (r *report) validateTaskRunSpecs(spec *crds.PipelineRunSpec, fldPath *field.Path) {
+	forEachDuplicate(spec.TaskRunSpecs, func(s crds.PipelineTaskRunSpec) string { return s.PipelineTaskName }, func(i int, name string) {
+		r.warn(fldPath.Index(i).Child("pipelineTaskName"), "duplicate entry for task %q, only the last one applies: merge them", name)
 	})
-	for i, one := range spec.TaskRunSpecs {
-		at := at.Index(i)
-		r.betaOverrides(len(one.StepSpecs), len(one.SidecarSpecs), one.ComputeResources != nil, at)
-		if one.Metadata != nil {
-			r.annotations(crds.KindTaskRun, one.Metadata.Annotations, at)
+	for i, override := range spec.TaskRunSpecs {
+		fldPath := fldPath.Index(i)
+		r.validateBetaOverrides(len(override.StepSpecs), len(override.SidecarSpecs), override.ComputeResources != nil, fldPath)
+		if override.Metadata != nil {
+			r.validateAnnotations(crds.KindTaskRun, override.Metadata.Annotations, fldPath)
 		}
-		r.stepSpecs(one.StepSpecs, at.Child("stepSpecs"))
-		r.sidecarSpecs(one.SidecarSpecs, at.Child("sidecarSpecs"))
-		if one.ComputeResources != nil {
-			r.resourcesTwice(one.StepSpecs, at.Child("stepSpecs"))
+		r.validateStepSpecs(override.StepSpecs, fldPath.Child("stepSpecs"))
+		r.validateSidecarSpecs(override.SidecarSpecs, fldPath.Child("sidecarSpecs"))
+		if override.ComputeResources != nil {
+			r.rejectStepLevelResources(override.StepSpecs, fldPath.Child("stepSpecs"))
 		}
-		r.podTemplate(one.PodTemplate, at.Child("podTemplate"))
-		r.timeout(one.Timeout, at.Child("timeout"))
+		r.validatePodTemplate(override.PodTemplate, fldPath.Child("podTemplate"))
+		r.validateTimeout(override.Timeout, fldPath.Child("timeout"))
 	}
 }
 
-// missingOfRun warns of what the pipeline wants of the run and does not get, and of what
-// the run says of tasks that there are not.
-func (r *report) missingOfRun(run *crds.PipelineRun, at *field.Path) {
+// validateRunInputs warns of missing params and workspaces, and of overrides for unknown tasks.
+func (r *report) validateRunInputs(run *crds.PipelineRun, fldPath *field.Path) {
 	spec := run.Spec.PipelineSpec
-	r.unfitParams(run.Spec.Params, spec.Params, at.Child("params"))
+	r.validateSuppliedParams(run.Spec.Params, spec.Params, fldPath.Child("params"))
 	bound := map[string]bool{}
 	for _, w := range run.Spec.Workspaces {
 		bound[w.Name] = true
 	}
 	for i, w := range spec.Workspaces {
 		if !w.Optional && !bound[w.Name] {
-			r.warn(at.Child("workspaces").Index(i), "the run will fail: workspace %q is not bound: add it to spec.workspaces, or make it optional", w.Name)
+			r.warn(fldPath.Child("workspaces").Index(i), "the run will fail: workspace %q is not bound: add it to spec.workspaces, or make it optional", w.Name)
 		}
 	}
 	tasks := map[string]bool{}
@@ -142,68 +136,64 @@ func (r *report) missingOfRun(run *crds.PipelineRun, at *field.Path) {
 	}
 }
 
-// inlineUses holds the tasks of a pipeline that a run gives itself to what is declared or
-// given anywhere in it; what is given to one task is known to all, as Tekton has it, and
-// it looks at no task of finally.
-func (r *report) inlineUses(run *crds.PipelineRun, at *field.Path) {
+// validateInlineVariables checks the variables of a run's embedded pipeline. As in Tekton, a param
+// passed to one task is in scope for all, and finally tasks are never rejected.
+func (r *report) validateInlineVariables(run *crds.PipelineRun, fldPath *field.Path) {
 	spec := run.Spec.PipelineSpec
-	known := inlineScope(run)
+	known := embeddedPipelineScope(run)
 	for i := range spec.Tasks {
-		t, at := &spec.Tasks[i], at.Child("tasks").Index(i)
-		r.paramUses(t, known, at)
-		if isPlain(*t) {
-			r.embeddedUses(t, known, at.Child("taskSpec"))
+		t, fldPath := &spec.Tasks[i], fldPath.Child("tasks").Index(i)
+		r.validateTaskParamRefs(t, known, fldPath)
+		if hasEmbeddedSteps(*t) {
+			r.validateEmbeddedVariables(t, known, fldPath.Child("taskSpec"))
 		}
 	}
 	for i := range spec.Finally {
-		t, at := &spec.Finally[i], at.Child("finally").Index(i)
-		r.paramUses(t, &scope{beyond: known, open: true}, at)
-		if isPlain(*t) {
-			s := scopeOf(&t.TaskSpec.TaskSpec)
-			s.open = true
-			r.taskVariables(&t.TaskSpec.TaskSpec, at.Child("taskSpec"), s)
+		t, fldPath := &spec.Finally[i], fldPath.Child("finally").Index(i)
+		r.validateTaskParamRefs(t, &scope{parent: known, allowsUndeclared: true}, fldPath)
+		if hasEmbeddedSteps(*t) {
+			s := taskScope(&t.TaskSpec.TaskSpec)
+			s.allowsUndeclared = true
+			r.validateTaskVariables(&t.TaskSpec.TaskSpec, fldPath.Child("taskSpec"), s)
 		}
 	}
-	if slices.ContainsFunc(spec.Tasks, isPlain) {
-		r.objects(spec.Params, at.Child("params"))
-		r.inlineNames(run, at)
+	if slices.ContainsFunc(spec.Tasks, hasEmbeddedSteps) {
+		r.requireObjectProperties(spec.Params, fldPath.Child("params"))
+		r.validateInlineNames(run, fldPath)
 	}
 }
 
-// inlineNames: where one task is of steps that are written here, Tekton looks at the names
-// of all parameters of the run.
-func (r *report) inlineNames(run *crds.PipelineRun, at *field.Path) {
+// validateInlineNames checks every param name, as Tekton does if any task embeds steps.
+func (r *report) validateInlineNames(run *crds.PipelineRun, fldPath *field.Path) {
 	spec := run.Spec.PipelineSpec
-	declared := paramsOf(spec.Params)
-	r.givenNames(run.Spec.Params, declared, field.NewPath("spec", "params"))
+	declared := indexParams(spec.Params)
+	r.validateSuppliedNames(run.Spec.Params, declared, field.NewPath("spec", "params"))
 	for i, p := range spec.Params {
-		r.paramName(p, at.Child("params").Index(i))
+		r.validateParamName(p, fldPath.Child("params").Index(i))
 	}
 	for i, t := range spec.Tasks {
 		if t.TaskSpec != nil {
-			maps.Copy(declared, paramsOf(t.TaskSpec.Params))
+			maps.Copy(declared, indexParams(t.TaskSpec.Params))
 		}
-		r.givenNames(t.Params, declared, at.Child("tasks").Index(i).Child("params"))
+		r.validateSuppliedNames(t.Params, declared, fldPath.Child("tasks").Index(i).Child("params"))
 	}
 }
 
-// addTaskParam adds a param that a pipeline task passes. The keys of an object are merged
-// with those that are already known.
+// addTaskParam adds a param that a pipeline task passes, merging the keys of an object.
 func (s *scope) addTaskParam(p crds.Param) {
 	known, ok := s.params[p.Name]
 	switch {
 	case !ok:
-		s.params[p.Name] = param{kind: defaulting.ValueType(p.Value), keys: keysOf(p.Value)}
+		s.params[p.Name] = paramInfo{kind: defaulting.ValueType(p.Value), keys: objectKeys(p.Value)}
 	case known.keys != nil:
-		maps.Copy(known.keys, keysOf(p.Value))
+		maps.Copy(known.keys, objectKeys(p.Value))
 	}
 }
 
-// inlineScope is what is declared or given anywhere in a run that has its pipeline in it.
-func inlineScope(run *crds.PipelineRun) *scope {
+func embeddedPipelineScope(run *crds.PipelineRun) *scope {
 	spec := run.Spec.PipelineSpec
-	s := &scope{params: paramsOf(spec.Params), workspaces: map[string]bool{}}
-	s.give(run.Spec.Params, run.Spec.Workspaces)
+	s := &scope{params: indexParams(spec.Params), workspaces: map[string]bool{}}
+	s.addRunInputs(run.Spec.Params, run.Spec.Workspaces)
 	for _, w := range spec.Workspaces {
 		s.workspaces[w.Name] = true
 	}
@@ -217,8 +207,8 @@ func inlineScope(run *crds.PipelineRun) *scope {
 		if t.TaskSpec == nil {
 			continue
 		}
-		for name, p := range paramsOf(t.TaskSpec.Params) {
-			if _, there := s.params[name]; !there {
+		for name, p := range indexParams(t.TaskSpec.Params) {
+			if _, exists := s.params[name]; !exists {
 				s.params[name] = p
 			}
 		}

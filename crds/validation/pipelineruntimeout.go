@@ -9,61 +9,59 @@ import (
 	"millrace/crds"
 )
 
-// timeouts: the parts of a run end before the whole does. A part without a limit has the
-// whole have none, too.
-func (r *report) timeouts(spec *crds.PipelineRunSpec, at *field.Path) {
-	given := spec.Timeouts
-	if given == nil {
-		given = &crds.TimeoutFields{}
+func (r *report) validateTimeouts(spec *crds.PipelineRunSpec, fldPath *field.Path) {
+	timeouts := spec.Timeouts
+	if timeouts == nil {
+		timeouts = &crds.TimeoutFields{}
 	}
-	inside := at.Child("timeouts")
-	r.timeout(given.Pipeline, inside.Child("pipeline"))
-	r.timeout(given.Tasks, inside.Child("tasks"))
-	r.timeout(given.Finally, inside.Child("finally"))
-	whole := r.Defaults.RunTimeout()
-	if given.Pipeline != nil {
-		whole = given.Pipeline.Duration
+	timeoutsPath := fldPath.Child("timeouts")
+	r.validateTimeout(timeouts.Pipeline, timeoutsPath.Child("pipeline"))
+	r.validateTimeout(timeouts.Tasks, timeoutsPath.Child("tasks"))
+	r.validateTimeout(timeouts.Finally, timeoutsPath.Child("finally"))
+	pipelineTimeout := r.Defaults.RunTimeout()
+	if timeouts.Pipeline != nil {
+		pipelineTimeout = timeouts.Pipeline.Duration
 	}
-	r.part(given.Tasks, whole, inside.Child("tasks"))
-	r.part(given.Finally, whole, inside.Child("finally"))
-	if given.Tasks != nil && given.Finally != nil && given.Tasks.Duration >= 0 && given.Finally.Duration >= 0 {
-		r.parts(given.Tasks.Duration, given.Finally.Duration, whole, inside)
+	r.validatePhaseTimeout(timeouts.Tasks, pipelineTimeout, timeoutsPath.Child("tasks"))
+	r.validatePhaseTimeout(timeouts.Finally, pipelineTimeout, timeoutsPath.Child("finally"))
+	if timeouts.Tasks != nil && timeouts.Finally != nil && timeouts.Tasks.Duration >= 0 && timeouts.Finally.Duration >= 0 {
+		r.validateTimeoutSum(timeouts.Tasks.Duration, timeouts.Finally.Duration, pipelineTimeout, timeoutsPath)
 	}
-	r.timeoutsOfTasks(spec, whole, at.Child("taskRunSpecs"))
+	r.validateTaskTimeouts(spec, pipelineTimeout, fldPath.Child("taskRunSpecs"))
 }
 
-func (r *report) part(part *metav1.Duration, whole time.Duration, at *field.Path) {
+func (r *report) validatePhaseTimeout(timeout *metav1.Duration, pipelineTimeout time.Duration, fldPath *field.Path) {
 	switch {
-	case part == nil || whole <= 0 || part.Duration < 0:
-	case part.Duration == 0:
-		r.invalid(at, "0s", "0 means no timeout, but timeouts.pipeline is %s: set a duration, or set timeouts.pipeline to 0", whole)
-	case part.Duration > whole:
-		r.invalid(at, part.Duration.String(), "exceeds timeouts.pipeline (%s): shorten it, or raise timeouts.pipeline", whole)
+	case timeout == nil || pipelineTimeout <= 0 || timeout.Duration < 0:
+	case timeout.Duration == 0:
+		r.invalid(fldPath, "0s", "0 means no timeout, but timeouts.pipeline is %s: set a duration, or set timeouts.pipeline to 0", pipelineTimeout)
+	case timeout.Duration > pipelineTimeout:
+		r.invalid(fldPath, timeout.Duration.String(), "exceeds timeouts.pipeline (%s): shorten it, or raise timeouts.pipeline", pipelineTimeout)
 	}
 }
 
-// parts: two limits under a whole that has none a run can have; Tekton refuses them, too.
-func (r *report) parts(tasks, finally, whole time.Duration, at *field.Path) {
+// validateTimeoutSum checks tasks plus finally. Setting both under an unlimited pipeline timeout
+// works at run time, but Tekton's admission rejects it.
+func (r *report) validateTimeoutSum(tasks, finally, pipelineTimeout time.Duration, fldPath *field.Path) {
 	switch {
-	case whole == 0 && tasks+finally > 0 && !r.Strict:
-		r.forbidden(at.Child("finally"), "tasks and finally cannot both be set when timeouts.pipeline is 0: remove one of them, or set timeouts.pipeline to at least %s", tasks+finally)
-	case whole > 0 && tasks <= whole && finally <= whole && tasks+finally > whole:
-		r.invalid(at.Child("finally"), finally.String(), "tasks plus finally (%s) exceeds timeouts.pipeline (%s): shorten one of them, or raise timeouts.pipeline", tasks+finally, whole)
+	case pipelineTimeout == 0 && tasks+finally > 0 && !r.Strict:
+		r.forbidden(fldPath.Child("finally"), "tasks and finally cannot both be set when timeouts.pipeline is 0: remove one of them, or set timeouts.pipeline to at least %s", tasks+finally)
+	case pipelineTimeout > 0 && tasks <= pipelineTimeout && finally <= pipelineTimeout && tasks+finally > pipelineTimeout:
+		r.invalid(fldPath.Child("finally"), finally.String(), "tasks plus finally (%s) exceeds timeouts.pipeline (%s): shorten one of them, or raise timeouts.pipeline", tasks+finally, pipelineTimeout)
 	}
 }
 
-// timeoutsOfTasks: the runs of a task end before their part of the run does.
-func (r *report) timeoutsOfTasks(spec *crds.PipelineRunSpec, whole time.Duration, at *field.Path) {
-	most, name := whole, "timeouts.pipeline"
+func (r *report) validateTaskTimeouts(spec *crds.PipelineRunSpec, pipelineTimeout time.Duration, fldPath *field.Path) {
+	limit, name := pipelineTimeout, "timeouts.pipeline"
 	if spec.Timeouts != nil && spec.Timeouts.Tasks != nil {
-		most, name = spec.Timeouts.Tasks.Duration, "timeouts.tasks"
+		limit, name = spec.Timeouts.Tasks.Duration, "timeouts.tasks"
 	}
-	if most <= 0 {
+	if limit <= 0 {
 		return
 	}
-	for i, one := range spec.TaskRunSpecs {
-		if one.Timeout != nil && one.Timeout.Duration > most {
-			r.invalid(at.Index(i).Child("timeout"), one.Timeout.Duration.String(), "exceeds %s (%s): shorten it, or raise that timeout", name, most)
+	for i, override := range spec.TaskRunSpecs {
+		if override.Timeout != nil && override.Timeout.Duration > limit {
+			r.invalid(fldPath.Index(i).Child("timeout"), override.Timeout.Duration.String(), "exceeds %s (%s): shorten it, or raise that timeout", name, limit)
 		}
 	}
 }

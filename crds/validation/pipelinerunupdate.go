@@ -6,18 +6,16 @@ import (
 	"millrace/crds"
 )
 
-// PipelineRunUpdate rejects changes to the spec, except to status before the run completes.
-// Metadata may always be changed. The specs are compared as if both had their defaults;
-// see TaskRunUpdate.
-func PipelineRunUpdate(now, old *crds.PipelineRun, o Options) field.ErrorList {
+// PipelineRunUpdate is like [TaskRunUpdate], but only spec.status may change.
+func PipelineRunUpdate(updated, old *crds.PipelineRun, o Options) field.ErrorList {
 	r := &report{Options: o}
-	r.frozen(changed(now, old, func(run *crds.PipelineRun) crds.PipelineRunSpec { return run.Spec }, o.Defaults.PipelineRun), life{
-		started: old.HasStarted() || old.Status.PipelineSpec != nil,
-		ended:   old.IsDone(),
-		free:    []string{"status"},
-		waits:   now.IsPending() && !old.IsPending(),
-		cancel:  string(crds.PipelineRunSpecStatusCancelled),
+	r.validateImmutable(changedFields(updated, old, func(run *crds.PipelineRun) crds.PipelineRunSpec { return run.Spec }, o.Defaults.PipelineRun), updatePolicy{
+		started:        old.HasStarted() || old.Status.PipelineSpec != nil,
+		completed:      old.IsDone(),
+		mutableFields:  []string{"status"},
+		becomesPending: updated.IsPending() && !old.IsPending(),
+		cancelStatus:   string(crds.PipelineRunSpecStatusCancelled),
 	})
-	r.rerunUnchanged(now, old)
+	r.validateRerunUnchanged(updated, old)
 	return r.errs
 }

@@ -6,8 +6,7 @@ import (
 	"millrace/crds"
 )
 
-// ResolutionRequest tells what is wrong with a ResolutionRequest: a resolver finds its
-// requests by a label. What a resolver is told in params, it knows.
+// ResolutionRequest validates that a request has the label that selects its resolver.
 func ResolutionRequest(request *crds.ResolutionRequest, o Options) (errs field.ErrorList, warnings []string) {
 	r := &report{Options: o}
 	if request.Labels[crds.LabelResolver] == "" {

@@ -12,63 +12,60 @@ import (
 	"millrace/crds/reference"
 )
 
-// resultName keeps a result, which is a file, from being a path, or two names.
-var resultName = regexp.MustCompile(`^[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$`)
+// resultNamePattern excludes path separators, because a result name is a file name.
+var resultNamePattern = regexp.MustCompile(`^[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$`)
 
-// taskResults looks at what a task leaves.
-func (r *report) taskResults(spec *crds.TaskSpec, at *field.Path) {
-	steps := stepsOf(spec.Steps)
+func (r *report) validateTaskResults(spec *crds.TaskSpec, fldPath *field.Path) {
+	steps := indexSteps(spec.Steps)
 	for i, result := range spec.Results {
-		r.declaredResult(result.Name, result.Type, result.Properties, at.Index(i))
+		r.validateResultDeclaration(result.Name, result.Type, result.Properties, fldPath.Index(i))
 		if result.Value != nil {
-			r.resultValue(*result.Value, steps, at.Index(i).Child("value"))
+			r.validateResultValue(*result.Value, steps, fldPath.Index(i).Child("value"))
 		}
 	}
 }
 
-// stepResults looks at what a step leaves.
-func (r *report) stepResults(results []crds.StepResult, at *field.Path) {
+func (r *report) validateStepResults(results []crds.StepResult, fldPath *field.Path) {
 	for i, result := range results {
-		r.declaredResult(result.Name, result.Type, result.Properties, at.Index(i))
+		r.validateResultDeclaration(result.Name, result.Type, result.Properties, fldPath.Index(i))
 	}
-	twice(results, func(result crds.StepResult) string { return result.Name }, func(i int, name string) {
-		r.warn(at.Index(i).Child("name"), "duplicate step result %q: remove one of them", cut(name))
+	forEachDuplicate(results, func(result crds.StepResult) string { return result.Name }, func(i int, name string) {
+		r.warn(fldPath.Index(i).Child("name"), "duplicate step result %q: remove one of them", truncate(name))
 	})
 }
 
-func (r *report) declaredResult(name string, kind crds.ParamType, properties map[string]crds.PropertySpec, at *field.Path) {
-	if !resultName.MatchString(name) {
-		r.invalid(at.Child("name"), name, "invalid result name: use letters, digits, -, _ and ., starting and ending with a letter or digit")
+func (r *report) validateResultDeclaration(name string, kind crds.ParamType, properties map[string]crds.PropertySpec, fldPath *field.Path) {
+	if !resultNamePattern.MatchString(name) {
+		r.invalid(fldPath.Child("name"), name, "invalid result name: use letters, digits, -, _ and ., starting and ending with a letter or digit")
 	}
-	if kind != "" && !r.paramType(kind, at.Child("type")) {
+	if kind != "" && !r.validateParamType(kind, fldPath.Child("type")) {
 		return
 	}
 	switch {
-	case defaulting.ParamType(crds.ParamSpec{Type: kind, Properties: properties}) != crds.ParamTypeObject: // nobody reads them
+	case defaulting.ParamType(crds.ParamSpec{Type: kind, Properties: properties}) != crds.ParamTypeObject: // properties are ignored for other types
 	case properties == nil:
-		r.required(at.Child("properties"), "declare the keys of the object: properties: {<key>: {type: string}}")
+		r.required(fldPath.Child("properties"), "declare the keys of the object: properties: {<key>: {type: string}}")
 	default:
-		r.properties(properties, at.Child("properties"))
+		r.validateProperties(properties, fldPath.Child("properties"))
 	}
 }
 
-// resultValue is that of a result that a step leaves for the task.
-func (r *report) resultValue(value crds.ParamValue, steps steps, at *field.Path) {
+func (r *report) validateResultValue(value crds.ParamValue, steps stepIndex, fldPath *field.Path) {
 	name := ""
-	reference.EachOf(value, func(one string) {
-		if name == "" && reference.IsStepResult(one) {
-			name = one
+	reference.EachOf(value, func(refName string) {
+		if name == "" && reference.IsStepResult(refName) {
+			name = refName
 		}
 	})
 	step, result, _ := strings.Cut(strings.TrimPrefix(name, "steps."), ".results.")
 	result = strings.TrimSuffix(result, "[*]")
 	switch {
 	case value.Type == crds.ParamTypeArray || value.Type == crds.ParamTypeObject:
-		r.invalid(at, field.OmitValueType{}, "must be a string, also for array and object results: use $(steps.<step>.results.<result>)")
+		r.invalid(fldPath, field.OmitValueType{}, "must be a string, also for array and object results: use $(steps.<step>.results.<result>)")
 	case value.StringVal == "":
-	case name == "" || len(validation.IsDNS1123Label(step)) > 0 || !resultName.MatchString(result):
-		r.invalid(at, value.StringVal, "must refer to a step result: use $(steps.<step>.results.<result>)")
-	case !steps.declare(step, result):
-		r.fails(at, value.StringVal, "undeclared step result: add it to that step's results, or correct the name")
+	case name == "" || len(validation.IsDNS1123Label(step)) > 0 || !resultNamePattern.MatchString(result):
+		r.invalid(fldPath, value.StringVal, "must refer to a step result: use $(steps.<step>.results.<result>)")
+	case !steps.declaresResult(step, result):
+		r.willFail(fldPath, value.StringVal, "undeclared step result: add it to that step's results, or correct the name")
 	}
 }

@@ -7,40 +7,38 @@ import (
 	"millrace/crds"
 )
 
-// resultsSidecar is the container that Tekton's controller, and ours, adds for results
-// that are too large for termination messages.
+// resultsSidecar names the container that collects results too large for termination messages.
 const resultsSidecar = "tekton-log-results"
 
-// sidecars looks at what runs beside the steps. Much of it Tekton leaves to the API
-// server, which refuses the pod.
-func (r *report) sidecars(spec *crds.TaskSpec, at *field.Path) {
+// validateSidecars also reports problems that would make the API server reject the pod.
+func (r *report) validateSidecars(spec *crds.TaskSpec, fldPath *field.Path) {
 	taken, workspaces := map[string]bool{}, declaredWorkspaces(spec)
 	for i := range spec.Sidecars {
-		sidecar, at := &spec.Sidecars[i], at.Index(i)
-		r.sidecarName(sidecar.Name, at.Child("name"), taken)
+		sidecar, fldPath := &spec.Sidecars[i], fldPath.Index(i)
+		r.validateSidecarName(sidecar.Name, fldPath.Child("name"), taken)
 		if sidecar.Image == "" {
-			r.required(at.Child("image"), "specify the image to run")
+			r.required(fldPath.Child("image"), "specify the image to run")
 		}
 		if sidecar.Script != "" && len(sidecar.Command) > 0 {
-			r.forbidden(at.Child("script"), "script and command are mutually exclusive: remove one of them")
+			r.forbidden(fldPath.Child("script"), "script and command are mutually exclusive: remove one of them")
 		}
-		r.sidecarMounts(sidecar.VolumeMounts, at.Child("volumeMounts"))
-		r.workspaceUsages(sidecar.Workspaces, workspaces, at.Child("workspaces"))
+		r.validateSidecarMounts(sidecar.VolumeMounts, fldPath.Child("volumeMounts"))
+		r.validateWorkspaceUsages(sidecar.Workspaces, workspaces, fldPath.Child("workspaces"))
 	}
 }
 
-func (r *report) sidecarName(name string, at *field.Path, taken map[string]bool) {
+func (r *report) validateSidecarName(name string, fldPath *field.Path, taken map[string]bool) {
 	container := "sidecar-" + name
 	container = container[:min(len(container), validation.DNS1123LabelMaxLength)]
 	switch {
-	case name == "", refers(name) && !r.resolved:
+	case name == "", mayHaveVariable(name) && !r.resolved:
 		return
 	case name == resultsSidecar:
-		r.invalid(at, name, "this name is reserved: rename the sidecar")
+		r.invalid(fldPath, name, "this name is reserved: rename the sidecar")
 	case len(validation.IsDNS1123Label(container)) > 0:
-		r.fails(at, name, "invalid container name: use lowercase letters, digits and -, starting and ending with a letter or digit")
+		r.willFail(fldPath, name, "invalid container name: use lowercase letters, digits and -, starting and ending with a letter or digit")
 	case taken[container]:
-		r.fails(at, name, "duplicate sidecar container name: rename one of the sidecars")
+		r.willFail(fldPath, name, "duplicate sidecar container name: rename one of the sidecars")
 	}
 	taken[container] = true
 }

@@ -81,7 +81,7 @@ func BenchmarkTaskRun(b *testing.B) {
 }
 
 // What is made to be slow, and would be if anything were searched for and not looked up.
-func TestHostileTasksAreJudgedInTime(t *testing.T) {
+func TestWorstCaseTasksValidateQuickly(t *testing.T) {
 	const size = 1 << 20
 	many := func(piece string) string { return strings.Repeat(piece, size/len(piece)) }
 	spec := &crds.TaskSpec{Steps: []crds.Step{{Image: "i"}}}

@@ -26,7 +26,7 @@ var update = flag.Bool("update", false, "write what was said into the tables")
 //
 // A table of updates has the old object and the new one, with "=>" between them. What
 // an object has in options: are Options, for that object.
-func TestTables(t *testing.T) {
+func TestTaskValidationTables(t *testing.T) {
 	for file, say := range map[string]func(t *testing.T, text string) (field.ErrorList, []string){
 		"task.txt":          saidOf(Task, func(o Options) func(*crds.Task) { return o.Defaults.Task }),
 		"variables.txt":     saidOf(Task, func(o Options) func(*crds.Task) { return o.Defaults.Task }),
@@ -78,23 +78,23 @@ func printed(errs field.ErrorList, warnings []string) string {
 
 func optionsIn(t *testing.T, text string) Options {
 	t.Helper()
-	var in struct {
+	var rules struct {
 		Options struct {
 			Alpha, ParamEnum, CEL, Strict bool
 			ForbiddenEnv, Resolvers       []string
 		}
 	}
-	parse(t, text, &in)
-	o := Options{Alpha: in.Options.Alpha, ParamEnum: in.Options.ParamEnum, CEL: in.Options.CEL, Strict: in.Options.Strict, ForbiddenEnv: in.Options.ForbiddenEnv}
-	if in.Options.Resolvers != nil {
-		o.Resolver = func(name string) bool { return strings.Contains(strings.Join(in.Options.Resolvers, " "), name) }
+	parse(t, text, &rules)
+	o := Options{Alpha: rules.Options.Alpha, ParamEnum: rules.Options.ParamEnum, CEL: rules.Options.CEL, Strict: rules.Options.Strict, ForbiddenEnv: rules.Options.ForbiddenEnv}
+	if rules.Options.Resolvers != nil {
+		o.Resolver = func(name string) bool { return strings.Contains(strings.Join(rules.Options.Resolvers, " "), name) }
 	}
 	return o
 }
 
 // Each error names a field and says, after what is wrong, what to do; those about a choice
 // of values list them, and those about something missing say nothing else.
-func TestEveryErrorSaysWhatToDo(t *testing.T) {
+func TestEveryErrorSuggestsAFix(t *testing.T) {
 	tables, err := filepath.Glob("testdata/*.txt")
 	if err != nil {
 		t.Fatal(err)
@@ -141,17 +141,17 @@ func saidOf[T any](judge func(*T, Options) (field.ErrorList, []string), fill fun
 	}
 }
 
-func saidOfUpdate[T any](judge func(now, old *T, o Options) field.ErrorList) func(t *testing.T, text string) (field.ErrorList, []string) {
+func saidOfUpdate[T any](judge func(updated, old *T, o Options) field.ErrorList) func(t *testing.T, text string) (field.ErrorList, []string) {
 	return func(t *testing.T, text string) (field.ErrorList, []string) {
 		t.Helper()
 		before, after, ok := strings.Cut(text, "\n=>\n")
 		if !ok {
 			t.Fatalf("no => in\n%s", text)
 		}
-		var old, now T
+		var old, updated T
 		parse(t, before, &old)
-		parse(t, after, &now)
-		return judge(&now, &old, optionsIn(t, before)), nil
+		parse(t, after, &updated)
+		return judge(&updated, &old, optionsIn(t, before)), nil
 	}
 }
 

@@ -61,7 +61,7 @@ func FuzzStepAction(f *testing.F) {
 }
 
 // An object of the tables that is accepted is so with any defaults filled in.
-func TestDefaultsRefuseNothing(t *testing.T) {
+func TestDefaultingKeepsValidObjectsValid(t *testing.T) {
 	forbidden := corev1.EnvVar{Name: "TEKTON_TOKEN", Value: "of the administrator"}
 	for _, d := range []defaulting.Defaults{
 		{},

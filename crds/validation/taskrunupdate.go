@@ -6,17 +6,16 @@ import (
 	"millrace/crds"
 )
 
-// TaskRunUpdate rejects changes to the spec, except to status and statusMessage before the run
-// completes. Metadata may always be changed. The specs are compared as if both had their
-// defaults, so a client that knows none of them, or fewer, changes nothing by leaving them out.
-func TaskRunUpdate(now, old *crds.TaskRun, o Options) field.ErrorList {
+// TaskRunUpdate rejects spec changes, except to status and statusMessage before the run completes.
+// It compares the specs after defaulting, so omitting a default is not a change.
+func TaskRunUpdate(updated, old *crds.TaskRun, o Options) field.ErrorList {
 	r := &report{Options: o}
-	r.frozen(changed(now, old, func(run *crds.TaskRun) crds.TaskRunSpec { return run.Spec }, o.Defaults.TaskRun), life{
-		started: old.HasStarted() || old.Status.TaskSpec != nil || len(old.Status.RetriesStatus) > 0,
-		ended:   old.IsDone(),
-		free:    []string{"status", "statusMessage"},
-		waits:   now.IsPending() && !old.IsPending(),
-		cancel:  string(crds.TaskRunSpecStatusCancelled),
+	r.validateImmutable(changedFields(updated, old, func(run *crds.TaskRun) crds.TaskRunSpec { return run.Spec }, o.Defaults.TaskRun), updatePolicy{
+		started:        old.HasStarted() || old.Status.TaskSpec != nil || len(old.Status.RetriesStatus) > 0,
+		completed:      old.IsDone(),
+		mutableFields:  []string{"status", "statusMessage"},
+		becomesPending: updated.IsPending() && !old.IsPending(),
+		cancelStatus:   string(crds.TaskRunSpecStatusCancelled),
 	})
 	return r.errs
 }

@@ -13,34 +13,32 @@ import (
 	"millrace/crds/reference"
 )
 
-// A scope is what references in the texts of one task can be to.
+// A scope holds the names that the variables in one task can refer to.
 type scope struct {
-	params     map[string]param
-	beyond     *scope          // of the pipeline that the task is written in; nil if there is none
-	supplied   map[string]bool // references that the run replaces although they are not declared
-	passed     map[string]bool // params that a pipeline task passes without declaring them
-	results    map[string]bool
-	workspaces map[string]bool
-	steps      steps
-	open       bool // it is part of a pipeline, which hands down parameters and workspaces of its own
-	action     bool // it is a StepAction, whose task declares the workspaces and results
-	loose      bool // it is a Pipeline's, whose arrays Tekton does not look for in its tasks
+	params           map[string]paramInfo
+	parent           *scope          // the enclosing pipeline's scope, or nil
+	suppliedRefs     map[string]bool // references that the run replaces although they are not declared
+	passedParams     map[string]bool // undeclared params that the pipeline task passes
+	results          map[string]bool
+	workspaces       map[string]bool
+	steps            stepIndex
+	allowsUndeclared bool // an enclosing pipeline may supply more params and workspaces
+	isStepAction     bool // the scope of a StepAction, whose task declares workspaces and results
+	isPipeline       bool // the scope of a Pipeline; Tekton does not check its arrays in embedded tasks
 }
 
-// A param is what a reference has to know of a parameter.
-type param struct {
+type paramInfo struct {
 	kind  crds.ParamType
-	keys  map[string]crds.PropertySpec // of an object; nil if nobody knows
-	value *crds.ParamValue             // what the run gives; nil if it is not known yet
+	keys  map[string]crds.PropertySpec // an object's keys, or nil if unknown
+	value *crds.ParamValue             // the run's value, or nil if unknown
 }
 
-// scopeOf is what the task itself declares.
-func scopeOf(spec *crds.TaskSpec) *scope {
+func taskScope(spec *crds.TaskSpec) *scope {
 	s := &scope{
-		params:     paramsOf(spec.Params),
+		params:     indexParams(spec.Params),
 		results:    make(map[string]bool, len(spec.Results)),
 		workspaces: declaredWorkspaces(spec),
-		steps:      stepsOf(spec.Steps),
+		steps:      indexSteps(spec.Steps),
 	}
 	for _, result := range spec.Results {
 		s.results[result.Name] = true
@@ -56,25 +54,24 @@ func declaredWorkspaces(spec *crds.TaskSpec) map[string]bool {
 	return declared
 }
 
-func paramsOf(specs crds.ParamSpecs) map[string]param {
-	params := make(map[string]param, len(specs))
+func indexParams(specs crds.ParamSpecs) map[string]paramInfo {
+	params := make(map[string]paramInfo, len(specs))
 	for _, spec := range specs {
-		params[spec.Name] = param{kind: defaulting.ParamType(spec), keys: maps.Clone(spec.Properties)}
+		params[spec.Name] = paramInfo{kind: defaulting.ParamType(spec), keys: maps.Clone(spec.Properties)}
 	}
 	return params
 }
 
-// give adds what a run gives to a task that is written in it, which need not declare it.
-// What the run gives says which type is meant, and the task which keys there are.
-func (s *scope) give(params crds.Params, workspaces []crds.WorkspaceBinding) {
+// addRunInputs adds a run's params and workspaces. Values set the type; declared keys are kept.
+func (s *scope) addRunInputs(params crds.Params, workspaces []crds.WorkspaceBinding) {
 	for i, p := range params {
 		declared := s.params[p.Name]
-		if !slices.ContainsFunc(p.Value.ArrayVal, refers) { // otherwise its length is not known yet
+		if !slices.ContainsFunc(p.Value.ArrayVal, mayHaveVariable) { // a reference could change the array's length
 			declared.value = &params[i].Value
 		}
 		declared.kind = defaulting.ValueType(p.Value)
 		if declared.keys == nil {
-			declared.keys = keysOf(p.Value)
+			declared.keys = objectKeys(p.Value)
 		}
 		s.params[p.Name] = declared
 	}
@@ -83,7 +80,7 @@ func (s *scope) give(params crds.Params, workspaces []crds.WorkspaceBinding) {
 	}
 }
 
-// keepArrays: what is declared as an array Tekton looks for as one, whatever is given.
+// keepArrays restores declared array types, which Tekton checks regardless of the value.
 func (s *scope) keepArrays(specs crds.ParamSpecs) {
 	for _, spec := range specs {
 		if p := s.params[spec.Name]; defaulting.ParamType(spec) == crds.ParamTypeArray {
@@ -93,7 +90,7 @@ func (s *scope) keepArrays(specs crds.ParamSpecs) {
 	}
 }
 
-func keysOf(value crds.ParamValue) map[string]crds.PropertySpec {
+func objectKeys(value crds.ParamValue) map[string]crds.PropertySpec {
 	if value.Type != crds.ParamTypeObject {
 		return nil
 	}
@@ -104,73 +101,71 @@ func keysOf(value crds.ParamValue) map[string]crds.PropertySpec {
 	return keys
 }
 
-// A place is a text in which references are, and what can be put in there.
-type place struct {
-	strict   bool            // Tekton looks here; elsewhere it finds out when the task runs
-	elements bool            // a whole element can be a whole array: of command and args
-	values   bool            // a whole text can be a whole array or object: the value of a parameter
-	early    bool            // here Tekton looks for results of steps and artifacts, and for nothing else
-	later    bool            // the results of the steps before it are known
-	inlined  bool            // a param of a StepAction, which Tekton validates after inlining it
-	script   bool            // the text is a program
-	step     int             // which step it is in; -1 outside of steps
-	results  map[string]bool // those of the step itself, in its script
+// A fieldRules value specifies which variables a string field accepts.
+type fieldRules struct {
+	checksAllRefs      bool            // Tekton's admission checks all variables in this field
+	allowsArrayElement bool            // an array can replace a whole element, as in command and args
+	allowsWholeValue   bool            // an array or object can replace the whole string
+	checksStepRefs     bool            // Tekton's admission checks step results and artifacts in this field
+	allowsStepResults  bool            // results of earlier steps are available
+	isActionParam      bool            // a param of a StepAction, which Tekton validates after inlining it
+	isScript           bool            // the field is a script
+	stepIndex          int             // the step's index, or -1 outside steps
+	ownResults         map[string]bool // the step's own results; set only for its script
 }
 
-// A fault is why a reference is no good there.
-type fault struct {
-	refused bool // else its author is told
-	fails   bool // the run fails even where admission accepts it; any other reference stays as text
-	early   bool // refused in places that are early, too
-	why     string
+// A refProblem explains why a variable reference is invalid.
+type refProblem struct {
+	rejected         bool // an error where Tekton checks the field; otherwise a warning
+	failsRun         bool // the run fails even if admission accepts the reference
+	misplacedStepRef bool // an error in fields with checksStepRefs
+	message          string
 }
 
-func wrong(why string, args ...any) *fault {
-	return &fault{refused: true, why: fmt.Sprintf(why, args...)}
+func refError(format string, args ...any) *refProblem {
+	return &refProblem{rejected: true, message: fmt.Sprintf(format, args...)}
 }
-func doubtful(why string, args ...any) *fault {
-	return &fault{why: fmt.Sprintf(why, args...)}
+func refWarning(format string, args ...any) *refProblem {
+	return &refProblem{message: fmt.Sprintf(format, args...)}
 }
 
-// text looks at each reference of a text. One that is refused is enough.
-func (r *report) text(at *field.Path, text string, s *scope, in place) {
-	if !refers(text) {
+// validateString checks the variable references in a string and reports at most one rejection.
+func (r *report) validateString(fldPath *field.Path, text string, s *scope, rules fieldRules) {
+	if !mayHaveVariable(text) {
 		return
 	}
-	refused := false
+	rejected := false
 	reference.Each(text, func(name string) {
-		f := s.judge(name, text, in)
+		f := s.checkReference(name, text, rules)
 		if r.Artifacts && reference.IsArtifact(name) {
-			f = artifactPlacement(name, in)
+			f = checkArtifactPlacement(name, rules)
 		}
 		switch {
-		case f == nil || refused || s.supplied[name]:
-		case f.refused && in.strict, f.early && in.early:
-			refused = true
-			r.invalid(at, field.OmitValueType{}, "$(%s): %s", cut(name), f.why)
+		case f == nil || rejected || s.suppliedRefs[name]:
+		case f.rejected && rules.checksAllRefs, f.misplacedStepRef && rules.checksStepRefs:
+			rejected = true
+			r.invalid(fldPath, field.OmitValueType{}, "$(%s): %s", truncate(name), f.message)
 		case s.isPassed(name):
-		case f.fails || f.refused && in.inlined:
-			r.fails(at, field.OmitValueType{}, "$(%s): %s", cut(name), f.why)
+		case f.failsRun || f.rejected && rules.isActionParam:
+			r.willFail(fldPath, field.OmitValueType{}, "$(%s): %s", truncate(name), f.message)
 		default:
-			r.warn(at, "$(%s): %s", cut(name), f.why)
+			r.warn(fldPath, "$(%s): %s", truncate(name), f.message)
 		}
 	})
-	if in.script {
-		r.injection(at, text)
+	if rules.isScript {
+		r.warnInjection(fldPath, text)
 	}
 }
 
 func (s *scope) isPassed(name string) bool {
 	v, ok := reference.Of("params", name)
-	return ok && s.passed[v.Name]
+	return ok && s.passedParams[v.Name]
 }
 
-// refers tells whether there may be a reference in a text: in most there is none.
-func refers(text string) bool { return strings.Contains(text, "$(") }
+func mayHaveVariable(text string) bool { return strings.Contains(text, "$(") }
 
-// injection warns of values that become a part of a program: whoever gives the value
-// says what the program does.
-func (r *report) injection(at *field.Path, script string) {
+// warnInjection warns of params in a script, because their values can inject commands.
+func (r *report) warnInjection(fldPath *field.Path, script string) {
 	first := ""
 	reference.Each(script, func(name string) {
 		if _, ok := reference.Of("params", strings.TrimPrefix(name, "inputs.")); ok && first == "" {
@@ -178,153 +173,150 @@ func (r *report) injection(at *field.Path, script string) {
 		}
 	})
 	if first != "" {
-		r.warn(at, "$(%s) in a script allows command injection: pass it in env as X, and use \"$X\"", cut(first))
+		r.warn(fldPath, "$(%s) in a script allows command injection: pass it in env as X, and use \"$X\"", truncate(first))
 	}
 }
 
-// judge tells what is wrong with a reference; nil if nothing is, or if it is none of
-// ours, as $(date) is the shell's.
-func (s *scope) judge(name, text string, in place) *fault {
+// checkReference returns nil for a valid reference or a non-Tekton one, such as $(date).
+func (s *scope) checkReference(name, text string, rules fieldRules) *refProblem {
 	switch {
 	case strings.HasPrefix(name, "params.") || strings.HasPrefix(name, "params["):
-		return s.judgeParam(name, text, in)
+		return s.checkParam(name, text, rules)
 	case strings.HasPrefix(name, "inputs.params."):
-		return s.judgeOldParam(strings.TrimPrefix(name, "inputs."), text, in)
+		return s.checkLegacyParam(strings.TrimPrefix(name, "inputs."), text, rules)
 	case strings.HasPrefix(name, "context.task"):
-		return judgeContext(name, in)
+		return checkContext(name, rules)
 	case strings.HasPrefix(name, "results.") || strings.HasPrefix(name, "results["):
-		return s.judgeResult(name, in)
-	case strings.HasPrefix(name, "step.results.") && in.results != nil:
-		return judgeOwnResult(name, in)
+		return s.checkResult(name, rules)
+	case strings.HasPrefix(name, "step.results.") && rules.ownResults != nil:
+		return checkOwnResult(name, rules)
 	case reference.IsArtifact(name):
-		return &fault{refused: true, early: true, fails: in.step >= 0, why: artifactsDisabled}
+		return &refProblem{rejected: true, misplacedStepRef: true, failsRun: rules.stepIndex >= 0, message: artifactsDisabledMessage}
 	case reference.IsStepResult(name):
-		return s.judgeStepResult(name, in)
-	case strings.HasPrefix(name, "workspaces.") && !s.open && !s.action:
-		return s.judgeWorkspace(name)
+		return s.checkStepResult(name, rules)
+	case strings.HasPrefix(name, "workspaces.") && !s.allowsUndeclared && !s.isStepAction:
+		return s.checkWorkspace(name)
 	default:
 		return nil
 	}
 }
 
-// judgeOldParam: Tekton does not look at them any more, and puts them in.
-func (s *scope) judgeOldParam(name, text string, in place) *fault {
-	if f := s.judgeParam(name, text, in); f != nil {
-		return &fault{fails: f.fails, why: f.why}
+// checkLegacyParam never rejects, because Tekton substitutes $(inputs.params.*) unchecked.
+func (s *scope) checkLegacyParam(name, text string, rules fieldRules) *refProblem {
+	if f := s.checkParam(name, text, rules); f != nil {
+		return &refProblem{failsRun: f.failsRun, message: f.message}
 	}
-	return &fault{why: fmt.Sprintf("deprecated syntax: use $(%s)", cut(name))}
+	return &refProblem{message: fmt.Sprintf("deprecated syntax: use $(%s)", truncate(name))}
 }
 
-func (s *scope) judgeParam(name, text string, in place) *fault {
+func (s *scope) checkParam(name, text string, rules fieldRules) *refProblem {
 	v, ok := reference.Of("params", name)
-	if deep(v) && strings.HasPrefix(name, "params.") {
-		return wrong("too many dots: if the param's name contains dots, use $(params[\"<name>\"])")
+	if hasTooManyDots(v) && strings.HasPrefix(name, "params.") {
+		return refError("too many dots: if the param's name contains dots, use $(params[\"<name>\"])")
 	}
-	known, declared := s.param(v.Name)
+	known, declared := s.lookupParam(v.Name)
 	switch {
-	case (!ok || !declared) && s.open:
+	case (!ok || !declared) && s.allowsUndeclared:
 		return nil
-	case noReference(name, ok):
-		return unquoted()
+	case isUnquotedBracket(name, ok):
+		return unquotedBracketWarning()
 	case !ok || !declared:
 		return s.unknownParam(name)
 	case known.kind == crds.ParamTypeArray:
-		f := judgeArray(v, known, text, in)
-		if _, own := s.params[v.Name]; f != nil && !own && s.beyond.loose {
-			f.refused, f.fails = false, in.strict
+		f := checkArrayParam(v, known, text, rules)
+		if _, isLocal := s.params[v.Name]; f != nil && !isLocal && s.parent.isPipeline {
+			f.rejected, f.failsRun = false, rules.checksAllRefs
 		}
 		return f
 	case known.kind == crds.ParamTypeObject:
-		return s.judgeObject(v, known, in)
-	case v.Rest == "" || v.Whole() && in.values || s.declares(v.Name+v.Rest):
+		return s.checkObjectParam(v, known, rules)
+	case v.Rest == "" || v.Whole() && rules.allowsWholeValue || s.declaresParam(v.Name+v.Rest):
 		return nil
 	default:
-		return doubtful("param %q is a string: remove the index or key", cut(v.Name))
+		return refWarning("param %q is a string: remove the index or key", truncate(v.Name))
 	}
 }
 
-// noReference tells brackets in which there is no name within quotes. Tekton does not look
-// at them.
-func noReference(name string, isVariable bool) bool {
+// isUnquotedBracket reports whether name is params[...] without quotes, which Tekton ignores.
+func isUnquotedBracket(name string, isVariable bool) bool {
 	return !isVariable && strings.HasPrefix(name, "params[")
 }
 
-func unquoted() *fault {
-	return doubtful("invalid param reference: use $(params.<name>) or $(params[\"<name>\"])")
+func unquotedBracketWarning() *refProblem {
+	return refWarning("invalid param reference: use $(params.<name>) or $(params[\"<name>\"])")
 }
 
-// param is the one of that name: the task's own, or the pipeline's.
-func (s *scope) param(name string) (param, bool) {
+func (s *scope) lookupParam(name string) (paramInfo, bool) {
 	known, declared := s.params[name]
-	if !declared && s.beyond != nil {
-		return s.beyond.param(name)
+	if !declared && s.parent != nil {
+		return s.parent.lookupParam(name)
 	}
 	return known, declared
 }
 
-func (s *scope) declares(name string) bool {
-	_, declared := s.param(name)
+func (s *scope) declaresParam(name string) bool {
+	_, declared := s.lookupParam(name)
 	return declared
 }
 
-func (s *scope) unknownParam(name string) *fault {
-	if dotted := strings.TrimPrefix(name, "params."); s.declares(dotted) {
-		return wrong("a param name that contains a dot needs brackets: use $(params[%q])", cut(dotted))
+func (s *scope) unknownParam(name string) *refProblem {
+	if dotted := strings.TrimPrefix(name, "params."); s.declaresParam(dotted) {
+		return refError("a param name that contains a dot needs brackets: use $(params[%q])", truncate(dotted))
 	}
-	return wrong("non-existent variable: declare it in params, or correct the name")
+	return refError("non-existent variable: declare it in params, or correct the name")
 }
 
-// deep tells names with more dots than an object and its key have.
-func deep(v reference.Variable) bool {
+// hasTooManyDots reports whether a variable has more parts than OBJECT.KEY.
+func hasTooManyDots(v reference.Variable) bool {
 	return strings.HasPrefix(v.Rest, ".") && strings.Contains(v.Rest[1:], ".")
 }
 
-func judgeArray(v reference.Variable, of param, text string, in place) *fault {
+func checkArrayParam(v reference.Variable, info paramInfo, text string, rules fieldRules) *refProblem {
 	if index, indexed := v.Index(); indexed {
-		if of.value != nil && (index < 0 || index >= len(of.value.ArrayVal)) {
-			return &fault{fails: true, why: fmt.Sprintf("index out of range, param %q has %d elements: pass more, or use a lower index (the first is 0)", cut(v.Name), len(of.value.ArrayVal))}
+		if info.value != nil && (index < 0 || index >= len(info.value.ArrayVal)) {
+			return &refProblem{failsRun: true, message: fmt.Sprintf("index out of range, param %q has %d elements: pass more, or use a lower index (the first is 0)", truncate(v.Name), len(info.value.ArrayVal))}
 		}
 		return nil
 	}
 	_, isolated := reference.Whole(text)
-	if isolated && (in.elements || in.values) {
+	if isolated && (rules.allowsArrayElement || rules.allowsWholeValue) {
 		return nil
 	}
-	if in.elements {
-		return wrong("array param %q is not properly isolated: use $(params.%s[*]) as a whole element", cut(v.Name), cut(v.Name))
+	if rules.allowsArrayElement {
+		return refError("array param %q is not properly isolated: use $(params.%s[*]) as a whole element", truncate(v.Name), truncate(v.Name))
 	}
-	return wrong("array param %q is not properly isolated: use it as a whole element of command or args, or index it as in $(params.%s[0])", cut(v.Name), cut(v.Name))
+	return refError("array param %q is not properly isolated: use it as a whole element of command or args, or index it as in $(params.%s[0])", truncate(v.Name), truncate(v.Name))
 }
 
-func (s *scope) judgeObject(v reference.Variable, of param, in place) *fault {
-	f := &fault{refused: !s.open}
+func (s *scope) checkObjectParam(v reference.Variable, info paramInfo, rules fieldRules) *refProblem {
+	f := &refProblem{rejected: !s.allowsUndeclared}
 	key, keyed := v.Key()
-	_, known := of.keys[key]
+	_, known := info.keys[key]
 	switch {
-	case keyed && (known || of.keys == nil), !keyed && in.values:
+	case keyed && (known || info.keys == nil), !keyed && rules.allowsWholeValue:
 		return nil
 	case keyed:
-		f.why = fmt.Sprintf("object %q has no key %q: declare it in its properties, or correct the name", cut(v.Name), cut(key))
+		f.message = fmt.Sprintf("object %q has no key %q: declare it in its properties, or correct the name", truncate(v.Name), truncate(key))
 	default:
-		f.why = fmt.Sprintf("object param %q cannot be used as a whole here: select a key with $(params.%s.<key>)", cut(v.Name), cut(v.Name))
+		f.message = fmt.Sprintf("object param %q cannot be used as a whole here: select a key with $(params.%s.<key>)", truncate(v.Name), truncate(v.Name))
 	}
 	return f
 }
 
-// judgeContext: in a StepAction Tekton does not look.
-func judgeContext(name string, in place) *fault {
-	const are = "use context.taskRun.name, .namespace or .uid, or context.task.name or .retry-count"
+// checkContext only warns outside steps, because Tekton does not check StepActions.
+func checkContext(name string, rules fieldRules) *refProblem {
+	const hint = "use context.taskRun.name, .namespace or .uid, or context.task.name or .retry-count"
 	for scope, names := range map[string][]string{
 		"context.taskRun": {"name", "namespace", "uid"},
 		"context.task":    {"name", "retry-count"},
 	} {
-		v, is := reference.Of(scope, name)
+		v, ok := reference.Of(scope, name)
 		switch {
-		case !is:
-		case !slices.Contains(names, v.Name) || deep(v):
-			return &fault{refused: in.step >= 0, why: "non-existent variable: " + are}
+		case !ok:
+		case !slices.Contains(names, v.Name) || hasTooManyDots(v):
+			return &refProblem{rejected: rules.stepIndex >= 0, message: "non-existent variable: " + hint}
 		case v.Rest != "":
-			return doubtful("context variables have no index or key: %s", are)
+			return refWarning("context variables have no index or key: %s", hint)
 		default:
 			return nil
 		}
@@ -332,46 +324,46 @@ func judgeContext(name string, in place) *fault {
 	return nil
 }
 
-// judgeResult: Tekton looks for results of the task in scripts only.
-func (s *scope) judgeResult(name string, in place) *fault {
+// checkResult rejects undeclared results only in scripts, as Tekton does.
+func (s *scope) checkResult(name string, rules fieldRules) *refProblem {
 	v, ok := reference.Of("results", name)
 	switch {
-	case ok && (s.results[v.Name] || s.action) && v.Rest == ".path":
+	case ok && (s.results[v.Name] || s.isStepAction) && v.Rest == ".path":
 		return nil
-	case ok && s.results[v.Name] && !deep(v):
-		return doubtful("a result has only a path: use $(results.%s.path)", cut(v.Name))
+	case ok && s.results[v.Name] && !hasTooManyDots(v):
+		return refWarning("a result has only a path: use $(results.%s.path)", truncate(v.Name))
 	default:
-		return &fault{refused: in.script, why: "undeclared result: add it to results, or correct the name; for a name with dots use $(results[\"<name>\"].path)"}
+		return &refProblem{rejected: rules.isScript, message: "undeclared result: add it to results, or correct the name; for a name with dots use $(results[\"<name>\"].path)"}
 	}
 }
 
-func judgeOwnResult(name string, in place) *fault {
+func checkOwnResult(name string, rules fieldRules) *refProblem {
 	v, ok := reference.Of("step.results", name)
 	switch {
-	case ok && in.results[v.Name] && !deep(v):
+	case ok && rules.ownResults[v.Name] && !hasTooManyDots(v):
 		return nil
-	case len(in.results) == 0 && in.step >= 0: // Tekton does not look
-		return &fault{why: "undeclared step result, so the reference is not replaced: add it to the step's results"}
+	case len(rules.ownResults) == 0 && rules.stepIndex >= 0: // Tekton does not check this case
+		return &refProblem{message: "undeclared step result, so the reference is not replaced: add it to the step's results"}
 	}
-	return wrong("undeclared step result: add it to the step's results, or correct the name")
+	return refError("undeclared step result: add it to the step's results, or correct the name")
 }
 
-func (s *scope) judgeStepResult(name string, in place) *fault {
+func (s *scope) checkStepResult(name string, rules fieldRules) *refProblem {
 	step, rest, _ := strings.Cut(strings.TrimPrefix(name, "steps."), ".results.")
 	switch {
-	case !in.later:
-		return &fault{refused: in.step >= 0, early: true, fails: in.step >= 0, why: "step results are available only in env, command, args and when of later steps: pass it in env"}
-	case in.step >= 0 && !s.steps.leave(step, rest, in.step):
-		return doubtful("no earlier step declares this result: add it to that step's results, or correct the name")
+	case !rules.allowsStepResults:
+		return &refProblem{rejected: rules.stepIndex >= 0, misplacedStepRef: true, failsRun: rules.stepIndex >= 0, message: "step results are available only in env, command, args and when of later steps: pass it in env"}
+	case rules.stepIndex >= 0 && !s.steps.earlierStepDeclares(step, rest, rules.stepIndex):
+		return refWarning("no earlier step declares this result: add it to that step's results, or correct the name")
 	default:
 		return nil
 	}
 }
 
-func (s *scope) judgeWorkspace(name string) *fault {
+func (s *scope) checkWorkspace(name string) *refProblem {
 	workspace, _, _ := strings.Cut(strings.TrimPrefix(name, "workspaces."), ".")
-	if s.workspaces[workspace] || s.beyond != nil && s.beyond.workspaces[workspace] {
+	if s.workspaces[workspace] || s.parent != nil && s.parent.workspaces[workspace] {
 		return nil
 	}
-	return &fault{why: "undeclared workspace, so the reference is not replaced: add it to workspaces, or correct the name"}
+	return &refProblem{message: "undeclared workspace, so the reference is not replaced: add it to workspaces, or correct the name"}
 }

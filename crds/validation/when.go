@@ -7,48 +7,46 @@ import (
 	"millrace/crds/expression"
 )
 
-// maxExpressions is how many conditions in CEL a task can have: each takes its time,
-// whenever the task is looked at.
+// maxExpressions limits a task's CEL expressions, which every reconcile may evaluate.
 const maxExpressions = 25
 
-// maxCompiled is how many bytes of CEL are checked in one object: the worst of them take
-// four microseconds each. Of what is more a run finds out.
-const maxCompiled = 16 << 10
+// maxCELBytes limits the CEL that admission compiles per object, at up to 4µs per byte.
+// The rest is checked at run time.
+const maxCELBytes = 16 << 10
 
-// when looks at the conditions of a step or of a pipeline's task.
-func (r *report) when(conditions crds.WhenExpressions, at *field.Path) {
+func (r *report) validateWhen(conditions crds.WhenExpressions, fldPath *field.Path) {
 	expressions := 0
 	for i, w := range conditions {
 		if w.CEL != "" {
 			if expressions++; expressions == maxExpressions+1 {
-				r.fails(at.Index(i).Child("cel"), field.OmitValueType{}, "more than %d CEL expressions: combine some with &&", maxExpressions)
+				r.willFail(fldPath.Index(i).Child("cel"), field.OmitValueType{}, "more than %d CEL expressions: combine some with &&", maxExpressions)
 			}
-			r.cel(w, at.Index(i))
+			r.validateCEL(w, fldPath.Index(i))
 			continue
 		}
 		if w.Operator != crds.WhenIn && w.Operator != crds.WhenNotIn {
-			unsupported(r, at.Index(i).Child("operator"), w.Operator, []crds.WhenOperator{crds.WhenIn, crds.WhenNotIn})
+			unsupported(r, fldPath.Index(i).Child("operator"), w.Operator, []crds.WhenOperator{crds.WhenIn, crds.WhenNotIn})
 		}
 		if len(w.Values) == 0 {
-			r.required(at.Index(i).Child("values"), "specify the values to compare the input with")
+			r.required(fldPath.Index(i).Child("values"), "specify the values to compare the input with")
 		}
 	}
 }
 
-func (r *report) cel(w crds.WhenExpression, at *field.Path) {
+func (r *report) validateCEL(w crds.WhenExpression, fldPath *field.Path) {
 	switch {
 	case !r.CEL:
-		r.forbidden(at.Child("cel"), "CEL is disabled: set enable-cel-in-whenexpression to \"true\" in the feature-flags ConfigMap, or use input, operator and values")
+		r.forbidden(fldPath.Child("cel"), "CEL is disabled: set enable-cel-in-whenexpression to \"true\" in the feature-flags ConfigMap, or use input, operator and values")
 	case w.Input != "" || w.Operator != "" || len(w.Values) > 0:
-		r.forbidden(at.Child("cel"), "cel cannot be combined with input, operator or values: use only one form")
+		r.forbidden(fldPath.Child("cel"), "cel cannot be combined with input, operator or values: use only one form")
 	case r.resolved:
 		return
-	case r.compiled+len(w.CEL) > maxCompiled:
-		r.warn(at.Child("cel"), "not validated until the run starts: the object has more than %d KiB of CEL", maxCompiled>>10)
+	case r.celBytes+len(w.CEL) > maxCELBytes:
+		r.warn(fldPath.Child("cel"), "not validated until the run starts: the object has more than %d KiB of CEL", maxCELBytes>>10)
 	default:
-		r.compiled += len(w.CEL)
+		r.celBytes += len(w.CEL)
 		if err := expression.Check(w.CEL); err != nil {
-			r.invalid(at.Child("cel"), field.OmitValueType{}, "invalid CEL expression, %v: correct it, and quote variables as in '$(params.x)' == 'y'", err)
+			r.invalid(fldPath.Child("cel"), field.OmitValueType{}, "invalid CEL expression, %v: correct it, and quote variables as in '$(params.x)' == 'y'", err)
 		}
 	}
 }

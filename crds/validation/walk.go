@@ -1,0 +1,41 @@
+package validation
+
+import (
+	"bytes"
+	"encoding/json"
+	"maps"
+	"reflect"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/validation/field"
+)
+
+// walkStrings visits each string in value's JSON in a stable order, if any contains "$(".
+func walkStrings(value any, fldPath *field.Path, found func(fldPath *field.Path, text string)) {
+	if reflect.ValueOf(value).IsZero() {
+		return
+	}
+	raw, err := json.Marshal(value)
+	if err != nil || !bytes.Contains(raw, []byte("$(")) {
+		return // a value that was decoded from JSON always encodes
+	}
+	var tree any
+	if json.Unmarshal(raw, &tree) == nil {
+		walkJSONStrings(tree, fldPath, found)
+	}
+}
+
+func walkJSONStrings(tree any, fldPath *field.Path, found func(fldPath *field.Path, text string)) {
+	switch node := tree.(type) {
+	case string:
+		found(fldPath, node)
+	case []any:
+		for i, element := range node {
+			walkJSONStrings(element, fldPath.Index(i), found)
+		}
+	case map[string]any:
+		for _, key := range slices.Sorted(maps.Keys(node)) {
+			walkJSONStrings(node[key], fldPath.Child(key), found)
+		}
+	}
+}
