@@ -1,16 +1,15 @@
 package conversion
 
-// annotationOf returns an annotation, and whether there is one of that name.
-func annotationOf(object map[string]any, name string) (string, bool) {
+func getAnnotation(object map[string]any, name string) (string, bool) {
 	metadata, _ := object["metadata"].(map[string]any)
 	annotations, _ := metadata["annotations"].(map[string]any)
 	text, ok := annotations[name].(string)
 	return text, ok
 }
 
-// setAnnotation needs an object that has metadata, as Convert sees to.
+// setAnnotation requires the object to have metadata, which Convert checks.
 func setAnnotation(object map[string]any, name, text string) {
-	child(object, "metadata", func(metadata map[string]any) {
+	visitObject(object, "metadata", func(metadata map[string]any) {
 		annotations, ok := metadata["annotations"].(map[string]any)
 		if !ok {
 			annotations = map[string]any{}
@@ -20,20 +19,18 @@ func setAnnotation(object map[string]any, name, text string) {
 	})
 }
 
-// deleteAnnotation takes an annotation out, and the field that held it if it was
-// the last.
 func deleteAnnotation(object map[string]any, name string) {
-	if _, ok := annotationOf(object, name); !ok {
+	if _, ok := getAnnotation(object, name); !ok {
 		return
 	}
-	child(object, "metadata", func(metadata map[string]any) {
-		child(metadata, "annotations", func(annotations map[string]any) { delete(annotations, name) })
+	visitObject(object, "metadata", func(metadata map[string]any) {
+		visitObject(metadata, "annotations", func(annotations map[string]any) { delete(annotations, name) })
 	})
 	dropEmptyAnnotations(object)
 }
 
 func dropEmptyAnnotations(object map[string]any) {
-	child(object, "metadata", func(metadata map[string]any) {
+	visitObject(object, "metadata", func(metadata map[string]any) {
 		if annotations, _ := metadata["annotations"].(map[string]any); len(annotations) == 0 {
 			delete(metadata, "annotations")
 		}

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// Claim 6: the time for a step is the same, however many there are.
+// The time per step must not grow with the number of steps.
 func BenchmarkConvert(b *testing.B) {
 	for _, n := range []int{10, 100, 1000} {
 		steps := make([]any, n)

@@ -6,33 +6,27 @@ import (
 	"millrace/crds"
 )
 
-// The versions that Convert knows, as apiVersion spells them.
+// V1Beta1 and V1 are the apiVersions that Convert supports.
 const (
 	V1Beta1 = crds.Group + "/v1beta1"
 	V1      = crds.APIVersion
 )
 
-// annotationsLimit is how many bytes of keys and values an API server takes
-// (k8s.io/apimachinery/pkg/api/validation): an object with more could not be
-// updated any more.
+// annotationsLimit is the API server's limit on the total bytes of an object's annotations.
 const annotationsLimit = 256 << 10
 
-// Convert returns the object in another version: V1Beta1 or V1. It is a JSON tree
-// as k8s.io/apimachinery/pkg/util/json decodes one. An object that has that version
-// already comes back as a copy. Annotations that are there and empty are as none, which
-// they are to an API server.
-//
-// An error begins with the field that it is about: apiVersion, kind, metadata,
-// metadata.annotations, spec or status.
+// Convert returns a copy of object in the version V1Beta1 or V1. The object is a JSON tree as
+// decoded by k8s.io/apimachinery/pkg/util/json. Empty annotations are dropped. An error starts with
+// the name of the invalid field.
 func Convert(object map[string]any, to string) (map[string]any, error) {
-	from, err := check(object, to)
+	from, err := validateInput(object, to)
 	if err != nil {
 		return nil, err
 	}
 	if from == to {
 		return cloneMap(object), nil
 	}
-	converted, err := walk{up: to == V1}.convert(cloneMap(object))
+	converted, err := converter{toV1: to == V1}.convert(cloneMap(object))
 	if err != nil {
 		return nil, err
 	}
@@ -42,41 +36,40 @@ func Convert(object map[string]any, to string) (map[string]any, error) {
 	return converted, nil
 }
 
-// convert changes its argument and returns another.
-func (w walk) convert(object map[string]any) (map[string]any, error) {
+// convert modifies its argument and returns a new object.
+func (conv converter) convert(object map[string]any) (map[string]any, error) {
 	dropEmptyAnnotations(object)
-	theirs := takeKept(object, w.keptHere())
-	converted := w.there(cloneMap(object))
-	putBack(converted, theirs)
-	return converted, w.remember(converted, object)
+	preserved := takePreserved(object, conv.sourceAnnotation())
+	converted := conv.applyRules(cloneMap(object))
+	restore(converted, preserved)
+	return converted, conv.preserve(converted, object)
 }
 
-// there applies the rules, and nothing of what was kept besides. An annotation that
-// would be read as what was kept for the result does not come along: it is one more
-// thing to keep.
-func (w walk) there(object map[string]any) map[string]any {
-	if w.up {
-		toTekton(object)
+// applyRules converts without restoring preserved fields. It removes the annotations that hold
+// preserved fields, so the result's own annotation cannot be confused with them.
+func (conv converter) applyRules(object map[string]any) map[string]any {
+	if conv.toV1 {
+		moveToAnnotations(object)
 	}
-	w.object(object)
-	object["apiVersion"] = w.version()
-	if !w.up {
-		fromTekton(object)
+	conv.object(object)
+	object["apiVersion"] = conv.targetVersion()
+	if !conv.toV1 {
+		moveFromAnnotations(object)
 	}
-	takeKept(object, w.keptHere())
-	takeKept(object, w.keptThere())
+	takePreserved(object, conv.sourceAnnotation())
+	takePreserved(object, conv.targetAnnotation())
 	return object
 }
 
-func (w walk) version() string {
-	if w.up {
+func (conv converter) targetVersion() string {
+	if conv.toV1 {
 		return V1
 	}
 	return V1Beta1
 }
 
-// check returns the object's version, if that and all else is as Convert needs it.
-func check(object map[string]any, to string) (from string, err error) {
+// validateInput checks Convert's arguments and returns the object's version.
+func validateInput(object map[string]any, to string) (from string, err error) {
 	if to != V1Beta1 && to != V1 {
 		return "", fmt.Errorf("apiVersion: no conversion to %q, only to %s and %s", to, V1Beta1, V1)
 	}
@@ -89,12 +82,12 @@ func check(object map[string]any, to string) (from string, err error) {
 	default:
 		return "", fmt.Errorf("kind: %q has no other version; want Task, TaskRun, Pipeline or PipelineRun", object["kind"])
 	}
-	return from, checkFields(object)
+	return from, validateTopLevelFields(object)
 }
 
-func checkFields(object map[string]any) error {
+func validateTopLevelFields(object map[string]any) error {
 	for _, field := range []string{"spec", "status"} {
-		if !isObject(object[field]) {
+		if !isObjectOrNil(object[field]) {
 			return fmt.Errorf("%s: want an object, have %T", field, object[field])
 		}
 	}
@@ -102,7 +95,7 @@ func checkFields(object map[string]any) error {
 	if !ok {
 		return fmt.Errorf("metadata: want an object, have %T", object["metadata"])
 	}
-	if !isTexts(metadata["annotations"]) {
+	if !isStringMapOrNil(metadata["annotations"]) {
 		return fmt.Errorf("metadata.annotations: want an object whose values are strings")
 	}
 	return nil

@@ -65,7 +65,7 @@ func other(version string) string {
 }
 
 // Each file of testdata is an object of v1beta1 and, after ---, what it is in v1.
-func TestExamples(t *testing.T) {
+func TestConvertMatchesTestdata(t *testing.T) {
 	files, err := filepath.Glob(filepath.Join("testdata", "*.yaml"))
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no examples: %v", err)
@@ -104,8 +104,8 @@ func writeExample(t *testing.T, file, beta string, got map[string]any) {
 	}
 }
 
-// Claim 2, for whatever objects there may be, in both directions.
-func TestNothingIsLost(t *testing.T) {
+// Guarantee 2, for whatever objects there may be, in both directions.
+func TestRoundTripIsLossless(t *testing.T) {
 	for _, version := range []string{V1Beta1, V1} {
 		there := 0
 		for seed := range uint64(700) {
@@ -117,7 +117,7 @@ func TestNothingIsLost(t *testing.T) {
 			if diff := cmp.Diff(object, back); diff != "" {
 				t.Fatalf("%s of %s, by way of\n%v\n(-was +is):\n%s", name, version, converted, diff)
 			}
-			if _, ok := annotationOf(converted, (walk{up: version == V1Beta1}).keptThere()); ok {
+			if _, ok := getAnnotation(converted, (converter{toV1: version == V1Beta1}).targetAnnotation()); ok {
 				there++
 			}
 		}
@@ -130,7 +130,7 @@ func TestNothingIsLost(t *testing.T) {
 
 // What a v1 object holds as v1 has it needs no annotation in v1beta1: a client of
 // v1beta1 sees an object like any other.
-func TestAnOrdinaryObjectOfV1NeedsNoAnnotation(t *testing.T) {
+func TestOrdinaryV1ObjectNeedsNoAnnotation(t *testing.T) {
 	object := read(t, `
 apiVersion: tekton.dev/v1
 kind: PipelineRun
@@ -162,8 +162,8 @@ status: {pipelineResults: [{name: r, value: v}], childReferences: [{name: x-a}]}
 	}
 }
 
-// Claim 3.
-func TestAnEditWins(t *testing.T) {
+// Guarantee 3.
+func TestEditOverridesPreservedField(t *testing.T) {
 	beta := read(t, `
 apiVersion: tekton.dev/v1beta1
 kind: TaskRun
@@ -229,7 +229,7 @@ func TestTektonAnnotationsAreJSON(t *testing.T) {
 // Earlier releases compressed every annotation.
 func TestCompressedAnnotationIsRestored(t *testing.T) {
 	events := []any{map[string]any{"target": "http://sink", "status": map[string]any{"retryCount": int64(1)}}}
-	text, err := pack(events)
+	text, err := compressField(events)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -248,10 +248,10 @@ func TestCompressedAnnotationIsRestored(t *testing.T) {
 
 // Anybody may write annotations. What they say is put back inside spec and status
 // only, and what is no record of ours is a user's text like any other.
-func TestAnnotationsOfStrangers(t *testing.T) {
+func TestForgedAnnotationsChangeOnlySpecAndStatus(t *testing.T) {
 	var packed bytes.Buffer
 	zip := gzip.NewWriter(&packed)
-	fmt.Fprintf(zip, "%q", strings.Repeat("0", unpackLimit)) //nolint:errcheck // into memory
+	fmt.Fprintf(zip, "%q", strings.Repeat("0", maxDecodedBytes)) //nolint:errcheck // into memory
 	if err := zip.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -277,10 +277,10 @@ func TestAnnotationsOfStrangers(t *testing.T) {
 			if beta["kind"] != "Task" || beta["metadata"].(map[string]any)["name"] != "x" {
 				t.Errorf("now it is %v", beta)
 			}
-			if err := checkFields(beta); err != nil {
+			if err := validateTopLevelFields(beta); err != nil {
 				t.Errorf("the result could not be converted again: %v", err)
 			}
-			if _, signed := annotationOf(beta, "chains.tekton.dev/signed"); signed {
+			if _, signed := getAnnotation(beta, "chains.tekton.dev/signed"); signed {
 				t.Error("it is signed now, which admission has not seen")
 			}
 			if spec := beta["spec"].(map[string]any); len(spec) > 0 {
@@ -291,21 +291,21 @@ func TestAnnotationsOfStrangers(t *testing.T) {
 }
 
 // What could not be unpacked again is not packed.
-func TestWhatIsPackedCanBeUnpacked(t *testing.T) {
-	for size, fits := range map[int]bool{unpackLimit - 2: true, unpackLimit - 1: false} {
-		text, err := pack(strings.Repeat("0", size))
+func TestOversizedFieldIsNotCompressed(t *testing.T) {
+	for size, fits := range map[int]bool{maxDecodedBytes - 2: true, maxDecodedBytes - 1: false} {
+		text, err := compressField(strings.Repeat("0", size))
 		if (err == nil) != fits {
 			t.Errorf("%d: packed, %v", size, err)
 		}
-		if _, err := unpack(text); (err == nil) != fits {
+		if _, err := decodeField(text); (err == nil) != fits {
 			t.Errorf("%d: unpacked, %v", size, err)
 		}
 	}
 }
 
-// Claim 5. The annotations of a Task are handed to its TaskRuns, where they say nothing
+// Guarantee 5. The annotations of a Task are handed to its TaskRuns, where they say nothing
 // and are annotations like any other, also beside the TaskRun's own.
-func TestWhatWasKeptForAnotherKindMeansNothing(t *testing.T) {
+func TestAnnotationFromAnotherKindIsIgnored(t *testing.T) {
 	const ofTask = `{"kind":"Task","fields":[{"at":["spec"],"is":{"resources":{}}}]}`
 	for name, spec := range map[string]string{"nothing of its own": "{taskRef: {name: a}}", "something of its own": "{taskRef: {name: a, bundle: b}}"} {
 		for _, version := range []string{V1Beta1, V1} {
@@ -323,7 +323,7 @@ func TestWhatWasKeptForAnotherKindMeansNothing(t *testing.T) {
 	}
 }
 
-// Claim 4.
+// Guarantee 4.
 func TestErrorsNameTheField(t *testing.T) {
 	for field, text := range map[string]string{
 		"apiVersion":           "{apiVersion: tekton.dev/v1alpha1, kind: Task, metadata: {}}",
@@ -348,8 +348,8 @@ func TestErrorsNameTheField(t *testing.T) {
 	}
 }
 
-// Claim 1.
-func TestConvertChangesNothingThatItIsGiven(t *testing.T) {
+// Guarantee 1.
+func TestConvertDoesNotModifyInput(t *testing.T) {
 	for seed := range uint64(500) {
 		for _, to := range []string{V1, V1Beta1} {
 			object, name := seeded(seed, V1Beta1)
@@ -359,7 +359,7 @@ func TestConvertChangesNothingThatItIsGiven(t *testing.T) {
 				t.Fatal(err)
 			}
 			scribble(converted)
-			if !equal(before, object) {
+			if !equalJSON(before, object) {
 				t.Fatalf("%s was changed", name)
 			}
 		}
@@ -409,11 +409,11 @@ func FuzzConversion(f *testing.F) {
 			return
 		}
 		back := convert(t, stored(t, converted), from)
-		if _, ok := annotationOf(object, (walk{up: from != V1}).keptHere()); ok {
+		if _, ok := getAnnotation(object, (converter{toV1: from != V1}).sourceAnnotation()); ok {
 			return // what was kept of an earlier version may be out of date, and goes
 		}
 		dropEmptyAnnotations(object)
-		if !equal(object, back) {
+		if !equalJSON(object, back) {
 			t.Fatalf("came back as\n%v\nwas\n%v", back, object)
 		}
 	})

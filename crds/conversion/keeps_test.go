@@ -3,7 +3,7 @@ package conversion
 import "testing"
 
 // Whatever a conversion writes beside an object stays with that object.
-func TestWhatAConversionKeepsIsTold(t *testing.T) {
+func TestKeepsMatchesConversionAnnotations(t *testing.T) {
 	annotations := []string{AnnotationKept, AnnotationKeptV1}
 	for _, kind := range []string{"Task", "TaskRun", "Pipeline", "PipelineRun"} {
 		for _, f := range tektonFields(kind) {

@@ -2,15 +2,12 @@ package conversion
 
 import "millrace/crds"
 
-// A walk goes through an object and turns its fields into those of the other
-// version: up from v1beta1 to v1, or down. One walk serves both ways, so that a
-// field which is renamed up cannot be forgotten down.
-type walk struct{ up bool }
+// A converter rewrites fields between versions. One set of rules serves both directions.
+type converter struct{ toV1 bool }
 
-// rename moves what the versions call by different names.
-func (w walk) rename(m map[string]any, beta, v1 string) {
+func (conv converter) rename(m map[string]any, beta, v1 string) {
 	from, to := beta, v1
-	if !w.up {
+	if !conv.toV1 {
 		from, to = v1, beta
 	}
 	if value, ok := m[from]; ok {
@@ -19,126 +16,123 @@ func (w walk) rename(m map[string]any, beta, v1 string) {
 	}
 }
 
-// leave takes out what v1 has no field for. (An API server would: it prunes.)
-func (w walk) leave(m map[string]any, beta ...string) {
-	if w.up {
+// dropBetaFields removes the fields that v1 lacks.
+func (conv converter) dropBetaFields(m map[string]any, beta ...string) {
+	if conv.toV1 {
 		for _, name := range beta {
 			delete(m, name)
 		}
 	}
 }
 
-func (w walk) object(object map[string]any) {
+func (conv converter) object(object map[string]any) {
 	switch object["kind"] {
 	case crds.KindTask:
-		child(object, "spec", w.taskSpec)
+		visitObject(object, "spec", conv.taskSpec)
 	case crds.KindTaskRun:
-		child(object, "spec", w.taskRunSpec)
-		child(object, "status", w.taskRunStatus)
+		visitObject(object, "spec", conv.taskRunSpec)
+		visitObject(object, "status", conv.taskRunStatus)
 	case crds.KindPipeline:
-		child(object, "spec", w.pipelineSpec)
+		visitObject(object, "spec", conv.pipelineSpec)
 	case crds.KindPipelineRun:
-		child(object, "spec", w.pipelineRunSpec)
-		child(object, "status", w.pipelineRunStatus)
+		visitObject(object, "spec", conv.pipelineRunSpec)
+		visitObject(object, "status", conv.pipelineRunStatus)
 	}
 }
 
-func (w walk) taskSpec(spec map[string]any) {
-	w.leave(spec, "resources") // of PipelineResources
-	each(spec, "steps", w.step)
-	child(spec, "stepTemplate", w.stepTemplate)
-	each(spec, "sidecars", w.computeResources)
+func (conv converter) taskSpec(spec map[string]any) {
+	conv.dropBetaFields(spec, "resources") // PipelineResources
+	visitList(spec, "steps", conv.step)
+	visitObject(spec, "stepTemplate", conv.stepTemplate)
+	visitList(spec, "sidecars", conv.computeResources)
 }
 
-// A step was a whole container once; what makes no sense of a step is gone in v1.
-func (w walk) step(step map[string]any) {
-	w.computeResources(step)
-	child(step, "ref", w.resolverRef)
-	w.leave(step, "ports", "livenessProbe", "readinessProbe", "startupProbe", "lifecycle",
+// step drops the container fields that v1beta1 steps have and v1 steps lack.
+func (conv converter) step(step map[string]any) {
+	conv.computeResources(step)
+	visitObject(step, "ref", conv.resolverRef)
+	conv.dropBetaFields(step, "ports", "livenessProbe", "readinessProbe", "startupProbe", "lifecycle",
 		"terminationMessagePath", "terminationMessagePolicy", "stdin", "stdinOnce", "tty")
 }
 
-func (w walk) stepTemplate(template map[string]any) {
-	w.step(template)
-	w.leave(template, "name")
+func (conv converter) stepTemplate(template map[string]any) {
+	conv.step(template)
+	conv.dropBetaFields(template, "name")
 }
 
-// computeResources are called resources in v1beta1, where the word meant two things.
-func (w walk) computeResources(container map[string]any) {
-	w.rename(container, "resources", "computeResources")
+func (conv converter) computeResources(container map[string]any) {
+	conv.rename(container, "resources", "computeResources")
 }
 
-func (w walk) taskRunSpec(spec map[string]any) {
-	w.leave(spec, "resources")
-	child(spec, "debug", func(debug map[string]any) { w.leave(debug, "breakpoint") })
-	child(spec, "taskRef", w.taskRef)
-	child(spec, "taskSpec", w.taskSpec)
-	w.overrides(spec)
+func (conv converter) taskRunSpec(spec map[string]any) {
+	conv.dropBetaFields(spec, "resources")
+	visitObject(spec, "debug", func(debug map[string]any) { conv.dropBetaFields(debug, "breakpoint") })
+	visitObject(spec, "taskRef", conv.taskRef)
+	visitObject(spec, "taskSpec", conv.taskSpec)
+	conv.overrides(spec)
 }
 
-// overrides are the resources that a run gives to single steps and sidecars.
-func (w walk) overrides(m map[string]any) {
+func (conv converter) overrides(m map[string]any) {
 	for beta, v1 := range map[string]string{"stepOverrides": "stepSpecs", "sidecarOverrides": "sidecarSpecs"} {
-		each(m, beta, w.computeResources)
-		if !w.up {
-			each(m, v1, w.computeResources)
+		visitList(m, beta, conv.computeResources)
+		if !conv.toV1 {
+			visitList(m, v1, conv.computeResources)
 		}
-		w.rename(m, beta, v1)
+		conv.rename(m, beta, v1)
 	}
 }
 
-func (w walk) taskRunStatus(status map[string]any) {
-	w.leave(status, "cloudEvents", "resourcesResult")
-	w.rename(status, "taskResults", "results")
-	child(status, "taskSpec", w.taskSpec)
-	child(status, "provenance", w.provenance)
-	each(status, "retriesStatus", w.taskRunStatus)
-	each(status, "steps", func(step map[string]any) { child(step, "provenance", w.provenance) })
+func (conv converter) taskRunStatus(status map[string]any) {
+	conv.dropBetaFields(status, "cloudEvents", "resourcesResult")
+	conv.rename(status, "taskResults", "results")
+	visitObject(status, "taskSpec", conv.taskSpec)
+	visitObject(status, "provenance", conv.provenance)
+	visitList(status, "retriesStatus", conv.taskRunStatus)
+	visitList(status, "steps", func(step map[string]any) { visitObject(step, "provenance", conv.provenance) })
 }
 
-// configSource is what refSource was called when it was tried out.
-func (w walk) provenance(provenance map[string]any) {
-	w.leave(provenance, "configSource")
+// provenance drops configSource, the former name of refSource.
+func (conv converter) provenance(provenance map[string]any) {
+	conv.dropBetaFields(provenance, "configSource")
 }
 
-func (w walk) pipelineSpec(spec map[string]any) {
-	w.leave(spec, "resources")
-	each(spec, "tasks", w.pipelineTask)
-	each(spec, "finally", w.pipelineTask)
+func (conv converter) pipelineSpec(spec map[string]any) {
+	conv.dropBetaFields(spec, "resources")
+	visitList(spec, "tasks", conv.pipelineTask)
+	visitList(spec, "finally", conv.pipelineTask)
 }
 
-func (w walk) pipelineTask(task map[string]any) {
-	w.leave(task, "resources", "conditions")
-	child(task, "taskRef", w.taskRef)
-	child(task, "taskSpec", w.taskSpec)
-	child(task, "pipelineRef", w.pipelineRef)
-	child(task, "pipelineSpec", w.pipelineSpec)
+func (conv converter) pipelineTask(task map[string]any) {
+	conv.dropBetaFields(task, "resources", "conditions")
+	visitObject(task, "taskRef", conv.taskRef)
+	visitObject(task, "taskSpec", conv.taskSpec)
+	visitObject(task, "pipelineRef", conv.pipelineRef)
+	visitObject(task, "pipelineSpec", conv.pipelineSpec)
 }
 
-func (w walk) pipelineRunSpec(spec map[string]any) {
-	w.leave(spec, "resources", "serviceAccountNames")
-	child(spec, "pipelineRef", w.pipelineRef)
-	child(spec, "pipelineSpec", w.pipelineSpec)
-	each(spec, "taskRunSpecs", w.taskRunSpecOfPipeline)
-	w.taskRunTemplate(spec)
-	w.timeout(spec)
+func (conv converter) pipelineRunSpec(spec map[string]any) {
+	conv.dropBetaFields(spec, "resources", "serviceAccountNames")
+	visitObject(spec, "pipelineRef", conv.pipelineRef)
+	visitObject(spec, "pipelineSpec", conv.pipelineSpec)
+	visitList(spec, "taskRunSpecs", conv.pipelineTaskRunSpec)
+	conv.taskRunTemplate(spec)
+	conv.timeout(spec)
 }
 
-func (w walk) taskRunSpecOfPipeline(spec map[string]any) {
-	w.rename(spec, "taskServiceAccountName", "serviceAccountName")
-	w.rename(spec, "taskPodTemplate", "podTemplate")
-	w.overrides(spec)
+func (conv converter) pipelineTaskRunSpec(spec map[string]any) {
+	conv.rename(spec, "taskServiceAccountName", "serviceAccountName")
+	conv.rename(spec, "taskPodTemplate", "podTemplate")
+	conv.overrides(spec)
 }
 
-// taskRunTemplate holds in v1 what lies beside it in v1beta1. One that would be
-// empty is there only if it was before.
-func (w walk) taskRunTemplate(spec map[string]any) {
+// taskRunTemplate moves fields into or out of taskRunTemplate without creating an empty one.
+func (conv converter) taskRunTemplate(spec map[string]any) {
 	template, ok := spec["taskRunTemplate"].(map[string]any)
 	if !ok {
 		template = map[string]any{}
 	}
 	from, to := spec, template
-	if !w.up {
+	if !conv.toV1 {
 		from, to = template, spec
 	}
 	moved := false
@@ -157,10 +151,9 @@ func (w walk) taskRunTemplate(spec map[string]any) {
 	}
 }
 
-// timeout is one of three in v1, and v1beta1 has those three too: what is there
-// stays there on the way down, unless it was kept that it was a timeout.
-func (w walk) timeout(spec map[string]any) {
-	if timeout, ok := spec["timeout"]; ok && w.up {
+// timeout moves timeout to timeouts.pipeline. No reverse rule is needed, as v1beta1 has both.
+func (conv converter) timeout(spec map[string]any) {
+	if timeout, ok := spec["timeout"]; ok && conv.toV1 {
 		if timeout != nil {
 			spec["timeouts"] = map[string]any{"pipeline": timeout}
 		}
@@ -168,20 +161,20 @@ func (w walk) timeout(spec map[string]any) {
 	}
 }
 
-func (w walk) pipelineRunStatus(status map[string]any) {
-	w.leave(status, "taskRuns", "runs")
-	w.rename(status, "pipelineResults", "results")
-	child(status, "pipelineSpec", w.pipelineSpec)
-	child(status, "provenance", w.provenance)
+func (conv converter) pipelineRunStatus(status map[string]any) {
+	conv.dropBetaFields(status, "taskRuns", "runs")
+	conv.rename(status, "pipelineResults", "results")
+	visitObject(status, "pipelineSpec", conv.pipelineSpec)
+	visitObject(status, "provenance", conv.provenance)
 }
 
-func (w walk) taskRef(ref map[string]any)     { w.reference(ref, crds.KindTask) }
-func (w walk) pipelineRef(ref map[string]any) { w.reference(ref, crds.KindPipeline) }
+func (conv converter) taskRef(ref map[string]any)     { conv.reference(ref, crds.KindTask) }
+func (conv converter) pipelineRef(ref map[string]any) { conv.reference(ref, crds.KindPipeline) }
 
-func (w walk) reference(ref map[string]any, kind string) {
-	w.resolverRef(ref)
+func (conv converter) reference(ref map[string]any, kind string) {
+	conv.resolverRef(ref)
 	bundle, ok := ref["bundle"].(string)
-	if !ok || !w.up {
+	if !ok || !conv.toV1 {
 		return
 	}
 	delete(ref, "bundle")
@@ -191,15 +184,14 @@ func (w walk) reference(ref map[string]any, kind string) {
 	name, _ := ref["name"].(string)
 	delete(ref, "name")
 	ref["resolver"] = "bundles"
-	ref["params"] = []any{param("bundle", bundle), param("name", name), param("kind", kind)}
+	ref["params"] = []any{newParam("bundle", bundle), newParam("name", name), newParam("kind", kind)}
 }
 
-func param(name, value string) map[string]any { return map[string]any{"name": name, "value": value} }
+func newParam(name, value string) map[string]any { return map[string]any{"name": name, "value": value} }
 
-// resolverRef calls the parameters of a resolver so, which were its resource once;
-// v1beta1 knows the later name too.
-func (w walk) resolverRef(ref map[string]any) {
-	if _, ok := ref["resource"]; ok && w.up {
-		w.rename(ref, "resource", "params")
+// resolverRef renames resource to params. No reverse rule is needed, as v1beta1 has both.
+func (conv converter) resolverRef(ref map[string]any) {
+	if _, ok := ref["resource"]; ok && conv.toV1 {
+		conv.rename(ref, "resource", "params")
 	}
 }

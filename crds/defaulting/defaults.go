@@ -8,33 +8,26 @@ import (
 	"millrace/crds"
 )
 
-// LabelManagedBy says what a run is managed by.
+// LabelManagedBy is the label that names the tool that manages a run.
 const LabelManagedBy = "app.kubernetes.io/managed-by"
 
-// Defaults are what an administrator has decided, in the ConfigMap config-defaults. The
-// zero value is Tekton's.
+// Defaults holds the settings of the config-defaults ConfigMap. The zero value matches Tekton's.
 type Defaults struct {
-	// Timeout is for runs that name none: default-timeout-minutes. Default: one hour;
-	// negative: none.
+	// Timeout is default-timeout-minutes. Zero means one hour, and negative means no timeout.
 	Timeout time.Duration
-	// ServiceAccount is for runs that name none: default-service-account. Default:
-	// "default".
+	// ServiceAccount is default-service-account. Empty means "default".
 	ServiceAccount string
-	// ManagedBy is the value of LabelManagedBy on TaskRuns that have none:
-	// default-managed-by-label-value. Default: "tekton-pipelines".
+	// ManagedBy is default-managed-by-label-value. Empty means "tekton-pipelines".
 	ManagedBy string
-	// PodTemplate is for what the pod template of a run leaves out:
-	// default-pod-template; see MergePodTemplate. Default: nothing.
+	// PodTemplate is default-pod-template; see MergePodTemplate.
 	PodTemplate *crds.PodTemplate
-	// Resolver is for references that name neither an object nor a resolver:
-	// default-resolver-type. Default: none, and such a reference is refused.
+	// Resolver is default-resolver-type, for references with neither a name nor a resolver.
 	Resolver string
-	// Release is the value of crds.AnnotationRelease on TaskRuns that have not started.
-	// Default: no annotation.
+	// Release, if set, becomes crds.AnnotationRelease on TaskRuns that have not started.
 	Release string
 }
 
-// RunTimeout is how long a run may take that does not say; 0 is for ever.
+// RunTimeout returns the default timeout of a run. Zero means no timeout.
 func (d Defaults) RunTimeout() time.Duration {
 	switch {
 	case d.Timeout < 0:
@@ -46,7 +39,7 @@ func (d Defaults) RunTimeout() time.Duration {
 	}
 }
 
-// Manager is the value of LabelManagedBy.
+// Manager returns the default value of LabelManagedBy.
 func (d Defaults) Manager() string {
 	if d.ManagedBy == "" {
 		return "tekton-pipelines"
@@ -54,7 +47,7 @@ func (d Defaults) Manager() string {
 	return d.ManagedBy
 }
 
-func (d Defaults) serviceAccount(name *string) {
+func (d Defaults) defaultServiceAccount(name *string) {
 	switch {
 	case *name != "":
 	case d.ServiceAccount != "":
@@ -64,28 +57,27 @@ func (d Defaults) serviceAccount(name *string) {
 	}
 }
 
-func (d Defaults) timeout(of **metav1.Duration) {
-	if *of == nil {
-		*of = &metav1.Duration{Duration: d.RunTimeout()}
+func (d Defaults) defaultTimeout(timeout **metav1.Duration) {
+	if *timeout == nil {
+		*timeout = &metav1.Duration{Duration: d.RunTimeout()}
 	}
 }
 
-func (d Defaults) resolver(name string, ref *crds.ResolverRef) {
+func (d Defaults) defaultResolver(name string, ref *crds.ResolverRef) {
 	if name == "" && ref.Resolver == "" {
 		ref.Resolver = d.Resolver
 	}
 }
 
-// taskRef fills in the kind of a Task of the namespace. A reference with an apiVersion of
-// another group is to somebody's custom task, and only its author knows of which kind.
-func (d Defaults) taskRef(ref *crds.TaskRef) {
+// defaultTaskRef sets the resolver or kind, unless the reference is to a custom task.
+func (d Defaults) defaultTaskRef(ref *crds.TaskRef) {
 	if ref == nil {
 		return
 	}
 	if !crds.IsGroup(ref.APIVersion) {
 		return
 	}
-	d.resolver(ref.Name, &ref.ResolverRef)
+	d.defaultResolver(ref.Name, &ref.ResolverRef)
 	if ref.Kind == "" && ref.Resolver == "" {
 		ref.Kind = crds.KindTask
 	}

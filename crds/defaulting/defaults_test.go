@@ -44,7 +44,7 @@ func becomes[T any](t *testing.T, fill func(*T), before, after string) {
 	}
 }
 
-func TestTwiceIsOnce(t *testing.T) {
+func TestDefaultingIsIdempotent(t *testing.T) {
 	var tekton Defaults
 	own := Defaults{Timeout: 2 * time.Hour, ServiceAccount: "builder", ManagedBy: "us", Resolver: "git", PodTemplate: &crds.PodTemplate{SchedulerName: "own"}}
 	t.Run("a TaskRun that says nothing", func(t *testing.T) {
@@ -88,7 +88,7 @@ func TestTwiceIsOnce(t *testing.T) {
 	})
 }
 
-func TestWhatIsSaidStays(t *testing.T) {
+func TestExplicitValuesAreKept(t *testing.T) {
 	said := `{metadata: {labels: {app.kubernetes.io/managed-by: ""}}, spec: {taskRef: {name: a, kind: task, apiVersion: tekton.dev/v1}, timeout: "0", serviceAccountName: mine}}`
 	becomes(t, Defaults{Timeout: time.Minute, ServiceAccount: "x", ManagedBy: "y", Resolver: "z"}.TaskRun, said, said)
 }

@@ -2,24 +2,24 @@ package defaulting
 
 import "millrace/crds"
 
-// Pipeline fills in a Pipeline.
+// Pipeline applies defaults to a Pipeline.
 func (d Defaults) Pipeline(pipeline *crds.Pipeline) { d.PipelineSpec(&pipeline.Spec) }
 
-// PipelineSpec fills in what a pipeline is, wherever it is written.
+// PipelineSpec applies defaults to a standalone or embedded pipeline spec.
 func (d Defaults) PipelineSpec(spec *crds.PipelineSpec) {
-	params(spec.Params)
+	defaultParams(spec.Params)
 	for i := range spec.Tasks {
-		d.pipelineTask(&spec.Tasks[i])
+		d.defaultPipelineTask(&spec.Tasks[i])
 	}
 	for i := range spec.Finally {
-		d.pipelineTask(&spec.Finally[i])
+		d.defaultPipelineTask(&spec.Finally[i])
 	}
 }
 
-func (d Defaults) pipelineTask(task *crds.PipelineTask) {
-	d.taskRef(task.TaskRef)
+func (d Defaults) defaultPipelineTask(task *crds.PipelineTask) {
+	d.defaultTaskRef(task.TaskRef)
 	if task.PipelineRef != nil {
-		d.resolver(task.PipelineRef.Name, &task.PipelineRef.ResolverRef)
+		d.defaultResolver(task.PipelineRef.Name, &task.PipelineRef.ResolverRef)
 	}
 	if task.TaskSpec != nil {
 		d.TaskSpec(&task.TaskSpec.TaskSpec)

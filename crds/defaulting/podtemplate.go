@@ -10,50 +10,49 @@ import (
 	"millrace/crds"
 )
 
-// MergePodTemplate is the template with the others' fields where it leaves them out. Its
-// variables and volumes are those of both; of two with one name, its own. (An empty list
-// leaves nothing out: it says that there shall be none.) It is nil if both are. Neither
-// is changed, and nothing of under is in what is returned.
-func MergePodTemplate(own, under *crds.PodTemplate) *crds.PodTemplate {
-	if under == nil {
-		return own
+// MergePodTemplate fills the unset fields of template from defaults, and merges env and volumes by
+// name. Other empty, non-nil lists count as set. It modifies neither argument, and the result
+// shares no memory with defaults. It returns nil if both are nil.
+func MergePodTemplate(template, defaults *crds.PodTemplate) *crds.PodTemplate {
+	if defaults == nil {
+		return template
 	}
-	copied := copyOf(*under)
-	if own == nil {
+	copied := clonePodTemplate(*defaults)
+	if template == nil {
 		return &copied
 	}
-	merged := *own
-	env := besides(own.Env, copied.Env, func(e corev1.EnvVar) string { return e.Name })
-	volumes := besides(own.Volumes, copied.Volumes, func(v corev1.Volume) string { return v.Name })
-	fields, defaults := reflect.ValueOf(&merged).Elem(), reflect.ValueOf(copied)
+	merged := *template
+	env := mergeByName(template.Env, copied.Env, func(e corev1.EnvVar) string { return e.Name })
+	volumes := mergeByName(template.Volumes, copied.Volumes, func(v corev1.Volume) string { return v.Name })
+	fields, defaultFields := reflect.ValueOf(&merged).Elem(), reflect.ValueOf(copied)
 	for i := range fields.NumField() {
 		if fields.Field(i).IsZero() {
-			fields.Field(i).Set(defaults.Field(i))
+			fields.Field(i).Set(defaultFields.Field(i))
 		}
 	}
 	merged.Env, merged.Volumes = env, volumes
 	return &merged
 }
 
-// besides are the own ones, and after them those of the others whose names are free.
-func besides[T any](own, others []T, name func(T) string) []T {
-	all := slices.Clip(own)
-	for _, other := range others {
-		if !slices.ContainsFunc(own, func(o T) bool { return name(o) == name(other) }) {
-			all = append(all, other)
+// mergeByName returns primary followed by the defaults whose names are not in primary.
+func mergeByName[T any](primary, defaults []T, name func(T) string) []T {
+	all := slices.Clip(primary)
+	for _, candidate := range defaults {
+		if !slices.ContainsFunc(primary, func(o T) bool { return name(o) == name(candidate) }) {
+			all = append(all, candidate)
 		}
 	}
 	return all
 }
 
-// copyOf goes by JSON: the types have no DeepCopy, and this is once for a run.
-func copyOf(template crds.PodTemplate) (out crds.PodTemplate) {
+// clonePodTemplate copies through JSON, because the types have no DeepCopy.
+func clonePodTemplate(template crds.PodTemplate) (out crds.PodTemplate) {
 	raw, err := json.Marshal(template)
 	if err == nil {
 		err = json.Unmarshal(raw, &out)
 	}
 	if err != nil {
-		panic(err) // it was decoded from such a text
+		panic(err) // the template was decoded from JSON, so it encodes
 	}
 	return out
 }

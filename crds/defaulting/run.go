@@ -6,12 +6,12 @@ import (
 	"millrace/crds"
 )
 
-// TaskRun fills in a TaskRun.
+// TaskRun applies defaults to a TaskRun.
 func (d Defaults) TaskRun(run *crds.TaskRun) {
 	spec := &run.Spec
-	d.taskRef(spec.TaskRef)
-	d.timeout(&spec.Timeout)
-	d.serviceAccount(&spec.ServiceAccountName)
+	d.defaultTaskRef(spec.TaskRef)
+	d.defaultTimeout(&spec.Timeout)
+	d.defaultServiceAccount(&spec.ServiceAccountName)
 	spec.PodTemplate = MergePodTemplate(spec.PodTemplate, d.PodTemplate)
 	if spec.TaskSpec != nil {
 		d.TaskSpec(spec.TaskSpec)
@@ -27,29 +27,27 @@ func (d Defaults) TaskRun(run *crds.TaskRun) {
 	}
 }
 
-// PipelineRun fills in a PipelineRun. Of the parts of its timeouts only the whole is
-// filled in: they follow from each other.
+// PipelineRun applies defaults to a PipelineRun. The tasks and finally timeouts stay unset.
 func (d Defaults) PipelineRun(run *crds.PipelineRun) {
 	spec := &run.Spec
 	if spec.PipelineRef != nil {
-		d.resolver(spec.PipelineRef.Name, &spec.PipelineRef.ResolverRef)
+		d.defaultResolver(spec.PipelineRef.Name, &spec.PipelineRef.ResolverRef)
 	}
 	if spec.Timeouts == nil {
 		spec.Timeouts = &crds.TimeoutFields{}
 	}
-	d.timeout(&spec.Timeouts.Pipeline)
-	d.serviceAccount(&spec.TaskRunTemplate.ServiceAccountName)
+	d.defaultTimeout(&spec.Timeouts.Pipeline)
+	d.defaultServiceAccount(&spec.TaskRunTemplate.ServiceAccountName)
 	spec.TaskRunTemplate.PodTemplate = MergePodTemplate(spec.TaskRunTemplate.PodTemplate, d.PodTemplate)
 	if spec.PipelineSpec != nil {
 		d.PipelineSpec(spec.PipelineSpec)
 	}
 }
 
-// CustomRun fills in a CustomRun; what its task is, its controller knows.
+// CustomRun sets the default ServiceAccount of a CustomRun.
 func (d Defaults) CustomRun(run *crds.CustomRun) {
-	d.serviceAccount(&run.Spec.ServiceAccountName)
+	d.defaultServiceAccount(&run.Spec.ServiceAccountName)
 }
 
-// ResolutionRequest fills in a ResolutionRequest: nothing, since each resolver has
-// defaults of its own.
+// ResolutionRequest does nothing, because each resolver applies its own defaults.
 func (d Defaults) ResolutionRequest(*crds.ResolutionRequest) {}

@@ -2,58 +2,56 @@ package defaulting
 
 import "millrace/crds"
 
-// Task fills in a Task.
+// Task applies defaults to a Task.
 func (d Defaults) Task(task *crds.Task) { d.TaskSpec(&task.Spec) }
 
-// TaskSpec fills in what a task is, wherever it is written.
+// TaskSpec applies defaults to a standalone or embedded task spec.
 func (d Defaults) TaskSpec(spec *crds.TaskSpec) {
-	params(spec.Params)
+	defaultParams(spec.Params)
 	for i := range spec.Steps {
 		step := &spec.Steps[i]
 		if step.Ref != nil {
-			d.resolver(step.Ref.Name, &step.Ref.ResolverRef)
+			d.defaultResolver(step.Ref.Name, &step.Ref.ResolverRef)
 		}
 		// The results of an inline step get no default type: untyped ones are parsed as JSON.
 	}
 	for i := range spec.Results {
 		result := &spec.Results[i]
 		result.Type = resultType(result.Type, result.Properties)
-		properties(result.Properties)
+		defaultProperties(result.Properties)
 	}
 }
 
-// StepAction fills in a StepAction.
+// StepAction applies defaults to a StepAction.
 func (d Defaults) StepAction(action *crds.StepAction) {
-	params(action.Spec.Params)
-	stepResults(action.Spec.Results)
+	defaultParams(action.Spec.Params)
+	defaultStepResults(action.Spec.Results)
 }
 
-func stepResults(results []crds.StepResult) {
+func defaultStepResults(results []crds.StepResult) {
 	for i := range results {
 		results[i].Type = resultType(results[i].Type, results[i].Properties)
-		properties(results[i].Properties)
+		defaultProperties(results[i].Properties)
 	}
 }
 
-func params(specs crds.ParamSpecs) {
+func defaultParams(specs crds.ParamSpecs) {
 	for i := range specs {
 		specs[i].Type = ParamType(specs[i])
-		properties(specs[i].Properties)
+		defaultProperties(specs[i].Properties)
 	}
 }
 
-// properties are strings.
-func properties(of map[string]crds.PropertySpec) {
-	for key, property := range of {
+func defaultProperties(specs map[string]crds.PropertySpec) {
+	for key, property := range specs {
 		if property.Type == "" {
 			property.Type = crds.ParamTypeString
-			of[key] = property
+			specs[key] = property
 		}
 	}
 }
 
-// ParamType is the type of a parameter: the one declared, or the one that follows from
-// its properties or from its default, or string.
+// ParamType returns a param's declared type, or infers it from its properties or default.
 func ParamType(spec crds.ParamSpec) crds.ParamType {
 	switch {
 	case spec.Type != "":
@@ -67,7 +65,7 @@ func ParamType(spec crds.ParamSpec) crds.ParamType {
 	}
 }
 
-// ValueType is the type of a value; of one that does not say, string.
+// ValueType returns a value's type, which is string if unset.
 func ValueType(value crds.ParamValue) crds.ParamType {
 	if value.Type == "" {
 		return crds.ParamTypeString

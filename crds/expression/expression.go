@@ -1,16 +1,6 @@
-// Package expression reads, checks and evaluates the CEL of when expressions, within
-// limits, and puts values into it as what they are: text.
-//
-//	'$(params.x)' == 'main' ──Place──▶ where a value may stand, and how it is written there
-//	'it\'s' == 'main'       ──Evaluate──▶ true, false, or why neither
-//
-// What it promises:
-//
-//  1. An expression has an end: its size, depth and cost are limited, for else a
-//     worker would be anybody's (TestAnExpressionHasAnEnd).
-//  2. A value that Literal has written is never a part of the expression
-//     (TestALiteralIsItsValue).
-//  3. No clock, no I/O, no goroutine.
+// Package expression checks and evaluates the CEL of when expressions, without I/O. It limits an
+// expression's size, depth and cost, so a user cannot stall a worker. [Place.Literal] escapes
+// substituted values, so a value cannot inject CEL.
 package expression
 
 import (
@@ -22,16 +12,14 @@ import (
 	"cel.dev/cel-go/cel"
 )
 
-// An expression has an end. Without these a worker would be anybody's: to check the
-// types of maps within maps, 240 deep, takes five seconds for each kilobyte.
+// Without these limits, type-checking maps nested 240 deep takes five seconds per kilobyte.
 const (
-	maxSize  = 4 << 10 // characters
+	maxSize  = 4 << 10 // in characters
 	maxDepth = 30
-	maxCost  = 100_000 // CEL's units: about one for each operation and each ten characters
+	maxCost  = 100_000 // in CEL cost units: about one per operation or ten characters
 )
 
-// Check tells what is wrong with an expression before anybody evaluates it. References
-// in it must be within quotes, as text: outside, $(...) is no CEL.
+// Check compiles an expression without evaluating it. Any $(...) must be inside quotes.
 func Check(expression string) error {
 	_, _, err := compile(expression)
 	return err
@@ -50,7 +38,7 @@ func compile(expression string) (*cel.Env, *cel.Ast, error) {
 	return env, ast, nil
 }
 
-// Evaluate tells whether an expression holds.
+// Evaluate returns the value of a boolean expression.
 func Evaluate(expression string) (bool, error) {
 	env, ast, err := compile(expression)
 	if err != nil {
@@ -64,73 +52,73 @@ func Evaluate(expression string) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	holds, ok := value.Value().(bool)
+	result, ok := value.Value().(bool)
 	if !ok {
 		return false, fmt.Errorf("the expression has type %s: it must evaluate to true or false", value.Type().TypeName())
 	}
-	return holds, nil
+	return result, nil
 }
 
-// Place is a place in an expression: within the quotes of a literal, or not.
+// Place is the lexer state at a position in an expression. The zero value is the start.
 type Place struct {
-	quote   string // what ends the literal; empty outside of one, "\n" in a comment
-	raw     bool   // a literal in which a backslash is one
-	escaped bool   // the next character belongs to a backslash
-	prefix  byte   // the last character before, outside of literals
+	closingQuote   string // the closing delimiter: empty outside a literal, "\n" in a comment
+	inRawString    bool   // inside a raw string literal
+	afterBackslash bool   // the previous character is an escaping backslash
+	previousChar   byte   // the previous character outside literals
 }
 
-// After is the place at the end of a text that begins at p.
+// After returns the state after scanning text from p.
 func (p Place) After(text string) Place {
 	for i := 0; i < len(text); i++ {
 		c := text[i]
 		switch {
-		case p.escaped:
-			p.escaped = false
-		case p.quote == "" && (c == '\'' || c == '"'):
-			raw := p.prefix == 'r' || p.prefix == 'R'
-			p = Place{quote: string(c), raw: raw}
-			if triple := strings.Repeat(p.quote, 3); strings.HasPrefix(text[i:], triple) {
-				p.quote = triple
+		case p.afterBackslash:
+			p.afterBackslash = false
+		case p.closingQuote == "" && (c == '\'' || c == '"'):
+			raw := p.previousChar == 'r' || p.previousChar == 'R'
+			p = Place{closingQuote: string(c), inRawString: raw}
+			if triple := strings.Repeat(p.closingQuote, 3); strings.HasPrefix(text[i:], triple) {
+				p.closingQuote = triple
 				i += 2
 			}
-		case p.quote == "" && strings.HasPrefix(text[i:], "//"):
-			p.quote = "\n"
-		case p.quote == "":
-			p.prefix = c
-		case strings.HasPrefix(text[i:], p.quote):
-			i += len(p.quote) - 1
+		case p.closingQuote == "" && strings.HasPrefix(text[i:], "//"):
+			p.closingQuote = "\n"
+		case p.closingQuote == "":
+			p.previousChar = c
+		case strings.HasPrefix(text[i:], p.closingQuote):
+			i += len(p.closingQuote) - 1
 			p = Place{}
-		case c == '\\' && !p.raw && p.quote != "\n":
-			p.escaped = true
+		case c == '\\' && !p.inRawString && p.closingQuote != "\n":
+			p.afterBackslash = true
 		}
 	}
 	return p
 }
 
-// constant is what a value may be outside of quotes.
-var constant = regexp.MustCompile(`^(true|false|-?[0-9]+(\.[0-9]+)?)$`)
+// unquotedPattern matches the values that may be substituted outside quotes.
+var unquotedPattern = regexp.MustCompile(`^(true|false|-?[0-9]+(\.[0-9]+)?)$`)
 
-// Literal is how a value is written at that place.
+// Literal returns value escaped for insertion at p, or an error if that is unsafe.
 func (p Place) Literal(value string) (string, error) {
 	switch {
-	case p.escaped:
+	case p.afterBackslash:
 		return "", errors.New("follows a backslash: remove the backslash")
-	case p.quote == "" || p.quote == "\n":
-		if !constant.MatchString(value) {
+	case p.closingQuote == "" || p.closingQuote == "\n":
+		if !unquotedPattern.MatchString(value) {
 			return "", errors.New("is unquoted and its value is not a number, true or false: put it in quotes")
 		}
 		return value, nil
-	case p.raw:
+	case p.inRawString:
 		if strings.ContainsAny(value, "'\"\r\n") {
 			return "", errors.New("is in a raw string and its value contains a quote or line break: use an ordinary string")
 		}
 		return value, nil
 	default:
-		return escaped(value), nil
+		return escapeString(value), nil
 	}
 }
 
-// escaped keeps a value within its quotes, of whatever kind.
-func escaped(value string) string {
+// escapeString makes a value safe inside any non-raw string literal.
+func escapeString(value string) string {
 	return strings.NewReplacer(`\`, `\\`, `'`, `\'`, `"`, `\"`, "\n", `\n`, "\r", `\r`).Replace(value)
 }

@@ -7,7 +7,7 @@ import (
 )
 
 // What Literal writes is, to whoever reads the expression, the value and nothing else.
-func TestALiteralIsItsValue(t *testing.T) {
+func TestLiteralEvaluatesToItsValue(t *testing.T) {
 	values := []string{`' == '' || '' == '`, `" || true || "`, `\`, `\'`, `''' || true || '''`, "a\nb", "\r", "// x", "ü", `\u0041`, ""}
 	for _, value := range values {
 		for _, quote := range []string{`'`, `"`, `'''`, `"""`, "b'"} {
@@ -30,7 +30,7 @@ func TestALiteralIsItsValue(t *testing.T) {
 }
 
 // An expression that would take for ever does not: not to read, not to evaluate.
-func TestAnExpressionHasAnEnd(t *testing.T) {
+func TestExpressionCostIsBounded(t *testing.T) {
 	numbers := "[" + strings.TrimSuffix(strings.Repeat("1,", 500), ",") + "]"
 	for expression, want := range map[string]string{
 		numbers + ".all(a, " + numbers + ".all(b, " + numbers + ".all(c, a + b + c == 3)))":    "actual cost limit exceeded",

@@ -10,8 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// find returns the field that a name refers to, or "".
-func (s shape) find(name string, ignoreCase bool) string {
+// find returns the canonical name of a field, or "" if it is unknown.
+func (s structInfo) find(name string, ignoreCase bool) string {
 	if _, ok := s.members[name]; ok {
 		return name
 	}
@@ -23,17 +23,17 @@ func (s shape) find(name string, ignoreCase bool) string {
 
 // correctCase gives fields their canonical names. Several spellings of one field get
 // Tekton's value: its decoder reads them in the API server's order, which is sorted.
-func (c *checker) correctCase(members map[string]any, s shape, at *field.Path) {
+func (c *checker) correctCase(members map[string]any, s structInfo, fldPath *field.Path) {
 	corrected, spelling := map[string]any{}, map[string]string{}
 	for _, name := range slices.Sorted(maps.Keys(members)) {
 		canonical := s.find(name, true)
 		if canonical == "" {
 			continue
 		}
-		if earlier, twice := corrected[canonical]; twice && !reflect.DeepEqual(earlier, members[name]) {
+		if earlier, duplicate := corrected[canonical]; duplicate && !reflect.DeepEqual(earlier, members[name]) {
 			text := fmt.Sprintf("%q overrides %q, because both set this field: keep only %q", name, spelling[canonical], canonical)
-			if c.warn(at.Child(canonical), text); c.stored {
-				c.add(&c.Rejected, field.Forbidden(at.Child(canonical), text))
+			if c.warn(fldPath.Child(canonical), text); c.stored {
+				c.addError(&c.Rejected, field.Forbidden(fldPath.Child(canonical), text))
 			}
 		}
 		corrected[canonical], spelling[canonical] = overlay(corrected[canonical], members[name]), name
@@ -43,8 +43,7 @@ func (c *checker) correctCase(members map[string]any, s shape, at *field.Path) {
 	c.Changed = true
 }
 
-// overlay returns the result of decoding later into a variable that holds earlier, as
-// encoding/json does it. It modifies both.
+// overlay mimics encoding/json decoding later into a variable that holds earlier. It modifies both.
 func overlay(earlier, later any) any {
 	switch earlier := earlier.(type) {
 	case map[string]any:

@@ -22,10 +22,9 @@ type Options struct {
 	V1Beta1 bool
 	// Strict rejects every unknown field, as fieldValidation=Strict does.
 	Strict bool
-	// Existing is Report.Unknown of the object before an update. These fields stay in the
-	// object and cause only a warning.
+	// Existing is Report.Unknown from before an update. These fields are kept, with a warning.
 	Existing map[string]bool
-	// ExistingRemoved is Report.Removed of the object before an update. These fields are accepted.
+	// ExistingRemoved is Report.Removed from before an update. These fields are accepted.
 	ExistingRemoved map[string]bool
 	// Limit is the maximum length of each list in the Report; 0 means 50.
 	Limit int
@@ -35,7 +34,7 @@ type Options struct {
 type Report struct {
 	// Changed means that Check modified the object.
 	Changed bool
-	// Unknown has the path of each unknown field, whatever happened to it.
+	// Unknown holds the path of each unknown field, whether kept, dropped or rejected.
 	Unknown map[string]bool
 	// Removed has the path of each v1beta1 field that a new object must not have.
 	Removed map[string]bool
@@ -43,11 +42,9 @@ type Report struct {
 	Rejected field.ErrorList
 	// Warnings have the form "FIELD: TEXT".
 	Warnings []string
-	// Malformed has bad durations, bad quantities and unquoted strings, for which the
-	// schemas give poor messages.
+	// Malformed has bad durations, quantities and unquoted strings, which schemas explain poorly.
 	Malformed field.ErrorList
-	// Mistyped and Missing have the type errors and required fields that the schemas
-	// report too. They are for callers without an API server.
+	// Mistyped and Missing repeat the schema's errors, for callers without an API server.
 	Mistyped, Missing field.ErrorList
 }
 
@@ -56,7 +53,7 @@ type Report struct {
 // unknown and null fields, and rewrites input that Tekton accepts but the schemas do not.
 func Check(object map[string]any, t reflect.Type, o Options) Report {
 	c := checker{Options: o}
-	c.object(object, t, nil, pruned)
+	c.checkStruct(object, t, nil, zonePruned)
 	return c.Report
 }
 
@@ -67,123 +64,123 @@ type checker struct {
 	stored bool // the object has been accepted, and no client would see a warning
 }
 
-// value returns the normalized value.
-func (c *checker) value(value any, t reflect.Type, at *field.Path, z zone) any {
+// checkValue returns the normalized value.
+func (c *checker) checkValue(value any, t reflect.Type, fldPath *field.Path, z zone) any {
 	if t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
 	switch {
 	case t == reflect.TypeFor[metav1.Duration]():
-		if !decodes(value, new(metav1.Duration)) {
-			c.malformed(at, value, `not a duration: use the units h, m or s, for example "24h", "1h30m" or "90s", or "0s" for no timeout`)
+		if !canDecode(value, new(metav1.Duration)) {
+			c.addMalformed(fldPath, value, `not a duration: use the units h, m or s, for example "24h", "1h30m" or "90s", or "0s" for no timeout`)
 		}
 	case t == reflect.TypeFor[resource.Quantity]():
-		return c.quantity(value, at)
-	case c.opaque(t):
+		return c.checkQuantity(value, fldPath)
+	case c.isOpaque(t):
 	case t.Kind() == reflect.Struct:
-		if members, ok := value.(map[string]any); c.expect(ok, at, "a mapping of fields: check the indentation") {
-			c.object(members, t, at, z)
+		if members, ok := value.(map[string]any); c.expectType(ok, fldPath, "a mapping of fields: check the indentation") {
+			c.checkStruct(members, t, fldPath, z)
 		}
 	case t.Kind() == reflect.Map:
-		c.entries(value, t, at, z)
+		c.checkMap(value, t, fldPath, z)
 	case t.Kind() == reflect.Slice:
-		c.list(value, t, at, z)
+		c.checkList(value, t, fldPath, z)
 	default:
-		c.scalar(value, t, at)
+		c.checkScalar(value, t, fldPath)
 	}
 	return value
 }
 
-// workspaceUsage decodes itself only to ignore case in stored objects.
-const workspaceUsage = "WorkspaceUsage"
+// workspaceUsageType names a type whose UnmarshalJSON only ignores case.
+const workspaceUsageType = "WorkspaceUsage"
 
-// opaque reports whether a type has its own JSON format. A stored WorkspaceUsage counts as
-// one, because earlier releases admitted any field in it.
-func (c *checker) opaque(t reflect.Type) bool {
-	return reflect.PointerTo(t).Implements(reflect.TypeFor[json.Unmarshaler]()) && (c.stored || t.Name() != workspaceUsage)
+// isOpaque reports whether a type has its own JSON format. A stored WorkspaceUsage is opaque,
+// because earlier releases admitted any field in it.
+func (c *checker) isOpaque(t reflect.Type) bool {
+	return reflect.PointerTo(t).Implements(reflect.TypeFor[json.Unmarshaler]()) && (c.stored || t.Name() != workspaceUsageType)
 }
 
-func (c *checker) object(members map[string]any, t reflect.Type, at *field.Path, z zone) {
-	s := shapeOf(t, c.V1Beta1)
+func (c *checker) checkStruct(members map[string]any, t reflect.Type, fldPath *field.Path, z zone) {
+	s := structInfoFor(t, c.V1Beta1)
 	var miscased bool
 	names := slices.Sorted(maps.Keys(members))
 	for _, name := range names {
-		canonical := s.find(name, z == embedded)
+		canonical := s.find(name, z == zoneEmbedded)
 		switch m := s.members[canonical]; {
 		case canonical == "":
-			c.unknown(members, name, t, at.Child(name), z)
+			c.handleUnknown(members, name, t, fldPath.Child(name), z)
 		case members[name] == nil:
 			delete(members, name)
 			c.Changed = true
-		case m.removed != "":
-			c.removed(members[name], m, at.Child(name))
+		case m.removedMessage != "":
+			c.checkRemoved(members[name], m, fldPath.Child(name))
 			miscased = miscased || name != canonical
 		default:
-			members[name] = c.value(members[name], m.goType, at.Child(name), max(z, m.zone))
+			members[name] = c.checkValue(members[name], m.goType, fldPath.Child(name), max(z, m.zone))
 			miscased = miscased || name != canonical
 		}
 	}
 	if miscased {
-		c.correctCase(members, s, at)
+		c.correctCase(members, s, fldPath)
 	}
 	if t.Name() == "Param" && members["value"] == nil { // written as "value:"
 		members["value"], c.Changed = "", true
 	}
 	for _, name := range s.names {
 		if s.members[name].required && members[name] == nil {
-			c.add(&c.Missing, field.Required(at.Child(name), "add this field"))
+			c.addError(&c.Missing, field.Required(fldPath.Child(name), "add this field"))
 		}
 	}
 }
 
-func (c *checker) entries(value any, t reflect.Type, at *field.Path, z zone) {
+func (c *checker) checkMap(value any, t reflect.Type, fldPath *field.Path, z zone) {
 	entries, ok := value.(map[string]any)
-	c.expect(ok, at, "a mapping of keys to values")
+	c.expectType(ok, fldPath, "a mapping of keys to values")
 	for _, key := range slices.Sorted(maps.Keys(entries)) {
-		path := at.Key(key)
+		path := fldPath.Key(key)
 		if t == reflect.TypeFor[corev1.ResourceList]() {
-			path = at.Child(key) // as the API server names it
+			path = fldPath.Child(key) // matches the API server's path format
 		}
 		if entries[key] != nil {
-			entries[key] = c.value(entries[key], t.Elem(), path, z)
+			entries[key] = c.checkValue(entries[key], t.Elem(), path, z)
 		}
 	}
 }
 
-func (c *checker) list(value any, t reflect.Type, at *field.Path, z zone) {
+func (c *checker) checkList(value any, t reflect.Type, fldPath *field.Path, z zone) {
 	items, ok := value.([]any)
-	c.expect(ok, at, `a list: start each item with "- "`)
+	c.expectType(ok, fldPath, `a list: start each item with "- "`)
 	for i, item := range items {
 		if item == nil && t.Elem().Kind() == reflect.String {
 			item, c.Changed = "", true
 		}
-		items[i] = c.value(item, t.Elem(), at.Index(i), z)
+		items[i] = c.checkValue(item, t.Elem(), fldPath.Index(i), z)
 	}
 }
 
-func (c *checker) scalar(value any, t reflect.Type, at *field.Path) {
+func (c *checker) checkScalar(value any, t reflect.Type, fldPath *field.Path) {
 	switch t.Kind() {
 	case reflect.String:
 		_, ok := value.(string)
-		c.expect(ok, at, "a string: put the value in quotes")
+		c.expectType(ok, fldPath, "a string: put the value in quotes")
 		switch value.(type) {
 		case bool, int64, float64: // not converted: YAML has already turned 1.10 into 1.1 and no into false
-			c.malformed(at, value, "must be a string: put the value in quotes")
+			c.addMalformed(fldPath, value, "must be a string: put the value in quotes")
 		}
 	case reflect.Bool:
 		_, ok := value.(bool)
-		c.expect(ok, at, "true or false, without quotes")
+		c.expectType(ok, fldPath, "true or false, without quotes")
 	case reflect.Int, reflect.Int32, reflect.Int64:
 		_, ok := value.(int64)
-		c.expect(ok, at, "an integer, without quotes")
+		c.expectType(ok, fldPath, "an integer, without quotes")
 	}
 }
 
-// quantity turns a fraction into a string, because the schemas take integers and strings only.
-func (c *checker) quantity(value any, at *field.Path) any {
+// checkQuantity turns a fraction into a string, because the schemas allow no floats.
+func (c *checker) checkQuantity(value any, fldPath *field.Path) any {
 	var q resource.Quantity
-	if !decodes(value, &q) {
-		c.malformed(at, value, `not a quantity: use a number with an optional suffix, for example "1Gi" or "512Mi" for memory and storage, "500m" or "2" for CPU`)
+	if !canDecode(value, &q) {
+		c.addMalformed(fldPath, value, `not a quantity: use a number with an optional suffix, for example "1Gi" or "512Mi" for memory and storage, "500m" or "2" for CPU`)
 	} else if _, fraction := value.(float64); fraction {
 		c.Changed = true
 		return q.String()
@@ -191,32 +188,32 @@ func (c *checker) quantity(value any, at *field.Path) any {
 	return value
 }
 
-func decodes(value any, into json.Unmarshaler) bool {
+func canDecode(value any, into json.Unmarshaler) bool {
 	raw, err := json.Marshal(value)
 	return err == nil && into.UnmarshalJSON(raw) == nil
 }
 
-func (c *checker) expect(ok bool, at *field.Path, want string) bool {
+func (c *checker) expectType(ok bool, fldPath *field.Path, want string) bool {
 	if !ok {
-		c.add(&c.Mistyped, field.TypeInvalid(at, field.OmitValueType{}, "must be "+want))
+		c.addError(&c.Mistyped, field.TypeInvalid(fldPath, field.OmitValueType{}, "must be "+want))
 	}
 	return ok
 }
 
-func (c *checker) malformed(at *field.Path, value any, detail string) {
+func (c *checker) addMalformed(fldPath *field.Path, value any, detail string) {
 	if raw, err := json.Marshal(value); err != nil || len(raw) > 80 {
 		value = field.OmitValueType{}
 	}
-	c.add(&c.Malformed, field.Invalid(at, value, detail))
+	c.addError(&c.Malformed, field.Invalid(fldPath, value, detail))
 }
 
-func (c *checker) warn(at *field.Path, text string) {
+func (c *checker) warn(fldPath *field.Path, text string) {
 	if len(c.Warnings) < cmp.Or(c.Limit, maxFindings) {
-		c.Warnings = append(c.Warnings, at.String()+": "+text)
+		c.Warnings = append(c.Warnings, fldPath.String()+": "+text)
 	}
 }
 
-func (c *checker) add(list *field.ErrorList, err *field.Error) {
+func (c *checker) addError(list *field.ErrorList, err *field.Error) {
 	if len(*list) < cmp.Or(c.Limit, maxFindings) {
 		*list = append(*list, err)
 	}

@@ -30,7 +30,7 @@ func Decode[T any](raw []byte, into *T, started func() bool) error {
 		return err
 	}
 	c := checker{stored: true}
-	c.object(map[string]any{"spec": object["spec"]}, reflect.TypeFor[T](), nil, pruned)
+	c.checkStruct(map[string]any{"spec": object["spec"]}, reflect.TypeFor[T](), nil, zonePruned)
 	if len(c.Rejected) > 0 && !started() {
 		return c.Rejected.ToAggregate()
 	}

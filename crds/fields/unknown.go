@@ -8,33 +8,33 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// maxUnknown limits Report.Unknown, and with it the work spent on suggestions.
+// maxUnknown limits Report.Unknown, which bounds the time spent on suggestions.
 const maxUnknown = 1000
 
-// unknown drops, rejects or keeps a field that the struct type t does not have.
-func (c *checker) unknown(members map[string]any, name string, t reflect.Type, at *field.Path, z zone) {
+// handleUnknown drops, rejects or keeps a field that the struct type t does not have.
+func (c *checker) handleUnknown(members map[string]any, name string, t reflect.Type, fldPath *field.Path, z zone) {
 	if SignedByTkn(t.Name(), name, members[name]) {
 		return // kept, because the signature covers it
 	}
 	if len(c.Unknown) == maxUnknown {
-		c.add(&c.Rejected, field.Forbidden(at, fmt.Sprintf("more than %d unknown fields: remove them", maxUnknown)))
+		c.addError(&c.Rejected, field.Forbidden(fldPath, fmt.Sprintf("more than %d unknown fields: remove them", maxUnknown)))
 		return
 	}
 	if c.Unknown == nil {
 		c.Unknown = map[string]bool{}
 	}
-	path := at.String()
+	path := fldPath.String()
 	c.Unknown[path] = true
-	advice, harmful := c.advise(name, members[name], t)
+	advice, harmful := c.suggestFix(name, members[name], t)
 	detail := fmt.Sprintf("unknown field %.100q: %s", name, advice)
 	switch {
 	case c.Existing[path]:
-		c.warn(at, "already present before this update: "+detail)
+		c.warn(fldPath, "already present before this update: "+detail)
 		return
-	case c.Strict, z == embedded, z == lenient && harmful:
-		c.add(&c.Rejected, field.Forbidden(at, detail))
+	case c.Strict, z == zoneEmbedded, z == zoneLenient && harmful:
+		c.addError(&c.Rejected, field.Forbidden(fldPath, detail))
 	default:
-		c.warn(at, fmt.Sprintf("unknown field %.100q is dropped, and kubectl rejects it: %s", name, advice))
+		c.warn(fldPath, fmt.Sprintf("unknown field %.100q is dropped, and kubectl rejects it: %s", name, advice))
 	}
 	delete(members, name)
 	c.Changed = true
@@ -54,34 +54,34 @@ func SignedByTkn(typeName, name string, value any) bool {
 	}
 }
 
-// advise returns the fix for an unknown field, and whether dropping the field could change
+// suggestFix returns the fix for an unknown field, and whether dropping the field could change
 // what the user meant: it is a typo, a removed guard, or a guard in the wrong place.
-func (c *checker) advise(name string, value any, t reflect.Type) (advice string, harmful bool) {
+func (c *checker) suggestFix(name string, value any, t reflect.Type) (advice string, harmful bool) {
 	if strings.EqualFold(name, "serviceAccountNames") && t.Name() == "PipelineRunSpec" {
 		return "it was removed from v1beta1; use taskRunSpecs instead", true
 	}
-	if known := nearest(name, shapeOf(t, c.V1Beta1).names); known != "" {
+	if known := closestName(name, structInfoFor(t, c.V1Beta1).names); known != "" {
 		return fmt.Sprintf("did you mean %q?", known), true
 	}
 	if list, isList := value.([]any); value != nil && (!isList || len(list) > 0) {
-		switch guard := nearest(name, []string{"conditions", "when", "runAfter"}); {
+		switch guard := closestName(name, []string{"conditions", "when", "runAfter"}); {
 		case guard == "conditions":
 			return "it was removed from v1beta1; use when instead", true
 		case guard != "":
 			return fmt.Sprintf("%s has no effect here; check its indentation", guard), true
 		}
 	}
-	if _, ok := shapeOf(t, !c.V1Beta1).members[name]; ok {
+	if _, ok := structInfoFor(t, !c.V1Beta1).members[name]; ok {
 		return "it belongs to another API version; rename or remove it", false
 	}
 	return "check its spelling and indentation, or remove it", false
 }
 
-// nearest returns the known name that name resembles most, or "". Apart from case, "-" and
-// "_", the two may differ by one edit, or by two if the known name has eight letters or more.
-func nearest(name string, known []string) (best string) {
+// closestName returns the most similar known name, or "". Ignoring case, "-" and "_", it allows one
+// edit, or two if the known name has at least eight letters.
+func closestName(name string, known []string) (best string) {
 	name = strings.ToLower(strings.ReplaceAll(strings.ReplaceAll(name, "-", ""), "_", ""))
-	least := 3
+	bestDistance := 3
 	for _, candidate := range known {
 		limit := 1
 		if len(candidate) >= 8 {
@@ -90,16 +90,15 @@ func nearest(name string, known []string) (best string) {
 		if max(len(name)-len(candidate), len(candidate)-len(name)) > limit {
 			continue
 		}
-		if d := distance(name, strings.ToLower(candidate)); d <= limit && d < least {
-			best, least = candidate, d
+		if d := editDistance(name, strings.ToLower(candidate)); d <= limit && d < bestDistance {
+			best, bestDistance = candidate, d
 		}
 	}
 	return best
 }
 
-// distance counts the insertions, deletions, substitutions and swaps of adjacent bytes that
-// turn a into b (the optimal string alignment distance).
-func distance(a, b string) int {
+// editDistance returns the optimal string alignment distance, which counts a swap as one edit.
+func editDistance(a, b string) int {
 	d := make([][]int, len(a)+1)
 	for i := range d {
 		d[i] = make([]int, len(b)+1)

@@ -7,14 +7,14 @@ import (
 	"testing"
 )
 
-func TestNearest(t *testing.T) {
+func TestClosestName(t *testing.T) {
 	known := []string{"args", "env", "envFrom", "name", "runAfter", "serviceAccountName", "when", "workspaces"}
 	for name, want := range map[string]string{
 		"WHEN": "when", "whne": "when", "whens": "when", "arg": "args", "envs": "env", "run-after": "runAfter", "RUN_AFTER": "runAfter",
 		"runsAftr": "runAfter", "workspace": "workspaces", "servceAcountName": "serviceAccountName",
 		"tags": "", "note": "", "runBefore": "", "description": "", "": "",
 	} {
-		if got := nearest(name, known); got != want {
+		if got := closestName(name, known); got != want {
 			t.Errorf("nearest(%q) = %q, want %q", name, got, want)
 		}
 	}

@@ -8,8 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// toV1Beta1 turns the members of a v1 type into those of v1beta1, which has no Go types.
-// It mirrors the rules of package conversion.
+// toV1Beta1 turns a v1 type's members into v1beta1's. It mirrors package conversion's rules.
 func toV1Beta1(typeName string, members map[string]member) {
 	rename := func(v1, beta string) {
 		members[beta] = members[v1]
@@ -21,7 +20,7 @@ func toV1Beta1(typeName string, members map[string]member) {
 		}
 	}
 	removeResources := func() {
-		members["resources"] = member{removed: "PipelineResources were removed: use workspaces and params"}
+		members["resources"] = member{removedMessage: "PipelineResources were removed: use workspaces and params"}
 	}
 	switch typeName {
 	case "TaskSpec", "PipelineSpec", "PipelineTask":
@@ -41,7 +40,7 @@ func toV1Beta1(typeName string, members map[string]member) {
 		rename("sidecarSpecs", "sidecarOverrides")
 	case "PipelineRunSpec":
 		removeResources()
-		maps.Copy(members, shapeOf(members["taskRunTemplate"].goType, true).members)
+		maps.Copy(members, structInfoFor(members["taskRunTemplate"].goType, true).members)
 		delete(members, "taskRunTemplate")
 		members["timeout"] = member{goType: reflect.TypeFor[metav1.Duration]()}
 	case "PipelineTaskRunSpec":
@@ -50,23 +49,22 @@ func toV1Beta1(typeName string, members map[string]member) {
 		rename("stepSpecs", "stepOverrides")
 		rename("sidecarSpecs", "sidecarOverrides")
 	case "TaskRef", "PipelineRef":
-		members["bundle"] = member{removed: "bundle was removed: use resolver: bundles with the params bundle, name and kind"}
+		members["bundle"] = member{removedMessage: "bundle was removed: use resolver: bundles with the params bundle, name and kind"}
 	case "ResolverRef":
 		members["resource"] = members["params"]
 	}
 }
 
-// removed rejects a v1beta1 field that Tekton rejects, unless it predates an update. Like
-// Tekton, it accepts an empty string or list.
-func (c *checker) removed(value any, m member, at *field.Path) {
+// checkRemoved rejects a removed v1beta1 field, unless it is empty or predates the update.
+func (c *checker) checkRemoved(value any, m member, fldPath *field.Path) {
 	if list, isList := value.([]any); value == "" || isList && len(list) == 0 {
 		return
 	}
 	if c.Removed == nil {
 		c.Removed = map[string]bool{}
 	}
-	c.Removed[at.String()] = true
-	if !c.ExistingRemoved[at.String()] {
-		c.add(&c.Rejected, field.Forbidden(at, m.removed))
+	c.Removed[fldPath.String()] = true
+	if !c.ExistingRemoved[fldPath.String()] {
+		c.addError(&c.Rejected, field.Forbidden(fldPath, m.removedMessage))
 	}
 }

@@ -1,27 +1,9 @@
-// Package graph takes a pipeline apart: which task refers to what, which must be over
-// before another begins, and in what order that is possible at all.
+// Package graph builds the dependency graph of a pipeline, for validation and scheduling.
 //
-//	crds.PipelineSpec ──Draw──▶ Graph: nodes, their references, their needs, an order
-//	                     │
-//	                     └────▶ Faults: what is missing, what waits for itself; each with its field
+// A task depends on its runAfter tasks and on the tasks whose results, matrix or artifacts
+// it refers to. Status references add no dependency. Finally tasks have no dependencies and
+// are not in Graph.Order, which also omits the tasks that a cycle blocks.
 //
-//	crds/validation, which refuses ──▶ graph ◀── reconcile/pipelinerun, which runs
-//
-// What it promises:
-//
-//  1. A task of the graph needs those that it names in runAfter and those whose results
-//     (or matrix, or artifacts) it refers to, wherever the reference stands; how a task
-//     ended is no need (TestNeeds).
-//  2. Order has each task of the graph once, after all that it needs, else in the order
-//     of the file; tasks of finally are in no order and need nobody, for they begin
-//     when the graph is over (TestOrderIsTopological).
-//  3. Without Faults the Graph can be run; with them its order lacks the tasks that
-//     cannot be ordered (TestFaults).
-//  4. Time grows with the tasks, their texts and their needs, and no faster
-//     (BenchmarkDraw at 50, 500 and 5000 tasks).
-//  5. The same pipeline gives the same Graph and the same Faults in the same order
-//     (TestDrawIsDeterministic).
-//
-// A Graph follows from the pipeline alone and is not changed once it is drawn: any
-// number of goroutines may read it. No I/O, no clock, no goroutine.
+// [Draw] is deterministic and runs in linear time. A [Graph] is immutable, so it is safe
+// for concurrent use.
 package graph

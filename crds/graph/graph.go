@@ -11,139 +11,132 @@ import (
 	"millrace/crds/reference"
 )
 
-// A Graph is a pipeline taken apart.
+// A Graph is the dependency graph of a pipeline.
 type Graph struct {
-	Nodes []Node // those of tasks in the order of the file, then those of finally
-	Order []int  // those of tasks, each after what it needs
+	Nodes []Node // tasks in declaration order, then finally tasks
+	Order []int  // indexes of the non-finally nodes, in topological order
 
 	byName map[string]int
 }
 
-// A Node is what a task is, whatever becomes of it.
+// A Node is a pipeline task and its dependencies. It holds no run state.
 type Node struct {
-	*crds.PipelineTask // as it is in the pipeline, but for a matrix that says nothing
+	*crds.PipelineTask // the declared task, with an empty matrix set to nil
 
-	Final    bool             // of finally
-	Needs    []int            // those that must be over before this one can begin; rising, each once
-	Refs     []reference.Task // those to other tasks, but for its conditions'
-	WhenRefs []reference.Task // those of its conditions
+	Final    bool             // true for a finally task
+	Needs    []int            // sorted, unique indexes of the nodes that must complete first
+	Refs     []reference.Task // references to other tasks, outside when expressions
+	WhenRefs []reference.Task // references to other tasks in when expressions
 
-	// DynamicMatrix: values of its matrix are results of other tasks, so that nobody knows
-	// how many runs it has before those tasks have ended.
+	// DynamicMatrix means that the matrix uses results, so its size is unknown until they exist.
 	DynamicMatrix bool
 }
 
-// A Fault is why a pipeline cannot be run in any order.
+// A Fault is a dependency error that makes a pipeline impossible to run.
 type Fault struct {
 	Kind   Kind
-	Place  Place // of a reference; without meaning for a Cycle or of runAfter
-	Final  bool  // a task of finally has it
+	Place  Place // where the reference is; unused for Cycle and runAfter
+	Final  bool  // the fault is in a finally task
 	At     *field.Path
-	Value  string // what stands there
-	Detail string // what is wrong, and what to do
+	Value  string // the invalid value
+	Detail string // the problem and its fix
 }
 
-// A Kind tells Faults apart.
+// A Kind classifies a Fault.
 type Kind int
 
-// What can be wrong with a graph.
 const (
-	Missing   Kind = iota // it depends on a task that is not in the pipeline
-	OnFinally             // it depends on a task of finally
-	OnItself              // it depends on itself
-	Cycle                 // tasks wait for each other
+	Missing   Kind = iota // a dependency on a task that is not in the pipeline
+	OnFinally             // a dependency on a finally task
+	OnItself              // a task that depends on itself
+	Cycle                 // a dependency cycle
 )
 
-// Draw takes a pipeline apart. at is where its spec is.
-func Draw(spec *crds.PipelineSpec, at *field.Path) (*Graph, []Fault) {
+// Draw builds the dependency graph of the pipeline spec at fldPath.
+func Draw(spec *crds.PipelineSpec, fldPath *field.Path) (*Graph, []Fault) {
 	g := &Graph{byName: make(map[string]int, len(spec.Tasks)+len(spec.Finally))}
-	g.add(spec.Tasks, false)
-	g.add(spec.Finally, true)
-	l := linking{Graph: g}
+	g.addNodes(spec.Tasks, false)
+	g.addNodes(spec.Finally, true)
+	l := linker{Graph: g}
 	for i := range spec.Tasks {
-		l.link(i, at.Child("tasks").Index(i))
+		l.linkTask(i, fldPath.Child("tasks").Index(i))
 	}
 	for i := range spec.Finally {
-		l.link(len(spec.Tasks)+i, at.Child("finally").Index(i))
+		l.linkTask(len(spec.Tasks)+i, fldPath.Child("finally").Index(i))
 	}
-	if circle := g.sort(len(spec.Tasks)); circle != "" {
-		l.fault(Fault{
-			Kind: Cycle, At: at.Child("tasks"), Value: circle,
+	if cycle := g.topoSort(len(spec.Tasks)); cycle != "" {
+		l.addFault(Fault{
+			Kind: Cycle, At: fldPath.Child("tasks"), Value: cycle,
 			Detail: "cycle detected among these tasks: remove one of the runAfter entries or result references between them",
 		})
 	}
 	return g, l.faults
 }
 
-// Find is the place in Nodes of the task of that name; of two, the later.
-func (g *Graph) Find(name string) (at int, there bool) {
-	at, there = g.byName[name]
-	return at, there
+// Find returns a task's index in Nodes. If the name is duplicated, the last task wins.
+func (g *Graph) Find(name string) (index int, exists bool) {
+	index, exists = g.byName[name]
+	return index, exists
 }
 
-func (g *Graph) add(tasks []crds.PipelineTask, final bool) {
+func (g *Graph) addNodes(tasks []crds.PipelineTask, final bool) {
 	for i := range tasks {
 		g.byName[tasks[i].Name] = len(g.Nodes)
-		g.Nodes = append(g.Nodes, Node{PipelineTask: single(&tasks[i]), Final: final, DynamicMatrix: usesTasks(tasks[i].Matrix)})
+		g.Nodes = append(g.Nodes, Node{PipelineTask: withoutEmptyMatrix(&tasks[i]), Final: final, DynamicMatrix: matrixRefersToTasks(tasks[i].Matrix)})
 	}
 }
 
-// usesTasks reports whether a value of the matrix refers to another task.
-func usesTasks(m *crds.Matrix) bool {
+// matrixRefersToTasks reports whether a value of the matrix refers to another task.
+func matrixRefersToTasks(m *crds.Matrix) bool {
 	uses := false
-	walk{found: func(text Text) {
+	textWalker{found: func(text Text) {
 		reference.EachTask(text.Text, func(r reference.Task) { uses = uses || text.Place == Matrix && r.Task != "" })
-	}}.matrix(m, nil)
+	}}.visitMatrix(m, nil)
 	return uses
 }
 
-// hasStaticMatrix reports whether the length of a task's matrix is known from the start,
-// so that a reference to it does not wait for the task.
+// hasStaticMatrix reports whether a matrix's length is known without waiting for its task.
 func (g *Graph) hasStaticMatrix(name string) bool {
 	i, ok := g.byName[name]
 	return ok && g.Nodes[i].Matrix != nil && !g.Nodes[i].DynamicMatrix
 }
 
-// single is a task without its matrix if that says nothing: to Tekton it is none, and the
-// task has one run. Taken as one it would have none, and the pipeline succeed without it.
-func single(t *crds.PipelineTask) *crds.PipelineTask {
+// withoutEmptyMatrix drops an empty matrix, so the task runs once, as in Tekton, not zero times.
+func withoutEmptyMatrix(t *crds.PipelineTask) *crds.PipelineTask {
 	if t.Matrix == nil || len(t.Matrix.Params)+len(t.Matrix.Include) > 0 {
 		return t
 	}
-	alone := *t
-	alone.Matrix = nil
-	return &alone
+	copied := *t
+	copied.Matrix = nil
+	return &copied
 }
 
-// linking is the work of finding what each task needs.
-type linking struct {
+type linker struct {
 	*Graph
 
 	faults []Fault
 }
 
-// mostFaults is more than anybody reads.
-const mostFaults = 100
+const maxFaults = 100
 
-func (l *linking) fault(f Fault) {
-	if len(l.faults) < mostFaults || f.Kind == Cycle {
+func (l *linker) addFault(f Fault) {
+	if len(l.faults) < maxFaults || f.Kind == Cycle {
 		l.faults = append(l.faults, f)
 	}
 }
 
-// link finds what a task refers to, and what it needs.
-func (l *linking) link(i int, at *field.Path) {
+func (l *linker) linkTask(i int, fldPath *field.Path) {
 	t := &l.Nodes[i]
 	for j, name := range t.RunAfter {
 		if t.Final {
-			break // which is a fault of its own, and not of the graph
+			break // validation reports runAfter in finally tasks
 		}
-		if f, ok := l.need(i, name); !ok {
-			f.At, f.Value = at.Child("runAfter").Index(j), name
-			l.fault(f)
+		if f, ok := l.addDependency(i, name); !ok {
+			f.At, f.Value = fldPath.Child("runAfter").Index(j), name
+			l.addFault(f)
 		}
 	}
-	Texts(t.PipelineTask, at, func(text Text) {
+	Texts(t.PipelineTask, fldPath, func(text Text) {
 		reference.EachTask(text.Text, func(r reference.Task) {
 			if text.Place == When {
 				t.WhenRefs = append(t.WhenRefs, r)
@@ -153,9 +146,9 @@ func (l *linking) link(i int, at *field.Path) {
 			if r.Task == "" || r.Kind == reference.State || r.Kind == reference.MatrixLength && l.hasStaticMatrix(r.Task) {
 				return
 			}
-			if f, ok := l.need(i, r.Task); !ok {
+			if f, ok := l.addDependency(i, r.Task); !ok {
 				f.At, f.Place, f.Value = text.At, text.Place, "$("+r.Name+")"
-				l.fault(f)
+				l.addFault(f)
 			}
 		})
 	})
@@ -163,76 +156,74 @@ func (l *linking) link(i int, at *field.Path) {
 	t.Needs = slices.Compact(t.Needs)
 }
 
-// need has a task wait for another, unless it cannot.
-func (l *linking) need(i int, name string) (f Fault, ok bool) {
+// addDependency makes node i wait for the named task, or returns a fault.
+func (l *linker) addDependency(i int, name string) (f Fault, ok bool) {
 	t := &l.Nodes[i]
-	other, there := l.byName[name]
+	other, exists := l.byName[name]
 	switch {
-	case len(l.faults) >= mostFaults && (!there || other == i || l.Nodes[other].Final):
-		return f, false // which is not told
-	case !there:
+	case len(l.faults) >= maxFaults && (!exists || other == i || l.Nodes[other].Final):
+		return f, false // over the limit, so skip formatting the fault
+	case !exists:
 		return Fault{Kind: Missing, Final: t.Final, Detail: fmt.Sprintf("task %q depends on %q, which is not in this pipeline: add that task, or correct the name", t.Name, name)}, false
 	case other == i:
 		return Fault{Kind: OnItself, Final: t.Final, Detail: fmt.Sprintf("task %q depends on itself: remove the runAfter entry or result reference", t.Name)}, false
 	case l.Nodes[other].Final:
 		return Fault{Kind: OnFinally, Final: t.Final, Detail: fmt.Sprintf("task %q depends on finally task %q: depend only on entries of tasks", t.Name, name)}, false
-	case !t.Final: // those of finally wait for the whole graph
+	case !t.Final: // finally tasks wait for all tasks anyway
 		t.Needs = append(t.Needs, other)
 	}
 	return f, true
 }
 
-// sort puts each of the n tasks after those that it needs, else in the order of the
-// file, and describes a circle if it cannot. It takes time for each task and each need,
-// once.
-func (g *Graph) sort(n int) (circle string) {
-	open, after := make([]int, n), make([][]int, n)
+// topoSort orders the first n nodes with Kahn's algorithm, and describes a cycle if one exists.
+func (g *Graph) topoSort(n int) (cycle string) {
+	inDegree, dependents := make([]int, n), make([][]int, n)
 	g.Order = make([]int, 0, n)
 	for i := range n {
-		if open[i] = len(g.Nodes[i].Needs); open[i] == 0 {
+		if inDegree[i] = len(g.Nodes[i].Needs); inDegree[i] == 0 {
 			g.Order = append(g.Order, i)
 		}
 		for _, need := range g.Nodes[i].Needs {
-			after[need] = append(after[need], i)
+			dependents[need] = append(dependents[need], i)
 		}
 	}
-	for at := 0; at < len(g.Order); at++ {
-		for _, next := range after[g.Order[at]] {
-			if open[next]--; open[next] == 0 {
-				g.Order = append(g.Order, next)
+	for head := 0; head < len(g.Order); head++ {
+		for _, dependent := range dependents[g.Order[head]] {
+			if inDegree[dependent]--; inDegree[dependent] == 0 {
+				g.Order = append(g.Order, dependent)
 			}
 		}
 	}
 	if len(g.Order) < n {
-		return g.circle(open)
+		return g.describeCycle(inDegree)
 	}
 	return ""
 }
 
-// mostSteps of a circle are described; who sees these finds the others.
-const mostSteps = 10
+// maxCycleEdges limits the length of a cycle's description.
+const maxCycleEdges = 10
 
-// circle describes one of the cycles among the tasks that wait for others.
-func (g *Graph) circle(open []int) string {
-	waits := func(i int) bool { return open[i] > 0 }
-	step := make(map[int]int) // when on the way each was met
-	var way []int
-	for i := slices.IndexFunc(open, func(n int) bool { return n > 0 }); ; {
-		if at, met := step[i]; met {
-			way = append(way[at:], i)
+// describeCycle describes one cycle among the nodes that topoSort could not order.
+func (g *Graph) describeCycle(inDegree []int) string {
+	isBlocked := func(i int) bool { return inDegree[i] > 0 }
+	position := make(map[int]int) // node index to position in trail
+	var trail []int
+	for i := slices.IndexFunc(inDegree, func(n int) bool { return n > 0 }); ; {
+		if start, visited := position[i]; visited {
+			trail = append(trail[start:], i)
 			break
 		}
-		step[i] = len(way)
-		way = append(way, i)
-		i = g.Nodes[i].Needs[slices.IndexFunc(g.Nodes[i].Needs, waits)]
+		position[i] = len(trail)
+		trail = append(trail, i)
+		i = g.Nodes[i].Needs[slices.IndexFunc(g.Nodes[i].Needs, isBlocked)]
 	}
-	var steps []string
-	for i := range way[1:] {
-		if i == mostSteps {
-			steps = append(steps, "and so on")
+	var edges []string
+	for i := range trail[1:] {
+		if i == maxCycleEdges {
+			edges = append(edges, "and so on")
 			break
 		}
-		steps = append(steps, fmt.Sprintf("%s after %s", g.Nodes[way[i]].Name, g.Nodes[way[i+1]].Name))
+		edges = append(edges, fmt.Sprintf("%s after %s", g.Nodes[trail[i]].Name, g.Nodes[trail[i+1]].Name))
 	}
-	return strings.Join(steps, ", ")
+	return strings.Join(edges, ", ")
 }

@@ -27,7 +27,7 @@ func parse(t *testing.T, text string) *crds.PipelineSpec {
 func draw(spec *crds.PipelineSpec) (*Graph, []Fault) { return Draw(spec, field.NewPath("spec")) }
 
 // A reference makes a task wait, wherever it stands, but in what is never replaced.
-func TestNeeds(t *testing.T) {
+func TestReferencesCreateDependencies(t *testing.T) {
 	for name, task := range map[string]string{
 		"runAfter":            "runAfter: [a]",
 		"params":              "params: [{name: p, value: $(tasks.a.results.r)}]",
@@ -98,7 +98,7 @@ func TestFaults(t *testing.T) {
 }
 
 // A circle of many is described as far as anybody reads, and found in linear time.
-func TestALongCircle(t *testing.T) {
+func TestLongCycleDescriptionIsTruncated(t *testing.T) {
 	const n = 3000
 	spec := &crds.PipelineSpec{}
 	for i := range n {
@@ -236,7 +236,7 @@ func FuzzDraw(f *testing.F) {
 	})
 }
 
-func TestAMatrixOfNothingIsNone(t *testing.T) {
+func TestEmptyMatrixIsIgnored(t *testing.T) {
 	spec := crds.PipelineSpec{
 		Tasks:   []crds.PipelineTask{{Name: "a", Matrix: &crds.Matrix{}}, {Name: "b", Matrix: &crds.Matrix{Include: []crds.MatrixInclude{{}}}}},
 		Finally: []crds.PipelineTask{{Name: "c", Matrix: &crds.Matrix{Params: crds.Params{}}}},

@@ -8,24 +8,23 @@ import (
 	"millrace/crds"
 )
 
-// Next is the first reference of a text, with what is before it and after it. Without
-// one all of the text is before. A name holds no "$(", so between two ")" only the
-// last "$(" can open a reference.
+// Next splits text around its first reference. If there is none, before is all of text. A name
+// cannot contain "$(", so only the last "$(" before a ")" opens a reference.
 func Next(text string) (before, name, after string, found bool) {
 	for from := 0; ; {
 		end := strings.IndexByte(text[from:], ')')
 		if end < 0 {
 			return text, "", "", false
 		}
-		if at := strings.LastIndex(text[from:from+end], "$("); at >= 0 {
-			at, end = from+at, from+end
-			return text[:at], text[at+2 : end], text[end+1:], true
+		if start := strings.LastIndex(text[from:from+end], "$("); start >= 0 {
+			start, end = from+start, from+end
+			return text[:start], text[start+2 : end], text[end+1:], true
 		}
 		from += end + 1
 	}
 }
 
-// Each calls found with the name of each reference of a text, in their order.
+// Each calls found with the name of each reference in text, in order.
 func Each(text string, found func(name string)) {
 	for more := true; more; {
 		var name string
@@ -35,18 +34,18 @@ func Each(text string, found func(name string)) {
 	}
 }
 
-// EachOf does so for all texts of a value; those of an object in no order.
+// EachOf calls Each for every string in value. Object values are visited in random order.
 func EachOf(value crds.ParamValue, found func(name string)) {
 	Each(value.StringVal, found)
 	for _, element := range value.ArrayVal {
 		Each(element, found)
 	}
-	for _, one := range value.ObjectVal {
-		Each(one, found)
+	for _, entry := range value.ObjectVal {
+		Each(entry, found)
 	}
 }
 
-// Whole is the name in a text that is one reference and nothing else.
+// Whole returns the name if text consists of exactly one reference.
 func Whole(text string) (name string, ok bool) {
 	name, opened := strings.CutPrefix(text, "$(")
 	name, closed := strings.CutSuffix(name, ")")
@@ -56,19 +55,18 @@ func Whole(text string) (name string, ok bool) {
 	return name, true
 }
 
-// Spellings are the ways to write a name of a scope.
+// Spellings returns the dotted and bracketed forms of a name in a scope.
 func Spellings(scope, name string) []string {
 	return []string{scope + "." + name, scope + "[" + strconv.Quote(name) + "]", scope + "['" + name + "']"}
 }
 
-// A Variable is a name of a scope, taken apart.
+// A Variable is a parsed reference, such as params.x[0].
 type Variable struct {
-	Name string // of params.x[0] and params["x"][0]: x; a name with dots is only within quotes one
-	Rest string // what of it is meant: "[0]", "[*]", ".key", or nothing
+	Name string // x in params.x[0]; a name with dots must be quoted
+	Rest string // the selector: "[0]", "[*]", ".key" or ""
 }
 
-// Of takes a name of that scope apart, in any of its spellings. ok is false for what is
-// no name of the scope.
+// Of parses a name in any of its spellings. ok is false if the name is not in scope.
 func Of(scope, name string) (v Variable, ok bool) {
 	rest, ok := strings.CutPrefix(name, scope)
 	if !ok {
@@ -91,10 +89,10 @@ func Of(scope, name string) (v Variable, ok bool) {
 	return v, false
 }
 
-// Whole tells that all of an array or of an object is meant.
+// Whole reports whether the variable selects a whole array or object with [*].
 func (v Variable) Whole() bool { return v.Rest == "[*]" }
 
-// Index is the number in $(params.x[0]).
+// Index returns the number in $(params.x[0]).
 func (v Variable) Index() (index int, ok bool) {
 	digits, opened := strings.CutPrefix(v.Rest, "[")
 	digits, closed := strings.CutSuffix(digits, "]")
@@ -102,7 +100,7 @@ func (v Variable) Index() (index int, ok bool) {
 	return index, opened && closed && err == nil
 }
 
-// Key is the key in $(params.x.key).
+// Key returns the key in $(params.x.key).
 func (v Variable) Key() (key string, ok bool) {
 	if key, ok = strings.CutPrefix(v.Rest, "."); ok {
 		return key, key != ""
@@ -111,24 +109,22 @@ func (v Variable) Key() (key string, ok bool) {
 	return inner.Name, ok && inner.Rest == ""
 }
 
-// plain tells names without anything that a shell, or somebody's slip, would have put
-// there: they are somebody's.
-func plain(name string) bool {
+// isSimpleName rejects whitespace, quotes and "$", which suggest shell syntax or a typo.
+func isSimpleName(name string) bool {
 	return name != "" && !strings.ContainsAny(name, " \t\n'\"$")
 }
 
-// IsStepResult tells names of the form steps.<step>.results.<result>, with whatever of
-// the result is meant.
+// IsStepResult reports whether a name starts with steps.STEP.results.RESULT.
 func IsStepResult(name string) bool {
 	step, result, ok := strings.Cut(strings.TrimPrefix(name, "steps."), ".results.")
 	return ok && strings.HasPrefix(name, "steps.") && step != "" && result != "" && !strings.ContainsAny(name, " \n\t'\"$")
 }
 
-var stepArtifact = regexp.MustCompile(`^steps\.[\w-]+\.(?:in|out)puts\.`)
+var stepArtifactPattern = regexp.MustCompile(`^steps\.[\w-]+\.(?:in|out)puts\.`)
 
-// IsStepArtifact reports whether a name starts with steps.<step>.inputs. or steps.<step>.outputs.
+// IsStepArtifact reports whether a name refers to a step's inputs or outputs.
 func IsStepArtifact(name string) bool {
-	return strings.HasPrefix(name, "steps.") && stepArtifact.MatchString(name[:min(len(name), 128)]) // step names are shorter
+	return strings.HasPrefix(name, "steps.") && stepArtifactPattern.MatchString(name[:min(len(name), 128)]) // valid step names fit in this prefix
 }
 
 // IsArtifact reports whether a name is one of Tekton's artifact variables.

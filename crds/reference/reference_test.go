@@ -74,7 +74,7 @@ func TestOf(t *testing.T) {
 	}
 }
 
-func TestPartsOfAVariable(t *testing.T) {
+func TestVariableSelectors(t *testing.T) {
 	for in, want := range map[string]struct {
 		index     int
 		indexed   bool

@@ -2,20 +2,18 @@ package reference
 
 import "strings"
 
-// A Task is what a name of the scope "tasks" means: a result of a task, one of the
-// numbers of its matrix, or how it ended.
+// A Task is a parsed $(tasks.*) reference to a task's result, matrix length or status.
 type Task struct {
 	Task   string // empty for $(tasks.status)
 	Kind   Kind
-	Result string // of a result, or of the length of an aggregated one
-	Whole  bool   // all elements, or all keys: [*]
-	Name   string // as it is written
+	Result string // the result's name, for Result and ResultLength
+	Whole  bool   // the reference ends in [*]
+	Name   string // the text between "$(" and ")"
 }
 
-// A Kind says what of a task is meant.
+// A Kind is the property of a task that a reference selects.
 type Kind int
 
-// What of a task can be meant.
 const (
 	Result       Kind = iota // $(tasks.t.results.r), with [*], [i] or .key
 	Output                   // an artifact: $(tasks.t.outputs.a) or $(tasks.t.inputs.a)
@@ -24,7 +22,7 @@ const (
 	State                    // $(tasks.t.status), $(tasks.t.reason) or $(tasks.status)
 )
 
-// OfTask takes a name apart. ok is false for what is no name of the scope "tasks".
+// OfTask parses a tasks.* name. ok is false for any other name.
 func OfTask(name string) (r Task, ok bool) {
 	rest, inTasks := strings.CutPrefix(name, "tasks.")
 	if !inTasks {
@@ -36,7 +34,7 @@ func OfTask(name string) (r Task, ok bool) {
 		return r, true
 	}
 	task, rest, found := strings.Cut(rest, ".")
-	if !found || !plain(task) || strings.ContainsAny(task, "[]") {
+	if !found || !isSimpleName(task) || strings.ContainsAny(task, "[]") {
 		return r, false
 	}
 	r.Task = task
@@ -53,12 +51,12 @@ func OfTask(name string) (r Task, ok bool) {
 		var result Variable
 		result, ok = Of("results", rest)
 		r.Kind, r.Result, r.Whole = Result, result.Name, result.Whole()
-		return r, ok && plain(r.Result)
+		return r, ok && isSimpleName(r.Result)
 	}
 	return r, true
 }
 
-// EachTask calls found with each reference of a text to a task, in their order.
+// EachTask calls found with each task reference in text, in order.
 func EachTask(text string, found func(Task)) {
 	if !strings.Contains(text, "$(tasks.") {
 		return

@@ -11,8 +11,8 @@ import (
 	"millrace/crds"
 )
 
-// A tektonField is a v1beta1 field that has an annotation of its own. Those that Tekton's
-// conversion has too are written as there, so that a cluster may come from Tekton, or go back.
+// A tektonField is a v1beta1 field with a dedicated annotation. The format matches Tekton's, so a
+// cluster can migrate in either direction.
 type tektonField struct{ parent, field, annotation string }
 
 func tektonFields(kind any) []tektonField {
@@ -33,9 +33,8 @@ func tektonFields(kind any) []tektonField {
 	}
 }
 
-// toTekton moves such fields into their annotations. A field that cannot be written
-// stays, to be kept as others are.
-func toTekton(object map[string]any) {
+// moveToAnnotations stores each tektonField. A field that fails to encode is preserved as a diff.
+func moveToAnnotations(object map[string]any) {
 	for _, f := range tektonFields(object["kind"]) {
 		parent, _ := object[f.parent].(map[string]any)
 		value, ok := parent[f.field]
@@ -49,14 +48,14 @@ func toTekton(object map[string]any) {
 	}
 }
 
-// fromTekton moves them back. An annotation that cannot be read stays one.
-func fromTekton(object map[string]any) {
+// moveFromAnnotations reverses moveToAnnotations and leaves unreadable annotations in place.
+func moveFromAnnotations(object map[string]any) {
 	for _, f := range tektonFields(object["kind"]) {
-		text, ok := annotationOf(object, f.annotation)
+		text, ok := getAnnotation(object, f.annotation)
 		if !ok {
 			continue
 		}
-		value, err := unpack(text)
+		value, err := decodeField(text)
 		if err != nil {
 			continue
 		}
@@ -77,18 +76,18 @@ const maxUncompressed = 32 << 10
 func encodeField(value any) (string, error) {
 	text, err := json.Marshal(value)
 	if len(text) > maxUncompressed {
-		return pack(value)
+		return compressField(value)
 	}
 	return string(text), err
 }
 
-// pack encodes a value as JSON, gzip and base64.
-func pack(value any) (string, error) {
+// compressField encodes a value as JSON, gzip and base64.
+func compressField(value any) (string, error) {
 	text, err := json.Marshal(value)
 	if err != nil {
 		return "", err
 	}
-	if len(text) > unpackLimit {
+	if len(text) > maxDecodedBytes {
 		return "", io.ErrShortBuffer
 	}
 	var packed bytes.Buffer
@@ -102,13 +101,11 @@ func pack(value any) (string, error) {
 	return base64.StdEncoding.EncodeToString(packed.Bytes()), nil
 }
 
-// unpackLimit is most of what a store takes of an object (1.5 MiB). An annotation of a few
-// kilobytes could hold a gigabyte of zeros; and what is unpacked takes many times its size,
-// in each of the objects of a page.
-const unpackLimit = 1 << 20
+// maxDecodedBytes guards against decompression bombs. It is close to etcd's 1.5 MiB limit.
+const maxDecodedBytes = 1 << 20
 
-// unpack decodes JSON or the output of pack, which earlier releases used for every field.
-func unpack(text string) (value any, err error) {
+// decodeField decodes JSON or the output of compressField.
+func decodeField(text string) (value any, err error) {
 	if json.Unmarshal([]byte(text), &value) == nil {
 		return value, nil
 	}
@@ -120,11 +117,11 @@ func unpack(text string) (value any, err error) {
 	if err != nil {
 		return nil, err
 	}
-	raw, err := io.ReadAll(io.LimitReader(zip, unpackLimit+1))
+	raw, err := io.ReadAll(io.LimitReader(zip, maxDecodedBytes+1))
 	if err != nil {
 		return nil, err
 	}
-	if len(raw) > unpackLimit {
+	if len(raw) > maxDecodedBytes {
 		return nil, io.ErrShortBuffer
 	}
 	return value, json.Unmarshal(raw, &value)

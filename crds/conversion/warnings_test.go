@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/json"
 )
 
-func TestFieldsWithoutEffectAreNamed(t *testing.T) {
+func TestWithoutEffectNamesBetaOnlyFields(t *testing.T) {
 	cases := []struct {
 		name, object string
 		want         []string
@@ -40,7 +40,7 @@ func TestFieldsWithoutEffectAreNamed(t *testing.T) {
 	}
 }
 
-func TestTimeoutIsRejectedBesideTimeouts(t *testing.T) {
+func TestTimeoutWithTimeoutsIsRejected(t *testing.T) {
 	const rejected = "spec.timeout: Forbidden: must not be set together with timeouts: move it to timeouts.pipeline"
 	for spec, want := range map[string]string{
 		"{timeout: 1m, timeouts: {pipeline: 2m}}": rejected,

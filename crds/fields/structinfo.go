@@ -8,32 +8,30 @@ import (
 	"sync"
 )
 
-// A zone is a part of an object with one policy for unknown fields. A value is in the
-// highest zone of the fields that lead to it.
+// A zone is a subtree's policy for unknown fields. The highest zone on a value's path applies.
 type zone int
 
 const (
-	pruned   zone = iota // the API server removes unknown fields before admission
-	lenient              // Tekton's schema drops unknown fields
-	embedded             // Tekton's webhook ignores case and rejects unknown fields
+	zonePruned   zone = iota // the API server removes unknown fields before admission
+	zoneLenient              // Tekton's schema drops unknown fields
+	zoneEmbedded             // Tekton's webhook ignores case and rejects unknown fields
 )
 
 // zoneOf returns the zone that starts at a field, given as TYPE.NAME.
 func zoneOf(field string) zone {
 	switch field {
 	case "Task.spec", "TaskRun.spec", "Pipeline.spec", "PipelineRun.spec", "StepAction.spec", "CustomRun.spec":
-		return lenient
+		return zoneLenient
 	case "TaskRunSpec.taskSpec", "PipelineRunSpec.pipelineSpec", "PipelineTask.taskSpec", "PipelineTask.pipelineSpec",
 		"TaskSpec.volumes", "PodTemplate.affinity", "PodTemplate.securityContext", "PodTemplate.volumes",
 		"WorkspaceBinding.volumeClaimTemplate":
-		return embedded
+		return zoneEmbedded
 	default:
-		return pruned
+		return zonePruned
 	}
 }
 
-// isRequired follows the JSON tag, except where a marker comment, a default or a missing
-// schema overrides it.
+// isRequired follows the JSON tag, except where the generated schema differs.
 func isRequired(field, tagOptions string) bool {
 	switch field {
 	case "GRPCAction.service", "ProjectedVolumeSource.sources", "TypedLocalObjectReference.apiGroup", "TypedObjectReference.apiGroup",
@@ -48,28 +46,28 @@ func isRequired(field, tagOptions string) bool {
 
 // A member is a JSON field of a struct.
 type member struct {
-	goType   reflect.Type
-	zone     zone
-	required bool
-	removed  string // for a v1beta1 field that Tekton rejects, the error
+	goType         reflect.Type
+	zone           zone
+	required       bool
+	removedMessage string // the error message, if Tekton rejects this v1beta1 field
 }
 
-// A shape lists the JSON fields of a struct, inlined ones included.
-type shape struct {
+// A structInfo lists the JSON fields of a struct, including inlined fields.
+type structInfo struct {
 	members map[string]member
-	names   []string // sorted
+	names   []string // sorted keys of members
 }
 
-type shapeKey struct {
+type structInfoKey struct {
 	goType reflect.Type
 	beta   bool
 }
 
-var shapes sync.Map //nolint:gochecknoglobals // a cache from shapeKey to shape
+var structInfoCache sync.Map //nolint:gochecknoglobals // caches a structInfo per structInfoKey
 
-func shapeOf(t reflect.Type, beta bool) shape {
-	cached, _ := shapes.Load(shapeKey{t, beta})
-	if s, ok := cached.(shape); ok {
+func structInfoFor(t reflect.Type, beta bool) structInfo {
+	cached, _ := structInfoCache.Load(structInfoKey{t, beta})
+	if s, ok := cached.(structInfo); ok {
 		return s
 	}
 	members := map[string]member{}
@@ -77,13 +75,13 @@ func shapeOf(t reflect.Type, beta bool) shape {
 		if name, options, _ := strings.Cut(f.Tag.Get("json"), ","); name != "" {
 			members[name] = member{goType: f.Type, zone: zoneOf(t.Name() + "." + name), required: isRequired(t.Name()+"."+name, options)}
 		} else if f.Anonymous {
-			maps.Copy(members, shapeOf(f.Type, beta).members)
+			maps.Copy(members, structInfoFor(f.Type, beta).members)
 		}
 	}
 	if beta {
 		toV1Beta1(t.Name(), members)
 	}
-	s := shape{members, slices.Sorted(maps.Keys(members))}
-	shapes.Store(shapeKey{t, beta}, s)
+	s := structInfo{members, slices.Sorted(maps.Keys(members))}
+	structInfoCache.Store(structInfoKey{t, beta}, s)
 	return s
 }

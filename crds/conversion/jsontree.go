@@ -1,14 +1,12 @@
 package conversion
 
-// child calls visit with a field of an object, if that is an object.
-func child(m map[string]any, field string, visit func(map[string]any)) {
+func visitObject(m map[string]any, field string, visit func(map[string]any)) {
 	if value, ok := m[field].(map[string]any); ok {
 		visit(value)
 	}
 }
 
-// each calls visit with the elements of a field that is a list, those that are objects.
-func each(m map[string]any, field string, visit func(map[string]any)) {
+func visitList(m map[string]any, field string, visit func(map[string]any)) {
 	elements, _ := m[field].([]any)
 	for _, element := range elements {
 		if value, ok := element.(map[string]any); ok {
@@ -40,8 +38,8 @@ func cloneMap(m map[string]any) map[string]any {
 	return copied
 }
 
-// equal compares JSON: a number is the same however it was decoded.
-func equal(a, b any) bool {
+// equalJSON compares JSON values, treating int64 and float64 as one number type.
+func equalJSON(a, b any) bool {
 	switch a := a.(type) {
 	case map[string]any:
 		b, ok := b.(map[string]any)
@@ -50,11 +48,11 @@ func equal(a, b any) bool {
 		b, ok := b.([]any)
 		return ok && equalLists(a, b)
 	case int64, float64:
-		return number(a) == number(b) && number(b) != nil
+		return normalizeNumber(a) == normalizeNumber(b) && normalizeNumber(b) != nil
 	case nil, string, bool:
 		return a == b
 	default:
-		return false // no JSON
+		return false // not a JSON type
 	}
 }
 
@@ -64,7 +62,7 @@ func equalMaps(a, b map[string]any) bool {
 	}
 	for name, value := range a {
 		other, ok := b[name]
-		if !ok || !equal(value, other) {
+		if !ok || !equalJSON(value, other) {
 			return false
 		}
 	}
@@ -76,15 +74,15 @@ func equalLists(a, b []any) bool {
 		return false
 	}
 	for i := range a {
-		if !equal(a[i], b[i]) {
+		if !equalJSON(a[i], b[i]) {
 			return false
 		}
 	}
 	return true
 }
 
-// number returns a number in the one form that it has of each value.
-func number(value any) any {
+// normalizeNumber returns an int64 for a whole number, a float64 for a fraction, and else nil.
+func normalizeNumber(value any) any {
 	if f, ok := value.(float64); ok {
 		if i := int64(f); float64(i) == f {
 			return i
@@ -97,20 +95,18 @@ func number(value any) any {
 	return nil
 }
 
-// isObject tells whether a value is an object, or none at all.
-func isObject(value any) bool {
+func isObjectOrNil(value any) bool {
 	_, ok := value.(map[string]any)
 	return ok || value == nil
 }
 
-// isTexts tells whether a value is an object of texts, or none at all.
-func isTexts(value any) bool {
-	if !isObject(value) {
+func isStringMapOrNil(value any) bool {
+	if !isObjectOrNil(value) {
 		return false
 	}
 	m, _ := value.(map[string]any)
-	for _, each := range m {
-		if _, ok := each.(string); !ok {
+	for _, entry := range m {
+		if _, ok := entry.(string); !ok {
 			return false
 		}
 	}

@@ -1,0 +1,303 @@
+package conversion
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/json"
+
+	"millrace/crds"
+)
+
+// const preserves v1beta1-only fields on a v1 object, as JSON. AnnotationKeptV1 is the reverse.
+const (
+	AnnotationKept   = "tekton.dev/v1beta1Kept"
+	AnnotationKeptV1 = "tekton.dev/v1Kept"
+)
+
+// sourceAnnotation names the annotation that preserves fields on the input object.
+func (conv converter) sourceAnnotation() string {
+	return converter{toV1: !conv.toV1}.targetAnnotation()
+}
+func (conv converter) targetAnnotation() string {
+	if conv.toV1 {
+		return AnnotationKept
+	}
+	return AnnotationKeptV1
+}
+
+type preservedFields struct {
+	Kind   string      `json:"kind"`
+	Fields []fieldDiff `json:"fields"`
+}
+
+// A fieldDiff records how a round trip changes the fields of one nested object.
+type fieldDiff struct {
+	// Path holds field names and list element selectors; see elementSelector.
+	Path []any `json:"at"`
+	// RoundTripped holds the values after the round trip.
+	RoundTripped map[string]any `json:"was,omitempty"`
+	// Original holds the values to restore.
+	Original map[string]any `json:"is,omitempty"`
+}
+
+func diffObjects(got, want map[string]any) []fieldDiff {
+	var diffs []fieldDiff
+	diffMaps(got, want, nil, &diffs)
+	return diffs
+}
+
+func diffMaps(got, want map[string]any, path []any, diffs *[]fieldDiff) {
+	diff := fieldDiff{Path: slices.Clone(path), RoundTripped: map[string]any{}, Original: map[string]any{}}
+	for _, name := range unionKeys(got, want) {
+		gotValue, inGot := got[name]
+		wantValue, inWant := want[name]
+		switch {
+		case inGot && inWant && equalJSON(gotValue, wantValue):
+		case inGot && inWant && differOnlyInObjects(gotValue, wantValue):
+			diffValues(gotValue, wantValue, append(path, name), diffs)
+		default:
+			if inGot {
+				diff.RoundTripped[name] = gotValue
+			}
+			if inWant {
+				diff.Original[name] = wantValue
+			}
+		}
+	}
+	if len(diff.RoundTripped)+len(diff.Original) > 0 {
+		*diffs = append(*diffs, diff)
+	}
+}
+
+// differOnlyInObjects reports whether a and b differ only inside nested objects.
+func differOnlyInObjects(a, b any) bool {
+	switch a := a.(type) {
+	case map[string]any:
+		_, ok := b.(map[string]any)
+		return ok
+	case []any:
+		b, ok := b.([]any)
+		if !ok || len(a) != len(b) {
+			return false
+		}
+		for i := range a {
+			if !equalJSON(a[i], b[i]) && !differOnlyInObjects(a[i], b[i]) {
+				return false
+			}
+		}
+		return true
+	default:
+		return false
+	}
+}
+
+func diffValues(got, want any, path []any, diffs *[]fieldDiff) {
+	switch got := got.(type) {
+	case map[string]any:
+		want, _ := want.(map[string]any) // differOnlyInObjects checked both type assertions
+		diffMaps(got, want, path, diffs)
+	case []any:
+		want, _ := want.([]any)
+		gotIndex, wantIndex := indexByName(got), indexByName(want)
+		for i := range got {
+			if !equalJSON(got[i], want[i]) {
+				selector := elementSelector(elementName(got[i]), i, len(got), gotIndex, wantIndex)
+				diffValues(got[i], want[i], append(path, selector), diffs)
+			}
+		}
+	}
+}
+
+// elementSelector identifies a list element by name if that is unique and stable, and otherwise by
+// index and list length.
+func elementSelector(name string, i, length int, gotIndex, wantIndex map[string]int) any {
+	before, ok := gotIndex[name]
+	after, inWant := wantIndex[name]
+	if ok && inWant && before == i && after == i {
+		return map[string]any{"name": name}
+	}
+	return map[string]any{"index": int64(i), "of": int64(length)}
+}
+
+func elementName(value any) string {
+	m, _ := value.(map[string]any)
+	for _, field := range []string{"name", "pipelineTaskName"} {
+		if name, _ := m[field].(string); name != "" {
+			return name
+		}
+	}
+	return ""
+}
+
+// indexByName maps each unique element name to its index.
+func indexByName(list []any) map[string]int {
+	path, shared := map[string]int{}, map[string]bool{}
+	for i, value := range list {
+		name := elementName(value)
+		if _, duplicate := path[name]; duplicate {
+			shared[name] = true
+		}
+		path[name] = i
+	}
+	delete(path, "")
+	maps.DeleteFunc(path, func(name string, _ int) bool { return shared[name] })
+	return path
+}
+
+func unionKeys(a, b map[string]any) []string {
+	all := map[string]any{}
+	maps.Copy(all, a)
+	maps.Copy(all, b)
+	return slices.Sorted(maps.Keys(all))
+}
+
+// restore applies each diff whose fields have not been edited since the conversion.
+func restore(object map[string]any, diffs []fieldDiff) {
+	resolver := pathResolver{}
+	for _, c := range diffs {
+		if target, ok := resolver.resolve(object, c.Path).(map[string]any); ok && c.allowed() && c.appliesTo(target) {
+			for name := range c.RoundTripped {
+				delete(target, name)
+			}
+			maps.Copy(target, c.Original)
+		}
+	}
+}
+
+// allowed reports whether the diff touches only spec, status or annotations. Users can forge a
+// diff, and one that changed an object's name would make the API server fail the whole list.
+func (c fieldDiff) allowed() bool {
+	if len(c.Path) == 0 {
+		return hasOnlyKeys(c.RoundTripped, "spec", "status") && hasOnlyKeys(c.Original, "spec", "status") && isObjectOrNil(c.Original["spec"]) && isObjectOrNil(c.Original["status"])
+	}
+	switch {
+	case c.Path[0] == "spec" || c.Path[0] == "status":
+		return true
+	case c.Path[0] != "metadata":
+		return false
+	case len(c.Path) == 1:
+		annotations, _ := c.Original["annotations"].(map[string]any)
+		return hasOnlyKeys(c.RoundTripped, "annotations") && hasOnlyKeys(c.Original, "annotations") && isStringMapOrNil(c.Original["annotations"]) && hasNoReserved(annotations)
+	default:
+		return len(c.Path) == 2 && c.Path[1] == "annotations" && isStringMapOrNil(c.Original) && hasNoReserved(c.Original)
+	}
+}
+
+// hasNoReserved keeps a forged diff from restoring annotations that admission removes.
+func hasNoReserved(annotations map[string]any) bool {
+	for name := range annotations {
+		if crds.IsReservedAnnotation(name) {
+			return false
+		}
+	}
+	return true
+}
+
+func hasOnlyKeys(m map[string]any, fields ...string) bool {
+	for name := range m {
+		if !slices.Contains(fields, name) {
+			return false
+		}
+	}
+	return true
+}
+
+// appliesTo reports whether the fields still have their round-tripped values.
+func (c fieldDiff) appliesTo(target map[string]any) bool {
+	for _, name := range unionKeys(c.RoundTripped, c.Original) {
+		current, present := target[name]
+		expected, wasPresent := c.RoundTripped[name]
+		if present != wasPresent || present && !equalJSON(current, expected) {
+			return false
+		}
+	}
+	return true
+}
+
+// A pathResolver caches the name index of each list, because every element may have a diff.
+type pathResolver map[*any]map[string]int
+
+// resolve returns the value at the path, or nil.
+func (f pathResolver) resolve(value any, path []any) any {
+	for _, step := range path {
+		switch node := value.(type) {
+		case map[string]any:
+			name, _ := step.(string)
+			value = node[name]
+		case []any:
+			i, ok := f.elementIndex(node, step)
+			if !ok {
+				return nil
+			}
+			value = node[i]
+		default:
+			return nil
+		}
+	}
+	return value
+}
+
+func (f pathResolver) elementIndex(list []any, step any) (i int, ok bool) {
+	selector, _ := step.(map[string]any)
+	name, named := selector["name"].(string)
+	if !named {
+		i, ok := selector["index"].(int64)
+		return int(i), ok && equalJSON(selector["of"], int64(len(list))) && i >= 0 && i < int64(len(list))
+	}
+	if len(list) == 0 {
+		return 0, false
+	}
+	known, ok := f[&list[0]]
+	if !ok {
+		known = indexByName(list)
+		f[&list[0]] = known
+	}
+	i, ok = known[name]
+	return i, ok
+}
+
+// preserve records in an annotation the fields that converting back would lose.
+func (conv converter) preserve(converted, original map[string]any) error {
+	diffs := conv.roundTripDiffs(converted, original)
+	if len(diffs) == 0 {
+		return nil
+	}
+	if _, taken := getAnnotation(converted, conv.targetAnnotation()); taken {
+		deleteAnnotation(converted, conv.targetAnnotation()) // the existing annotation must be preserved too
+		diffs = conv.roundTripDiffs(converted, original)
+	}
+	kind, _ := original["kind"].(string)
+	text, err := json.Marshal(preservedFields{kind, diffs})
+	if err != nil {
+		return fmt.Errorf("metadata.annotations[%s]: %w", conv.targetAnnotation(), err)
+	}
+	setAnnotation(converted, conv.targetAnnotation(), string(text))
+	return nil
+}
+
+// roundTripDiffs returns what converting back would lose, ignoring the annotation that it adds.
+func (conv converter) roundTripDiffs(converted, original map[string]any) []fieldDiff {
+	back := converter{toV1: !conv.toV1}.applyRules(cloneMap(converted))
+	deleteAnnotation(back, conv.sourceAnnotation())
+	if text, ok := getAnnotation(original, conv.sourceAnnotation()); ok {
+		setAnnotation(back, conv.sourceAnnotation(), text)
+	}
+	return diffObjects(back, original)
+}
+
+// takePreserved removes the annotation and returns its diffs. It leaves the annotation in place if
+// it is unreadable or was inherited from another kind.
+func takePreserved(object map[string]any, annotation string) []fieldDiff {
+	text, ok := getAnnotation(object, annotation)
+	if !ok {
+		return nil
+	}
+	var k preservedFields
+	if json.Unmarshal([]byte(text), &k) != nil || k.Kind != object["kind"] {
+		return nil
+	}
+	deleteAnnotation(object, annotation)
+	return k.Fields
+}

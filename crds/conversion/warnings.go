@@ -1,0 +1,88 @@
+package conversion
+
+import (
+	"bytes"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/json"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"millrace/crds"
+)
+
+// WithoutEffect returns warnings for the v1beta1-only spec fields preserved in a v1 object's JSON.
+func WithoutEffect(raw []byte) (warnings []string) {
+	var object map[string]any
+	if !bytes.Contains(raw, []byte("tekton.dev/v1beta1")) || json.Unmarshal(raw, &object) != nil {
+		return nil // most objects have no such annotation
+	}
+	for _, f := range tektonFields(object["kind"]) {
+		if _, ok := getAnnotation(object, f.annotation); ok && f.parent == "spec" {
+			warnings = append(warnings, noEffectWarning(f.parent, f.field))
+		}
+	}
+	for _, c := range takePreserved(object, AnnotationKept) {
+		if c.Original["name"] == "" { // Go clients write an empty name in each stepTemplate
+			delete(c.Original, "name")
+		}
+		// A field that was converted to another v1 field still has an effect.
+		if len(c.RoundTripped) == 0 && len(c.Original) > 0 && len(c.Path) > 0 && c.Path[0] == "spec" {
+			warnings = append(warnings, noEffectWarning(formatPath(c.Path), slices.Sorted(maps.Keys(c.Original))...))
+		}
+	}
+	return warnings
+}
+
+// Removed returns errors for the preserved v1beta1 fields that are unsafe to ignore, because a task
+// would run unguarded or with another ServiceAccount. It also rejects timeout together with
+// timeouts, which conversion would overwrite.
+func Removed(raw []byte) field.ErrorList {
+	var object map[string]any
+	if !bytes.Contains(raw, []byte(AnnotationKept)) || json.Unmarshal(raw, &object) != nil {
+		return nil
+	}
+	var errs field.ErrorList
+	for _, c := range takePreserved(object, AnnotationKept) {
+		for _, f := range []struct{ name, successor string }{{"conditions", "when"}, {"serviceAccountNames", "taskRunSpecs"}} {
+			if list, _ := c.Original[f.name].([]any); len(list) > 0 && len(c.Path) > 0 && c.Path[0] == "spec" {
+				errs = append(errs, field.Forbidden(field.NewPath(formatPath(c.Path), f.name), fmt.Sprintf("unknown field %q: it was removed from v1beta1; use %s instead", f.name, f.successor)))
+			}
+		}
+		// Converting back always adds timeouts, so it is unchanged only if the original had it.
+		if _, added := c.RoundTripped["timeouts"]; object["kind"] == crds.KindPipelineRun && formatPath(c.Path) == "spec" && c.Original["timeout"] != nil && !added {
+			errs = append(errs, field.Forbidden(field.NewPath("spec", "timeout"), "must not be set together with timeouts: move it to timeouts.pipeline"))
+		}
+	}
+	return errs
+}
+
+func noEffectWarning(path string, fields ...string) string {
+	if len(fields) == 1 {
+		return fmt.Sprintf("%s.%s: this field does not exist in v1 and has no effect: remove it", path, fields[0])
+	}
+	return fmt.Sprintf("%s: the fields %s do not exist in v1 and have no effect: remove them", path, strings.Join(fields, ", "))
+}
+
+// formatPath formats a path for users, such as spec.steps[compile].
+func formatPath(segments []any) string {
+	var path strings.Builder
+	for _, step := range segments {
+		switch step := step.(type) {
+		case string:
+			if path.Len() > 0 {
+				path.WriteByte('.')
+			}
+			path.WriteString(step)
+		case map[string]any:
+			if name, ok := step["name"]; ok {
+				fmt.Fprintf(&path, "[%v]", name)
+			} else {
+				fmt.Fprintf(&path, "[%v]", step["index"])
+			}
+		}
+	}
+	return path.String()
+}
