@@ -13,7 +13,6 @@ const (
 	AnnotationConcurrencyPolicy = AnnotationConcurrencyPrefix + "-policy"
 )
 
-// The values of AnnotationConcurrencyPolicy.
 const (
 	ConcurrencyQueue  = "queue"
 	ConcurrencyCancel = "cancel-in-progress"

@@ -8,30 +8,30 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// ConditionSucceeded is the type of the one condition that a run has.
+// ConditionSucceeded is the type of the condition that reports a run's outcome.
 const ConditionSucceeded = "Succeeded"
 
-// Condition is a fact about a run, in the shape that Tekton's clients read:
-// unlike metav1.Condition it has no observedGeneration, and reason may be empty.
+// Condition describes one aspect of the object's state.
 type Condition struct {
-	// Succeeded.
+	// Type names the condition, such as Succeeded.
 	Type string `json:"type"`
-	// Unknown, True or False.
+	// Status is Unknown, True or False.
 	Status corev1.ConditionStatus `json:"status"`
-	// Error (the empty one), Warning or Info.
+	// Severity is Warning or Info. Empty means Error.
 	Severity string `json:"severity,omitempty"`
-	// When status last changed.
+	// LastTransitionTime is when status last changed.
 	LastTransitionTime metav1.Time `json:"lastTransitionTime,omitzero"`
-	// Why, in one word for programs.
+	// Reason is a one-word cause for programs.
 	Reason string `json:"reason,omitempty"`
-	// Why, in a sentence for people.
+	// Message explains the cause to users.
 	Message string `json:"message,omitempty"`
 }
 
-// Conditions hold at most one Condition of a type.
+// Conditions holds at most one Condition per type. Unlike metav1.Condition, a Condition has no
+// observedGeneration and may have an empty reason, as Tekton's clients expect.
 type Conditions []Condition
 
-// Get returns a copy of the condition of that type, and whether there is one.
+// Get returns a copy of the condition with the given type and reports whether it exists.
 func (c Conditions) Get(conditionType string) (Condition, bool) {
 	for _, condition := range c {
 		if condition.Type == conditionType {
@@ -41,8 +41,6 @@ func (c Conditions) Get(conditionType string) (Condition, bool) {
 	return Condition{}, false
 }
 
-// succeeded returns the condition Succeeded; Unknown, without a reason, if there
-// is none.
 func (c Conditions) succeeded() Condition {
 	if condition, ok := c.Get(ConditionSucceeded); ok {
 		return condition
@@ -50,14 +48,9 @@ func (c Conditions) succeeded() Condition {
 	return Condition{Type: ConditionSucceeded, Status: corev1.ConditionUnknown}
 }
 
-// Set puts the condition in the place of the one of its type, or at the end,
-// and returns whether anything changed. The caller's LastTransitionTime is not
-// looked at: the earlier one stays while the status does, else it becomes now,
-// cut to the second because that is all that JSON keeps of it.
-//
-// A new reason or message is not a transition (API conventions, "Typical status
-// properties"): else a run whose pod waits first for a node and then for an
-// image would never look stuck to an alert on its age.
+// Set replaces or appends the condition and reports whether anything changed. It sets
+// LastTransitionTime to now, truncated to JSON's one-second precision, only if the status changed.
+// A new reason or message is not a transition, so alerts can detect a stuck run.
 func (c *Conditions) Set(condition Condition, now time.Time) (changed bool) {
 	condition.LastTransitionTime = metav1.NewTime(now.Truncate(time.Second))
 	i := slices.IndexFunc(*c, func(old Condition) bool { return old.Type == condition.Type })

@@ -14,8 +14,8 @@ func unknown(reason, message string) Condition {
 	return Condition{Type: ConditionSucceeded, Status: corev1.ConditionUnknown, Reason: reason, Message: message}
 }
 
-// Claim 4, as a run would see it.
-func TestTransitionTimeMovesOnlyWithStatus(t *testing.T) {
+// Guarantee 4, as a run would see it.
+func TestTransitionTimeChangesOnlyWithStatus(t *testing.T) {
 	var conditions Conditions
 
 	// The first condition is a transition.
@@ -44,7 +44,7 @@ func TestTransitionTimeMovesOnlyWithStatus(t *testing.T) {
 
 // What Set reports as unchanged is unchanged in JSON too, also after the
 // condition has been to the API server and back: else every reconcile would write.
-func TestConditionIsTheSameAfterARoundTrip(t *testing.T) {
+func TestConditionIsUnchangedAfterRoundTrip(t *testing.T) {
 	var conditions Conditions
 	odd := noon.Add(123456789 * time.Nanosecond).In(time.FixedZone("away", 3600))
 	set(t, &conditions, unknown("Running", ""), odd, true)
@@ -63,7 +63,7 @@ func TestConditionIsTheSameAfterARoundTrip(t *testing.T) {
 	set(t, &back, unknown("Running", ""), odd.Add(time.Hour), false)
 }
 
-func TestConditionsOfOtherTypesStay(t *testing.T) {
+func TestSetKeepsOtherConditionTypes(t *testing.T) {
 	conditions := Conditions{{Type: "Ready", Status: corev1.ConditionTrue}}
 	set(t, &conditions, unknown("Started", ""), noon, true)
 	if len(conditions) != 2 || conditions[0].Type != "Ready" {
@@ -75,7 +75,7 @@ func TestConditionsOfOtherTypesStay(t *testing.T) {
 }
 
 // A condition that was never given a time does not claim the year 1, nor null.
-func TestConditionWithoutTimeSaysNothing(t *testing.T) {
+func TestConditionOmitsZeroTime(t *testing.T) {
 	raw, err := json.Marshal(Condition{Type: "Ready", Status: corev1.ConditionTrue})
 	if err != nil {
 		t.Fatal(err)

@@ -7,8 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// CustomRun is a task that somebody else's controller runs: one that knows the
-// kind that the run refers to. It is tekton.dev/v1beta1.
+// CustomRun executes a custom task, which a third-party controller implements.
 //
 // +kubebuilder:storageversion
 // +kubebuilder:subresource:status
@@ -21,51 +20,51 @@ type CustomRun struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	// What to run, and with what.
+	// Spec defines what to run and its inputs.
 	Spec CustomRunSpec `json:"spec,omitempty"`
-	// What has come of it so far; the custom-task controller writes it.
+	// Status is the run's progress, written by the custom task's controller.
 	Status CustomRunStatus `json:"status,omitzero"`
 }
 
-// CustomRunSpec says what to run, and with what.
+// CustomRunSpec is the desired state of a CustomRun.
 //
 // +kubebuilder:validation:XValidation:rule="has(self.customRef) != has(self.customSpec)",message="specify exactly one of customRef and customSpec",fieldPath=".customRef"
 // +kubebuilder:validation:XValidation:rule="!has(self.statusMessage) || self.statusMessage == \"\" || has(self.status) && self.status != \"\"",message="statusMessage requires status: set status, or remove statusMessage",fieldPath=".statusMessage",reason=FieldValueForbidden
 type CustomRunSpec struct {
-	// The kind of custom task, and an object of it. Excludes customSpec.
+	// CustomRef refers to a custom task by kind and name. It excludes customSpec.
 	// +kubebuilder:validation:XValidation:rule="has(self.apiVersion) && self.apiVersion != \"\"",message="specify the apiVersion of the custom task",fieldPath=".apiVersion",reason=FieldValueRequired
 	// +kubebuilder:validation:XValidation:rule="has(self.kind) && self.kind != \"\"",message="specify the kind of the custom task",fieldPath=".kind",reason=FieldValueRequired
 	CustomRef *TaskRef `json:"customRef,omitempty"`
-	// The custom task, given here. Excludes customRef.
+	// CustomSpec embeds the custom task. It excludes customRef.
 	// +kubebuilder:validation:XValidation:rule="has(self.apiVersion) && self.apiVersion != \"\"",message="specify the apiVersion of the custom task",fieldPath=".apiVersion",reason=FieldValueRequired
 	// +kubebuilder:validation:XValidation:rule="has(self.kind) && self.kind != \"\"",message="specify the kind of the custom task",fieldPath=".kind",reason=FieldValueRequired
 	CustomSpec *EmbeddedCustomRunSpec `json:"customSpec,omitempty"`
-	// Values for the parameters of the custom task.
+	// Params supplies the custom task's parameter values.
 	Params Params `json:"params,omitempty"`
-	// RunCancelled stops the run.
+	// Status cancels the run when set to RunCancelled.
 	Status CustomRunSpecStatus `json:"status,omitempty"`
-	// Why the run was cancelled, for people.
+	// StatusMessage explains why the run was cancelled.
 	StatusMessage CustomRunSpecStatusMessage `json:"statusMessage,omitempty"`
-	// How often the custom-task controller is to try again.
+	// Retries is how many times the custom task's controller retries a failed run.
 	Retries int `json:"retries,omitempty"`
-	// The ServiceAccount to act as.
+	// ServiceAccountName names the ServiceAccount that the run uses.
 	ServiceAccountName string `json:"serviceAccountName,omitempty"`
-	// How long one attempt may take, such as 90s or 1h30m.
+	// Timeout limits each attempt, such as 90s or 1h30m.
 	// +kubebuilder:validation:Type=string
 	Timeout *metav1.Duration `json:"timeout,omitempty"`
-	// Volumes for the workspaces of the custom task.
+	// Workspaces binds volumes to the custom task's workspaces.
 	Workspaces []WorkspaceBinding `json:"workspaces,omitempty"`
 }
 
-// EmbeddedCustomRunSpec is a custom task given in place.
+// EmbeddedCustomRunSpec is an inline custom task.
 type EmbeddedCustomRunSpec struct {
-	// The group and version of the custom task.
+	// APIVersion is the custom task's group and version.
 	APIVersion string `json:"apiVersion,omitempty"`
-	// Its kind.
+	// Kind is the custom task's kind.
 	Kind string `json:"kind,omitempty"`
-	// Labels and annotations, for the custom-task controller.
+	// Metadata holds labels and annotations for the custom task's controller.
 	Metadata PipelineTaskMetadata `json:"metadata,omitzero"`
-	// The spec, in that controller's own words.
+	// Spec is passed to the custom task's controller.
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:pruning:PreserveUnknownFields
 	// +kubebuilder:validation:Type=object
@@ -73,64 +72,62 @@ type EmbeddedCustomRunSpec struct {
 	Spec json.RawMessage `json:"spec,omitempty"`
 }
 
-// CustomRunSpecStatus is what a user wants of a run that exists.
+// CustomRunSpecStatus is a state that the user requests for a run.
 type CustomRunSpecStatus string
 
-// What a user may want of a CustomRun that exists.
 const (
 	CustomRunSpecStatusCancelled CustomRunSpecStatus = "RunCancelled"
 )
 
-// CustomRunSpecStatusMessage says why a run was cancelled.
+// CustomRunSpecStatusMessage explains why a run was cancelled.
 type CustomRunSpecStatusMessage string
 
-// CustomRunStatus is what has come of a CustomRun so far.
+// CustomRunStatus is the observed state of a CustomRun.
 type CustomRunStatus struct {
-	// The generation of the spec that this status tells of.
+	// ObservedGeneration is the generation that this status reflects.
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
-	// Succeeded: Unknown while the run goes on, then True or False.
+	// Conditions includes Succeeded, which is Unknown until the run completes.
 	// +listType=map
 	// +listMapKey=type
 	Conditions Conditions `json:"conditions,omitempty"`
-	// Further facts about the status, for tools.
+	// Annotations holds extra status data for tools.
 	Annotations map[string]string `json:"annotations,omitempty"`
-	// When the current attempt began.
+	// StartTime is when the current attempt started.
 	StartTime *metav1.Time `json:"startTime,omitempty"`
-	// When the run ended.
+	// CompletionTime is when the run completed.
 	CompletionTime *metav1.Time `json:"completionTime,omitempty"`
-	// What the run left as results.
+	// Results lists the values that the run produced.
 	Results []CustomRunResult `json:"results,omitempty"`
-	// The status of each attempt that failed and was tried again, oldest first.
+	// RetriesStatus holds the status of each earlier failed attempt, oldest first.
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:Type=array
 	RetriesStatus []CustomRunStatus `json:"retriesStatus,omitempty"`
-	// Whatever else the custom-task controller has to say.
+	// ExtraFields holds any other status that the custom task's controller reports.
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:pruning:PreserveUnknownFields
 	// +kubebuilder:validation:Type=object
 	ExtraFields json.RawMessage `json:"extraFields,omitempty"`
 }
 
-// CustomRunResult is a result with its value, always a string.
+// CustomRunResult is a named string that the run produced.
 type CustomRunResult struct {
-	// What the result is called.
+	// Name identifies the result.
 	Name string `json:"name"`
-	// Its value.
+	// Value is the result's content.
 	Value string `json:"value"`
 }
 
-// Succeeded returns the run's condition Succeeded; a run that has none yet is
-// Unknown, without a reason.
+// Succeeded returns the Succeeded condition, or an Unknown one if it is not set.
 func (r *CustomRun) Succeeded() Condition {
 	return r.Status.Conditions.succeeded()
 }
 
-// IsDone tells whether the run has ended, well or not.
+// IsDone reports whether the run has completed, successfully or not.
 func (r *CustomRun) IsDone() bool {
 	return r.Succeeded().Status != corev1.ConditionUnknown
 }
 
-// IsCancelled tells whether a user has asked to stop the run; it may not have ended yet.
+// IsCancelled reports whether the user requested cancellation. The run may still be running.
 func (r *CustomRun) IsCancelled() bool {
 	return r.Spec.Status == CustomRunSpecStatusCancelled
 }

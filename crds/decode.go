@@ -6,13 +6,13 @@ import "millrace/crds/fields"
 // bypassed the webhook gets the same value or an error. See fields.Decode.
 
 // DecodeJSON decodes a stored Task.
-func (t *Task) DecodeJSON(raw []byte) error { return fields.Decode(raw, t, never) }
+func (t *Task) DecodeJSON(raw []byte) error { return fields.Decode(raw, t, neverStarted) }
 
 // DecodeJSON decodes a stored Pipeline.
-func (p *Pipeline) DecodeJSON(raw []byte) error { return fields.Decode(raw, p, never) }
+func (p *Pipeline) DecodeJSON(raw []byte) error { return fields.Decode(raw, p, neverStarted) }
 
 // DecodeJSON decodes a stored StepAction.
-func (a *StepAction) DecodeJSON(raw []byte) error { return fields.Decode(raw, a, never) }
+func (a *StepAction) DecodeJSON(raw []byte) error { return fields.Decode(raw, a, neverStarted) }
 
 // DecodeJSON decodes a stored TaskRun.
 func (tr *TaskRun) DecodeJSON(raw []byte) error {
@@ -25,4 +25,4 @@ func (pr *PipelineRun) DecodeJSON(raw []byte) error {
 	return fields.Decode(raw, pr, func() bool { return pr.Status.PipelineSpec != nil })
 }
 
-func never() bool { return false }
+func neverStarted() bool { return false }

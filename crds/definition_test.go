@@ -52,8 +52,8 @@ type schema struct {
 	Default              any               `json:"default"`
 }
 
-// Claim 5.
-func TestDefinitionsStaySmall(t *testing.T) {
+// Guarantee 5.
+func TestCRDsStayUnderSizeLimit(t *testing.T) {
 	const most = 240_000
 	for file := range kinds {
 		raw, err := yaml.YAMLToJSON(read(t, file))
@@ -99,7 +99,7 @@ func TestSelectableFieldsAreScalars(t *testing.T) {
 	}
 }
 
-func TestGroupAndVersionAreThoseOfTheDefinitions(t *testing.T) {
+func TestGroupAndVersionConstantsMatchCRDs(t *testing.T) {
 	others := map[string]string{
 		"tekton.dev_stepactions.yaml":                   Group + "/" + VersionStepActions,
 		"tekton.dev_customruns.yaml":                    APIVersionCustomRuns,

@@ -1,37 +1,19 @@
-// Package crds is the Tekton API that Millrace serves: tekton.dev/v1 as Go
-// types, and beside them the CustomResourceDefinitions made from those types.
+// Package crds defines the Tekton API as Go types. `make crds` generates the
+// CustomResourceDefinitions in this folder from them, and comments become descriptions.
 //
-//	kubectl ──YAML──▶ API server ──bytes──▶ wire ─ … ─▶ indexer ──bytes──▶ wire.Decode[crds.TaskRun] ──▶ reconcile
-//	                     ▲                                                       ▲
-//	                     └── tekton.dev_*.yaml ◀── make crds ◀── these Go types ─┘
+// Guarantees:
 //
-// The types are the single source. A field is written here once, with the one
-// sentence that `kubectl explain` will print, and `make crds` writes the YAML.
-// A test refuses YAML that has drifted from the types.
+//  1. The package does no I/O, reads no clock and starts no goroutines.
+//  2. The types use Tekton's JSON format, so they interoperate with Tekton's clients.
+//  3. A [ParamValue] keeps its type through decoding and encoding.
+//  4. A condition's lastTransitionTime changes only when its status changes.
+//  5. Each CRD is under 240,000 bytes of JSON, because client-side `kubectl apply`
+//     stores a copy in an annotation, and annotations are limited to 256 KiB.
+//  6. CRD validation rules apply only to spec and reject nothing that Tekton accepts.
+//     Stored objects may violate them, and their status and metadata stay writable.
 //
-// What the package promises:
-//
-//  1. Pure: no I/O, no context, no clock, no goroutine. What needs the time is
-//     handed it.
-//  2. Every type decodes what Tekton's own clients write, and encodes what they
-//     read: the JSON names are Tekton's, and nothing else of it is here.
-//  3. A value of a parameter or result is a string, an array of strings or an
-//     object of strings; it round-trips as the kind it came in, and JSON that is
-//     none of the three becomes the string of its own text (see ParamValue).
-//  4. A condition's lastTransitionTime moves when its status does, and at no
-//     other time.
-//  5. Each CustomResourceDefinition stays under 240,000 bytes of JSON, because
-//     client-side `kubectl apply` keeps a copy in an annotation and the server
-//     refuses annotations above 262,144.
-//  6. A rule of a definition refuses nothing that Tekton accepts, stands at spec or
-//     below, and can be counted on by nobody: an object that is stored already keeps
-//     what breaks it, and its status and metadata can still be written.
-//
-// v1beta1 of Task, TaskRun, Pipeline and PipelineRun has no types here: the definitions
-// serve it with a loose schema, and package conversion makes v1 of it and back.
-//
-// There is no DeepCopy. Readers of the cache decode a private copy each time,
-// so there is nothing shared to copy from.
+// Package conversion handles v1beta1, which has no Go types. There is no DeepCopy,
+// because every cache read decodes a private copy.
 //
 // +groupName=tekton.dev
 // +versionName=v1

@@ -13,7 +13,7 @@ import (
 // A field of the Go types is in the schema, and a property of the schema is a
 // field: an edit of the types without `make crds` fails here, before the tool
 // that makes the schema is even built.
-func TestSchemaHasTheFieldsOfTheTypes(t *testing.T) {
+func TestSchemaMatchesGoTypes(t *testing.T) {
 	for file, kind := range kinds {
 		root := schemaOf(t, file)
 		for _, top := range []string{"spec", "status"} {

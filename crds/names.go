@@ -2,31 +2,29 @@ package crds
 
 import "strings"
 
-// The group and version of these types, as apiVersion spells them.
+// Group, Version and APIVersion identify the API of most kinds in this package.
 const (
 	Group      = "tekton.dev"
 	Version    = "v1"
 	APIVersion = Group + "/" + Version
 )
 
-// VersionStepActions is the version of StepActions, which have not reached v1.
+// VersionStepActions is the API version of StepActions.
 const VersionStepActions = "v1beta1"
 
-// The version of CustomRuns, which have not reached v1, and how apiVersion spells it.
+// These constants identify the API of CustomRuns.
 const (
 	VersionCustomRuns    = "v1beta1"
 	APIVersionCustomRuns = Group + "/" + VersionCustomRuns
 )
 
-// The group and version of ResolutionRequests, which are not of the group of the
-// others, and how apiVersion spells them.
+// These constants identify the API of ResolutionRequests.
 const (
 	GroupResolution      = "resolution.tekton.dev"
 	VersionResolution    = "v1beta1"
 	APIVersionResolution = GroupResolution + "/" + VersionResolution
 )
 
-// The kinds of this package.
 const (
 	KindTask              = "Task"
 	KindTaskRun           = "TaskRun"
@@ -37,7 +35,7 @@ const (
 	KindResolutionRequest = "ResolutionRequest"
 )
 
-// The resources of this package, as URLs spell them.
+// These are the resource names used in API URLs.
 const (
 	ResourceTasks              = "tasks"
 	ResourceTaskRuns           = "taskruns"
@@ -48,11 +46,10 @@ const (
 	ResourceResolutionRequests = "resolutionrequests"
 )
 
-// ManagedBy is the value of spec.managedBy that means the same as leaving it
-// empty: the run is for whoever serves tekton.dev by default.
+// ManagedBy is the spec.managedBy value that selects this controller, as an empty value does.
 const ManagedBy = "tekton.dev/pipeline"
 
-// IsGroup tells whether an apiVersion is of this group, as one that is left out is.
+// IsGroup reports whether apiVersion is empty or in the tekton.dev group.
 func IsGroup(apiVersion string) bool {
 	group, _, _ := strings.Cut(apiVersion, "/")
 	return apiVersion == "" || group == Group
@@ -67,15 +64,15 @@ const LabelTask = "tekton.dev/task"
 // LabelPipeline names the Pipeline of a PipelineRun.
 const LabelPipeline = "tekton.dev/pipeline"
 
-// LabelResolver says which resolver a ResolutionRequest is for.
+// LabelResolver names the resolver that handles a ResolutionRequest.
 const LabelResolver = "resolution.tekton.dev/type"
 
 // AnnotationRelease holds the version of the controller that runs a TaskRun.
 const AnnotationRelease = "pipeline.tekton.dev/release"
 
-// IsReservedAnnotation reports whether an annotation belongs to Tekton Chains. Such an
-// annotation can mark a run as signed, so it is removed from a run that is being created.
-// A run still inherits it from its Task or Pipeline.
+// IsReservedAnnotation reports whether an annotation belongs to Tekton Chains. These can mark a run
+// as signed, so admission removes them from new runs. A run still inherits them from its Task or
+// Pipeline.
 func IsReservedAnnotation(name string) bool {
 	return strings.HasPrefix(name, "chains.tekton.dev/")
 }

@@ -1,41 +1,39 @@
 package crds
 
-// ParamSpec declares one parameter of a Task or StepAction.
+// ParamSpec declares a parameter.
 type ParamSpec struct {
-	// What the parameter is called in $(params.<name>). Letters, digits, "_",
-	// "-" and ".", beginning with a letter or "_"; object parameters without dots.
+	// Name has letters, digits, _, - and dots (none for objects), and starts with a letter or _.
 	Name string `json:"name"`
-	// string, array or object. Left out, it follows from the default, else it is string.
+	// Type is string, array or object. If unset, it is the default's type, or string.
 	// +kubebuilder:validation:Enum="";string;array;object
 	Type ParamType `json:"type,omitempty"`
-	// What the parameter is for, for people.
+	// Description documents the parameter.
 	Description string `json:"description,omitempty"`
-	// The keys of an object parameter.
+	// Properties declares an object's keys.
 	Properties map[string]PropertySpec `json:"properties,omitempty"`
-	// The value when a run gives none: a string, an array of strings or an
-	// object of strings. Without it the parameter must be given.
+	// Default is the value used if none is passed. Without it, the parameter is required.
 	Default *ParamValue `json:"default,omitempty"`
-	// The only values that are accepted. Needs the feature flag enable-param-enum.
+	// Enum lists the allowed values. It requires enable-param-enum.
 	Enum []string `json:"enum,omitempty"`
 }
 
-// ParamSpecs are the declared parameters, in the order of the file.
+// ParamSpecs is an ordered list of parameter declarations.
 type ParamSpecs []ParamSpec
 
-// PropertySpec declares one key of an object.
+// PropertySpec declares an object key.
 type PropertySpec struct {
-	// Always string.
+	// Type must be string.
 	// +kubebuilder:validation:Enum="";string
 	Type ParamType `json:"type,omitempty"`
 }
 
-// Param gives a parameter its value.
+// Param sets a parameter.
 type Param struct {
-	// The declared name.
+	// Name matches a declaration.
 	Name string `json:"name"`
-	// A string, an array of strings or an object of strings.
+	// Value is a string, or an array or object of strings.
 	Value ParamValue `json:"value"`
 }
 
-// Params are parameters with their values, in the order of the file.
+// Params is an ordered list of parameter values.
 type Params []Param

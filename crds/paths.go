@@ -1,8 +1,7 @@
 package crds
 
-// Where the containers of a run find what the controller gives them. Authors of tasks
-// write some of these themselves, so they are Tekton's; under the others nothing of
-// theirs may be mounted.
+// These paths in a run's containers are managed by the controller. They match Tekton's, because
+// task authors hard-code some of them.
 const (
 	PathWorkspaces        = "/workspace"
 	PathHome              = "/tekton/home"
@@ -11,7 +10,7 @@ const (
 	PathRun               = "/tekton/run"
 	PathScripts           = "/tekton/scripts"
 	PathBin               = "/tekton/bin"
-	PathCredentials       = "/tekton/creds"         //nolint:gosec // a path, and no credential
-	PathCredentialSecrets = "/tekton/creds-secrets" //nolint:gosec // a path, and no credential
+	PathCredentials       = "/tekton/creds"         //nolint:gosec // a path, not a credential
+	PathCredentialSecrets = "/tekton/creds-secrets" //nolint:gosec // a path, not a credential
 	PathTermination       = "/tekton/termination"
 )

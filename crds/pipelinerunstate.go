@@ -2,51 +2,47 @@ package crds
 
 import corev1 "k8s.io/api/core/v1"
 
-// Succeeded returns the run's condition Succeeded; a run that has none yet is
-// Unknown, without a reason.
+// Succeeded returns the Succeeded condition, or an Unknown one if it is not set.
 func (pr *PipelineRun) Succeeded() Condition {
 	return pr.Status.Conditions.succeeded()
 }
 
-// IsDone tells whether the run has ended, well or not: nothing more will happen to it.
+// IsDone reports whether the run has completed, successfully or not.
 func (pr *PipelineRun) IsDone() bool {
 	return pr.Succeeded().Status != corev1.ConditionUnknown
 }
 
-// IsSuccessful tells whether the run has ended well.
+// IsSuccessful reports whether the run has succeeded.
 func (pr *PipelineRun) IsSuccessful() bool {
 	return pr.Succeeded().Status == corev1.ConditionTrue
 }
 
-// IsFailed tells whether the run has ended in failure, cancellation or time-out.
+// IsFailed reports whether the run has failed, timed out or been cancelled.
 func (pr *PipelineRun) IsFailed() bool {
 	return pr.Succeeded().Status == corev1.ConditionFalse
 }
 
-// IsCancelled tells whether a user has asked to stop the whole run, those of
-// finally too; it may not have ended yet.
+// IsCancelled reports whether the user asked to cancel all tasks, including finally tasks.
 func (pr *PipelineRun) IsCancelled() bool {
 	return pr.Spec.Status == PipelineRunSpecStatusCancelled
 }
 
-// IsGracefullyCancelled tells whether a user has asked to stop the tasks and to
-// run those of finally.
+// IsGracefullyCancelled reports whether the user asked to cancel tasks and run finally.
 func (pr *PipelineRun) IsGracefullyCancelled() bool {
 	return pr.Spec.Status == PipelineRunSpecStatusCancelledRunFinally
 }
 
-// IsGracefullyStopped tells whether a user has asked to start no more tasks, and
-// to run those of finally when those that run have ended.
+// IsGracefullyStopped reports whether the user asked to drain running tasks and run finally.
 func (pr *PipelineRun) IsGracefullyStopped() bool {
 	return pr.Spec.Status == PipelineRunSpecStatusStoppedRunFinally
 }
 
-// IsPending tells whether a user has asked to keep the run from starting.
+// IsPending reports whether spec.status keeps the run from starting.
 func (pr *PipelineRun) IsPending() bool {
 	return pr.Spec.Status == PipelineRunSpecStatusPending
 }
 
-// HasStarted tells whether the run has begun.
+// HasStarted reports whether the run has a start time.
 func (pr *PipelineRun) HasStarted() bool {
 	return !pr.Status.StartTime.IsZero()
 }

@@ -7,7 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-func TestStateOfAPipelineRun(t *testing.T) {
+func TestPipelineRunStatePredicates(t *testing.T) {
 	for status, want := range map[corev1.ConditionStatus]struct{ done, successful, failed bool }{
 		"":                      {},
 		corev1.ConditionUnknown: {},
@@ -25,7 +25,7 @@ func TestStateOfAPipelineRun(t *testing.T) {
 }
 
 // Each of the four things that a user may ask is told from the three others.
-func TestWhatIsAskedOfAPipelineRun(t *testing.T) {
+func TestPipelineRunSpecStatusPredicates(t *testing.T) {
 	for status, want := range map[PipelineRunSpecStatus][4]bool{
 		"":                                       {},
 		PipelineRunSpecStatusCancelled:           {0: true},
@@ -43,7 +43,7 @@ func TestWhatIsAskedOfAPipelineRun(t *testing.T) {
 
 // A task given in place is either steps or somebody else's, whose spec is kept as
 // it was written.
-func TestACustomTaskKeepsItsSpec(t *testing.T) {
+func TestEmbeddedCustomTaskKeepsItsSpec(t *testing.T) {
 	const text = `{"apiVersion":"example.com/v1","kind":"Wait","spec":{"b":[1,{"deep":null}],"a":"x"}}`
 	var task EmbeddedTask
 	if err := json.Unmarshal([]byte(text), &task); err != nil {

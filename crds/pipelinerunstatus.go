@@ -2,99 +2,88 @@ package crds
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// PipelineRunStatus is what has come of a PipelineRun so far.
+// PipelineRunStatus is the observed state of a PipelineRun.
 type PipelineRunStatus struct {
-	// The generation of the spec that this status tells of.
+	// ObservedGeneration is the generation that this status reflects.
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
-	// Succeeded: Unknown while the run goes on, then True or False.
+	// Conditions includes Succeeded, which is Unknown until the run completes.
 	// +listType=map
 	// +listMapKey=type
 	Conditions Conditions `json:"conditions,omitempty"`
-	// Further facts about the status, for tools.
+	// Annotations holds extra status data for tools.
 	Annotations map[string]string `json:"annotations,omitempty"`
-	// When the run began.
+	// StartTime is when the run started.
 	StartTime *metav1.Time `json:"startTime,omitempty"`
-	// When the run ended.
+	// CompletionTime is when the run completed.
 	CompletionTime *metav1.Time `json:"completionTime,omitempty"`
-	// When the first task of finally began.
+	// FinallyStartTime is when the first finally task started.
 	FinallyStartTime *metav1.Time `json:"finallyStartTime,omitempty"`
-	// What the run left as results.
+	// Results lists the values that the run produced.
 	Results []PipelineRunResult `json:"results,omitempty"`
-	// The pipeline as it was when the run began, with its parameters replaced.
+	// PipelineSpec is the pipeline as of the run's start, with parameters substituted.
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:pruning:PreserveUnknownFields
 	// +kubebuilder:validation:Type=object
 	PipelineSpec *PipelineSpec `json:"pipelineSpec,omitempty"`
-	// Tasks that will not run, and why.
+	// SkippedTasks lists the tasks that will not run.
 	SkippedTasks []SkippedTask `json:"skippedTasks,omitempty"`
-	// The runs that were made for the tasks, in the namespace of this run.
+	// ChildReferences lists the child runs, which are in this namespace.
 	ChildReferences []ChildStatusReference `json:"childReferences,omitempty"`
-	// Where the pipeline came from, and with which settings it was run.
+	// Provenance records the pipeline's source and the feature flags.
 	Provenance *Provenance `json:"provenance,omitempty"`
-	// The trace that the run belongs to.
+	// SpanContext identifies the run's trace.
 	SpanContext map[string]string `json:"spanContext,omitempty"`
 }
 
-// PipelineRunResult is a result of the run with its value.
+// PipelineRunResult is an output value.
 type PipelineRunResult struct {
-	// The declared name.
+	// Name matches a declaration.
 	Name string `json:"name"`
-	// A string, an array of strings or an object of strings.
+	// Value is a string, or an array or object of strings.
 	Value ParamValue `json:"value"`
 }
 
-// ChildStatusReference names one run that was made for a task.
+// ChildStatusReference identifies a child run.
 type ChildStatusReference struct {
-	// The group and version of the run.
+	// APIVersion is the child's group and version.
 	APIVersion string `json:"apiVersion,omitempty"`
-	// TaskRun, CustomRun or PipelineRun.
+	// Kind is TaskRun, CustomRun or PipelineRun.
 	Kind string `json:"kind,omitempty"`
-	// Its name.
+	// Name identifies the child.
 	Name string `json:"name,omitempty"`
-	// The task's name for people, with its variables replaced.
+	// DisplayName is the task's display name after substitution.
 	DisplayName string `json:"displayName,omitempty"`
-	// The task, as the pipeline names it.
+	// PipelineTaskName identifies the pipeline task.
 	PipelineTaskName string `json:"pipelineTaskName,omitempty"`
-	// What held when the task began.
+	// WhenExpressions lists the guards that were true when the task started.
 	WhenExpressions WhenExpressions `json:"whenExpressions,omitempty"`
 }
 
 // SkippedTask is a task that will not run.
 type SkippedTask struct {
-	// The task, as the pipeline names it.
+	// Name identifies the pipeline task.
 	Name string `json:"name"`
-	// Why it will not run.
+	// Reason explains the skip.
 	Reason SkippingReason `json:"reason"`
-	// What did not hold, with its variables replaced.
+	// WhenExpressions shows the task's guards after substitution.
 	WhenExpressions WhenExpressions `json:"whenExpressions,omitempty"`
 }
 
-// SkippingReason says why a task will not run. The sentences are Tekton's: tools
-// compare them.
+// SkippingReason explains why a task was skipped. The values match Tekton's, because tools compare
+// them.
 type SkippingReason string
 
-// The reasons for which a task will not run.
 const (
-	// SkippingReasonWhen: a when expression of its own does not hold.
-	SkippingReasonWhen SkippingReason = "When Expressions evaluated to false"
-	// SkippingReasonParentTasks: a task that it must follow was skipped.
+	SkippingReasonWhen        SkippingReason = "When Expressions evaluated to false"
 	SkippingReasonParentTasks SkippingReason = "Parent Tasks were skipped"
-	// SkippingReasonStopping: another task failed before this one could begin.
-	SkippingReasonStopping SkippingReason = "PipelineRun was stopping"
-	// SkippingReasonGracefullyCancelled: a user cancelled the tasks before it could begin.
+	// SkippingReasonStopping means that another task failed before this task could start.
+	SkippingReasonStopping            SkippingReason = "PipelineRun was stopping"
 	SkippingReasonGracefullyCancelled SkippingReason = "PipelineRun was gracefully cancelled"
-	// SkippingReasonGracefullyStopped: a user stopped the run before it could begin.
-	SkippingReasonGracefullyStopped SkippingReason = "PipelineRun was gracefully stopped"
-	// SkippingReasonMissingResults: a result that it refers to was not left.
-	SkippingReasonMissingResults SkippingReason = "Results were missing"
-	// SkippingReasonPipelineTimedOut: the run took too long.
-	SkippingReasonPipelineTimedOut SkippingReason = "PipelineRun timeout has been reached"
-	// SkippingReasonTasksTimedOut: the graph took too long.
-	SkippingReasonTasksTimedOut SkippingReason = "PipelineRun Tasks timeout has been reached"
-	// SkippingReasonFinallyTimedOut: the tasks of finally took too long.
-	SkippingReasonFinallyTimedOut SkippingReason = "PipelineRun Finally timeout has been reached"
-	// SkippingReasonEmptyMatrix: a parameter of its matrix has no elements.
-	SkippingReasonEmptyMatrix SkippingReason = "Matrix Parameters have an empty array"
-	// SkippingReasonNone: not skipped after all.
-	SkippingReasonNone SkippingReason = "None"
+	SkippingReasonGracefullyStopped   SkippingReason = "PipelineRun was gracefully stopped"
+	SkippingReasonMissingResults      SkippingReason = "Results were missing"
+	SkippingReasonPipelineTimedOut    SkippingReason = "PipelineRun timeout has been reached"
+	SkippingReasonTasksTimedOut       SkippingReason = "PipelineRun Tasks timeout has been reached"
+	SkippingReasonFinallyTimedOut     SkippingReason = "PipelineRun Finally timeout has been reached"
+	SkippingReasonEmptyMatrix         SkippingReason = "Matrix Parameters have an empty array"
+	SkippingReasonNone                SkippingReason = "None"
 )

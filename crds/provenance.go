@@ -1,50 +1,48 @@
 package crds
 
-// Provenance tells where a definition came from and with which settings it was
-// run, for tools that attest to how something was built.
+// Provenance records a definition's source and the feature flags, for build attestation.
 type Provenance struct {
-	// Where a resolver found the definition.
+	// RefSource is where a resolver fetched the definition.
 	RefSource *RefSource `json:"refSource,omitempty"`
-	// The feature flags at the time of the run, by name.
+	// FeatureFlags holds the flag values that the run used.
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:pruning:PreserveUnknownFields
 	// +kubebuilder:validation:Type=object
 	FeatureFlags map[string]any `json:"featureFlags,omitempty"`
 }
 
-// RefSource is the place that a definition was fetched from.
+// RefSource identifies the source of a fetched definition.
 type RefSource struct {
-	// The repository, registry or address.
+	// URI locates the repository, registry or file.
 	URI string `json:"uri,omitempty"`
-	// Its digests, by algorithm.
+	// Digest maps algorithms to hashes.
 	Digest map[string]string `json:"digest,omitempty"`
-	// The file or object inside it.
+	// EntryPoint is the file or object within the source.
 	EntryPoint string `json:"entryPoint,omitempty"`
 }
 
-// Artifacts are what a task took and made.
+// Artifacts lists the artifacts that a task consumed and produced.
 type Artifacts struct {
-	// What the task took.
+	// Inputs lists the artifacts that the task consumed.
 	Inputs []Artifact `json:"inputs,omitempty"`
-	// What the task made.
+	// Outputs lists the artifacts that the task produced.
 	Outputs []Artifact `json:"outputs,omitempty"`
 }
 
-// Artifact is a thing that a step took or made: under one name, one or several
-// places where it can be found.
+// Artifact is a named input or output of a step, with one or more locations.
 type Artifact struct {
-	// What the thing is called.
+	// Name identifies the artifact.
 	Name string `json:"name,omitempty"`
-	// Where it can be found.
+	// Values lists the artifact's locations.
 	Values []ArtifactValue `json:"values,omitempty"`
-	// Whether this is what the build was for.
+	// BuildOutput marks the artifact as a primary product of the build.
 	BuildOutput bool `json:"buildOutput,omitempty"`
 }
 
-// ArtifactValue is one place where an artifact can be found.
+// ArtifactValue is one location of an artifact.
 type ArtifactValue struct {
-	// Its digests, by algorithm.
+	// Digest maps algorithms to hashes.
 	Digest map[string]string `json:"digest,omitempty"`
-	// Its address.
+	// URI locates the artifact.
 	URI string `json:"uri,omitempty"`
 }

@@ -1,31 +1,28 @@
 package crds
 
-// ResolverRef says where a definition comes from when it is not an object of
-// this namespace.
+// ResolverRef refers to a definition that a resolver fetches.
 type ResolverRef struct {
-	// Who fetches the definition: cluster, git, http, bundles, hub or one of your own.
+	// Resolver is cluster, git, http, bundles, hub or a custom resolver.
 	Resolver string `json:"resolver,omitempty"`
-	// What the resolver is to fetch; each resolver names its own parameters.
+	// Params is passed to the resolver.
 	Params Params `json:"params,omitempty"`
 }
 
-// TaskRef names the Task that a run executes: by name in the namespace of the
-// run, or through a resolver, not both.
+// TaskRef refers to a Task either by name or through a resolver.
 type TaskRef struct {
-	// Name of a Task in the namespace of the run.
+	// Name selects a Task in the run's namespace.
 	Name string `json:"name,omitempty"`
-	// Task when left out. In a Pipeline, another kind makes the task a CustomRun.
+	// Kind defaults to Task. In a Pipeline, other kinds create a CustomRun.
 	Kind string `json:"kind,omitempty"`
-	// The group and version of that kind; tekton.dev/v1 when left out.
+	// APIVersion defaults to tekton.dev/v1.
 	APIVersion string `json:"apiVersion,omitempty"`
 
 	ResolverRef `json:",inline"`
 }
 
-// Ref names the StepAction that a step executes: by name in the namespace of
-// the run, or through a resolver, not both.
+// Ref refers to a StepAction either by name or through a resolver.
 type Ref struct {
-	// Name of a StepAction in the namespace of the run.
+	// Name selects a StepAction in the run's namespace.
 	Name string `json:"name,omitempty"`
 
 	ResolverRef `json:",inline"`

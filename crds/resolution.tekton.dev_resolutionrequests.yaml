@@ -37,32 +37,30 @@ spec:
     name: v1beta1
     schema:
       openAPIV3Schema:
-        description: ResolutionRequest asks a resolver, a controller of its own, for
-          a definition that is not an object of this namespace. It is resolution.tekton.dev/v1beta1;
-          the label resolution.tekton.dev/type says which resolver is meant.
+        description: ResolutionRequest requests a remote definition from a resolver.
+          The label resolution.tekton.dev/type selects the resolver.
         properties:
           apiVersion:
-            description: The group and version of the kind.
+            description: This is the object's API group and version.
             type: string
           kind:
-            description: The kind.
+            description: This is the object's kind.
             type: string
           metadata:
             type: object
           spec:
-            description: What to fetch.
+            description: Spec identifies the definition to fetch.
             properties:
               params:
-                description: What the resolver is to fetch; each resolver names its
-                  own parameters.
+                description: Params is passed to the resolver.
                 items:
-                  description: Param gives a parameter its value.
+                  description: Param sets a parameter.
                   properties:
                     name:
-                      description: The declared name.
+                      description: Name matches a declaration.
                       type: string
                     value:
-                      description: A string, an array of strings or an object of strings.
+                      description: Value is a string, or an array or object of strings.
                       x-kubernetes-preserve-unknown-fields: true
                   required:
                   - name
@@ -70,43 +68,42 @@ spec:
                   type: object
                 type: array
               url:
-                description: The address to fetch, for the resolver that takes one.
+                description: URL is the address to fetch, for resolvers that accept
+                  one.
                 type: string
             type: object
           status:
-            description: What came of it; the resolver writes it.
+            description: Status holds the outcome, written by the resolver.
             properties:
               annotations:
                 additionalProperties:
                   type: string
-                description: Further facts about the status, for tools.
+                description: Annotations holds extra status data for tools.
                 type: object
               conditions:
-                description: 'Succeeded: Unknown while the resolver works, then True
-                  or False.'
+                description: Conditions includes Succeeded, which is Unknown until
+                  the resolver finishes.
                 items:
-                  description: 'Condition is a fact about a run, in the shape that
-                    Tekton''s clients read: unlike metav1.Condition it has no observedGeneration,
-                    and reason may be empty.'
+                  description: Condition describes one aspect of the object's state.
                   properties:
                     lastTransitionTime:
-                      description: When status last changed.
+                      description: LastTransitionTime is when status last changed.
                       format: date-time
                       type: string
                     message:
-                      description: Why, in a sentence for people.
+                      description: Message explains the cause to users.
                       type: string
                     reason:
-                      description: Why, in one word for programs.
+                      description: Reason is a one-word cause for programs.
                       type: string
                     severity:
-                      description: Error (the empty one), Warning or Info.
+                      description: Severity is Warning or Info. Empty means Error.
                       type: string
                     status:
-                      description: Unknown, True or False.
+                      description: Status is Unknown, True or False.
                       type: string
                     type:
-                      description: Succeeded.
+                      description: Type names the condition, such as Succeeded.
                       type: string
                   required:
                   - status
@@ -117,41 +114,42 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               data:
-                description: The definition that was fetched, in base64.
+                description: Data is the fetched definition, encoded in base64.
                 type: string
               observedGeneration:
-                description: The generation of the spec that this status tells of.
+                description: ObservedGeneration is the generation that this status
+                  reflects.
                 format: int64
                 type: integer
               refSource:
-                description: Where it was found.
+                description: RefSource is where the resolver fetched the definition.
                 properties:
                   digest:
                     additionalProperties:
                       type: string
-                    description: Its digests, by algorithm.
+                    description: Digest maps algorithms to hashes.
                     type: object
                   entryPoint:
-                    description: The file or object inside it.
+                    description: EntryPoint is the file or object within the source.
                     type: string
                   uri:
-                    description: The repository, registry or address.
+                    description: URI locates the repository, registry or file.
                     type: string
                 type: object
               source:
-                description: Where it was found; the older name of refSource, which
-                  resolvers still write.
+                description: Source is the older name of refSource. Resolvers still
+                  write it.
                 properties:
                   digest:
                     additionalProperties:
                       type: string
-                    description: Its digests, by algorithm.
+                    description: Digest maps algorithms to hashes.
                     type: object
                   entryPoint:
-                    description: The file or object inside it.
+                    description: EntryPoint is the file or object within the source.
                     type: string
                   uri:
-                    description: The repository, registry or address.
+                    description: URI locates the repository, registry or file.
                     type: string
                 type: object
             type: object

@@ -2,9 +2,8 @@ package crds
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// ResolutionRequest asks a resolver, a controller of its own, for a definition
-// that is not an object of this namespace. It is resolution.tekton.dev/v1beta1;
-// the label resolution.tekton.dev/type says which resolver is meant.
+// ResolutionRequest requests a remote definition from a resolver. The label
+// resolution.tekton.dev/type selects the resolver.
 //
 // +kubebuilder:storageversion
 // +kubebuilder:subresource:status
@@ -19,40 +18,39 @@ type ResolutionRequest struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	// What to fetch.
+	// Spec identifies the definition to fetch.
 	Spec ResolutionRequestSpec `json:"spec,omitempty"`
-	// What came of it; the resolver writes it.
+	// Status holds the outcome, written by the resolver.
 	Status ResolutionRequestStatus `json:"status,omitzero"`
 }
 
-// ResolutionRequestSpec is what a resolver is to fetch.
+// ResolutionRequestSpec identifies the definition that a resolver fetches.
 type ResolutionRequestSpec struct {
-	// What the resolver is to fetch; each resolver names its own parameters.
+	// Params is passed to the resolver.
 	Params Params `json:"params,omitempty"`
-	// The address to fetch, for the resolver that takes one.
+	// URL is the address to fetch, for resolvers that accept one.
 	URL string `json:"url,omitempty"`
 }
 
-// ResolutionRequestStatus is what came of a request.
+// ResolutionRequestStatus is the outcome of a ResolutionRequest.
 type ResolutionRequestStatus struct {
-	// The generation of the spec that this status tells of.
+	// ObservedGeneration is the generation that this status reflects.
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
-	// Succeeded: Unknown while the resolver works, then True or False.
+	// Conditions includes Succeeded, which is Unknown until the resolver finishes.
 	// +listType=map
 	// +listMapKey=type
 	Conditions Conditions `json:"conditions,omitempty"`
-	// Further facts about the status, for tools.
+	// Annotations holds extra status data for tools.
 	Annotations map[string]string `json:"annotations,omitempty"`
-	// The definition that was fetched, in base64.
+	// Data is the fetched definition, encoded in base64.
 	Data string `json:"data,omitempty"`
-	// Where it was found; the older name of refSource, which resolvers still write.
+	// Source is the older name of refSource. Resolvers still write it.
 	Source *RefSource `json:"source,omitempty"`
-	// Where it was found.
+	// RefSource is where the resolver fetched the definition.
 	RefSource *RefSource `json:"refSource,omitempty"`
 }
 
-// Succeeded returns the request's condition Succeeded; one that has none yet is
-// Unknown, without a reason.
+// Succeeded returns the Succeeded condition, or an Unknown one if it is not set.
 func (r *ResolutionRequest) Succeeded() Condition {
 	return r.Status.Conditions.succeeded()
 }

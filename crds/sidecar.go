@@ -2,59 +2,58 @@ package crds
 
 import corev1 "k8s.io/api/core/v1"
 
-// Sidecar is a container that runs beside the steps.
+// Sidecar is a container that runs alongside the steps.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.script) || self.script == \"\" || !has(self.command) || size(self.command) == 0",message="script and command are mutually exclusive: remove one of them",fieldPath=".script",reason=FieldValueForbidden
 type Sidecar struct {
-	// Names the container sidecar-<name>; a DNS label, unique in the task.
+	// Name is a unique DNS label. The container is named sidecar-NAME.
 	Name string `json:"name,omitempty"`
-	// The image to run.
+	// Image is the container image.
 	Image string `json:"image,omitempty"`
-	// The program and its first arguments; the image's own when left out. Excludes script.
+	// Command replaces the image's entrypoint. It excludes script.
 	Command []string `json:"command,omitempty"`
-	// Further arguments.
+	// Args are passed to the command.
 	Args []string `json:"args,omitempty"`
-	// The directory to start in.
+	// WorkingDir is the initial directory.
 	WorkingDir string `json:"workingDir,omitempty"`
-	// Ports that the sidecar listens on.
+	// Ports lists the listening ports.
 	Ports []corev1.ContainerPort `json:"ports,omitempty"`
-	// ConfigMaps and Secrets whose keys become environment variables.
+	// EnvFrom imports ConfigMaps and Secrets as variables.
 	EnvFrom []corev1.EnvFromSource `json:"envFrom,omitempty"`
-	// Environment variables.
+	// Env sets environment variables.
 	Env []corev1.EnvVar `json:"env,omitempty"`
-	// CPU, memory and other resources that the sidecar requests and may use.
+	// ComputeResources sets requests and limits.
 	ComputeResources corev1.ResourceRequirements `json:"computeResources,omitzero"`
-	// Where the sidecar sees volumes of the pod.
+	// VolumeMounts lists the volumes to mount.
 	VolumeMounts []corev1.VolumeMount `json:"volumeMounts,omitempty"`
-	// Block devices that the sidecar sees.
+	// VolumeDevices lists the block devices to attach.
 	VolumeDevices []corev1.VolumeDevice `json:"volumeDevices,omitempty"`
-	// How to tell that the sidecar is alive; it is restarted when not.
+	// LivenessProbe restarts the sidecar if it fails.
 	LivenessProbe *corev1.Probe `json:"livenessProbe,omitempty"`
-	// How to tell that the sidecar is ready; the first step waits for it.
+	// ReadinessProbe must pass before the first step starts.
 	ReadinessProbe *corev1.Probe `json:"readinessProbe,omitempty"`
-	// How to tell that the sidecar has started; the other probes wait for it.
+	// StartupProbe must pass before the other probes start.
 	StartupProbe *corev1.Probe `json:"startupProbe,omitempty"`
-	// What to run after the container starts and before it stops.
+	// Lifecycle sets post-start and pre-stop hooks.
 	Lifecycle *corev1.Lifecycle `json:"lifecycle,omitempty"`
-	// The file that the container may leave its last words in.
+	// TerminationMessagePath is the file for the exit message.
 	TerminationMessagePath string `json:"terminationMessagePath,omitempty"`
-	// Whether the end of the log may stand in for that file: File or FallbackToLogsOnError.
+	// TerminationMessagePolicy is File or FallbackToLogsOnError.
 	TerminationMessagePolicy corev1.TerminationMessagePolicy `json:"terminationMessagePolicy,omitempty"`
-	// Always, IfNotPresent or Never.
+	// ImagePullPolicy is Always, IfNotPresent or Never.
 	ImagePullPolicy corev1.PullPolicy `json:"imagePullPolicy,omitempty"`
-	// User, privileges and the like of this container.
+	// SecurityContext sets the user and privileges.
 	SecurityContext *corev1.SecurityContext `json:"securityContext,omitempty"`
-	// Keep standard input open.
+	// Stdin keeps standard input open.
 	Stdin bool `json:"stdin,omitempty"`
-	// Close standard input after the first client has gone.
+	// StdinOnce closes stdin after the first client detaches.
 	StdinOnce bool `json:"stdinOnce,omitempty"`
-	// Give the container a terminal; needs stdin.
+	// TTY allocates a terminal. It requires stdin.
 	TTY bool `json:"tty,omitempty"`
-	// A text to run instead of a command; its first line may name the interpreter (#!),
-	// else it is /bin/sh with "set -e".
+	// Script runs instead of command. Without a #! line, it uses /bin/sh with set -e.
 	Script string `json:"script,omitempty"`
-	// Workspaces that only the steps and sidecars that name them can see.
+	// Workspaces listed here are hidden from containers that do not list them.
 	Workspaces []WorkspaceUsage `json:"workspaces,omitempty"`
-	// Always, or unset. It has no effect without enable-kubernetes-sidecar.
+	// RestartPolicy is Always or unset. It needs enable-kubernetes-sidecar to take effect.
 	RestartPolicy *corev1.ContainerRestartPolicy `json:"restartPolicy,omitempty"`
 }

@@ -5,8 +5,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// Task is a list of steps to run, one after the other, in one pod. It does
-// nothing by itself: a TaskRun executes it.
+// Task defines steps that run sequentially in one pod. A TaskRun executes it.
 //
 // +kubebuilder:storageversion
 // +kubebuilder:resource:path=tasks,singular=task,scope=Namespaced,categories={tekton,tekton-pipelines}
@@ -14,49 +13,49 @@ type Task struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	// What the task takes, does and leaves.
+	// Spec defines the task's inputs, steps and results.
 	// +kubebuilder:validation:XValidation:rule="has(self.steps) && size(self.steps) > 0",message="a task needs at least one step",fieldPath=".steps",reason=FieldValueRequired
 	Spec TaskSpec `json:"spec,omitempty"`
 }
 
-// TaskSpec is what a Task takes, does and leaves.
+// TaskSpec defines a Task's inputs, steps and results.
 type TaskSpec struct {
-	// A name for people; may hold $(params.<name>).
+	// DisplayName is shown to users. It may use variables.
 	DisplayName string `json:"displayName,omitempty"`
-	// What the task is for, for people.
+	// Description documents the task.
 	Description string `json:"description,omitempty"`
-	// What a run may or must set.
+	// Params declares the parameters.
 	Params ParamSpecs `json:"params,omitempty"`
-	// The containers to run, in this order, each after the one before has ended well.
+	// Steps run in order, each after the previous step succeeds.
 	// +kubebuilder:validation:MaxItems=10000
 	Steps []Step `json:"steps,omitempty"`
-	// Values that each step starts from and may override.
+	// StepTemplate sets defaults for all steps.
 	StepTemplate *StepTemplate `json:"stepTemplate,omitempty"`
-	// Containers that run beside the steps and are stopped after the last of them.
+	// Sidecars run alongside the steps and stop after the last step.
 	// +kubebuilder:validation:MaxItems=10000
 	Sidecars []Sidecar `json:"sidecars,omitempty"`
-	// Volumes of the pod that steps and sidecars may mount.
+	// Volumes can be mounted by steps and sidecars.
 	Volumes []corev1.Volume `json:"volumes,omitempty"`
-	// Directories that a run must or may provide.
+	// Workspaces declares the volumes that a run binds.
 	Workspaces []WorkspaceDeclaration `json:"workspaces,omitempty"`
-	// What the steps write to $(results.<name>.path).
+	// Results are written to $(results.NAME.path).
 	Results []TaskResult `json:"results,omitempty"`
 }
 
-// TaskResult declares one result of a Task.
+// TaskResult declares a task's output.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.type) || self.type != 'object' || has(self.properties)",message="declare the keys of the object",fieldPath=".properties",reason=FieldValueRequired
 type TaskResult struct {
-	// What the result is called in $(results.<name>.path).
+	// Name identifies the result.
 	// +kubebuilder:validation:Pattern=`^([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]$`
 	Name string `json:"name"`
-	// string, array or object; string when left out.
+	// Type is string (default), array or object.
 	// +kubebuilder:validation:Enum="";string;array;object
 	Type ParamType `json:"type,omitempty"`
-	// The keys of an object result.
+	// Properties declares an object's keys.
 	Properties map[string]PropertySpec `json:"properties,omitempty"`
-	// What the result is, for people.
+	// Description documents the result.
 	Description string `json:"description,omitempty"`
-	// Take the value from a step: $(steps.<step>.results.<name>).
+	// Value copies a step result: $(steps.STEP.results.NAME).
 	Value *ParamValue `json:"value,omitempty"`
 }

@@ -5,8 +5,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// TaskRun executes a Task once: it gives the task its parameters and workspaces,
-// and its status tells what came of it.
+// TaskRun executes a Task once, with the given parameters and workspaces.
 //
 // +kubebuilder:storageversion
 // +kubebuilder:subresource:status
@@ -24,99 +23,95 @@ type TaskRun struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	// What to run, and with what.
+	// Spec defines what to run and its inputs.
 	Spec TaskRunSpec `json:"spec,omitempty"`
-	// What has come of it so far.
+	// Status reports the run's progress and outcome.
 	Status TaskRunStatus `json:"status,omitzero"`
 }
 
-// TaskRunSpec says which task to run, and with what. After the run has started
-// only status and statusMessage may change; after it is done, nothing.
+// TaskRunSpec defines a run. Only status and statusMessage can change, until the run completes.
 //
 // +kubebuilder:validation:XValidation:rule="has(self.taskRef) != has(self.taskSpec)",message="specify exactly one of taskRef and taskSpec",fieldPath=".taskRef"
 // +kubebuilder:validation:XValidation:rule="!has(self.statusMessage) || self.statusMessage == \"\" || has(self.status) && self.status != \"\"",message="statusMessage requires status: set status, or remove statusMessage",fieldPath=".statusMessage",reason=FieldValueForbidden
 // +kubebuilder:validation:XValidation:rule="has(self.managedBy) == has(oldSelf.managedBy) && (!has(self.managedBy) || self.managedBy == oldSelf.managedBy)",message="managedBy cannot be changed: create a new run",fieldPath=".managedBy"
 type TaskRunSpec struct {
-	// Where to stop the run for a look inside. Needs the feature flag enable-api-fields=alpha.
+	// Debug pauses the run for inspection. It requires enable-api-fields=alpha.
 	Debug *TaskRunDebug `json:"debug,omitempty"`
-	// Values for the parameters of the task.
+	// Params supplies the task's parameter values.
 	Params Params `json:"params,omitempty"`
-	// The ServiceAccount of the pod; default-service-account of the configuration when left out.
+	// ServiceAccountName defaults to the default-service-account setting.
 	ServiceAccountName string `json:"serviceAccountName,omitempty"`
-	// The task to run, by name or through a resolver. Excludes taskSpec.
+	// TaskRef refers to the Task to run. It excludes taskSpec.
 	// +kubebuilder:validation:XValidation:rule="!has(self.name) || self.name == \"\" || !has(self.resolver) || self.resolver == \"\"",message="name and resolver are mutually exclusive: remove one of them",fieldPath=".name",reason=FieldValueForbidden
 	// +kubebuilder:validation:XValidation:rule="!has(self.params) || size(self.params) == 0 || has(self.resolver) && self.resolver != \"\"",message="these params require a resolver: set resolver, or move the Task's params to spec.params",fieldPath=".params",reason=FieldValueForbidden
 	TaskRef *TaskRef `json:"taskRef,omitempty"`
-	// The task to run, given here. Excludes taskRef.
+	// TaskSpec embeds the task to run. It excludes taskRef.
 	// +kubebuilder:validation:XValidation:rule="has(self.steps) && size(self.steps) > 0",message="a task needs at least one step",fieldPath=".steps",reason=FieldValueRequired
 	TaskSpec *TaskSpec `json:"taskSpec,omitempty"`
-	// TaskRunCancelled stops the run; TaskRunPending keeps it from starting.
+	// Status is TaskRunCancelled to cancel the run, or TaskRunPending to delay its start.
 	// +kubebuilder:validation:Enum="";TaskRunCancelled;TaskRunPending
 	Status TaskRunSpecStatus `json:"status,omitempty"`
-	// Why the run was cancelled, for people.
+	// StatusMessage explains why the run was cancelled.
 	StatusMessage TaskRunSpecStatusMessage `json:"statusMessage,omitempty"`
-	// How often a failed run is tried again; 0 when left out.
+	// Retries is the maximum number of retries (default 0).
 	// +kubebuilder:validation:Minimum=0
 	Retries int `json:"retries,omitempty"`
-	// How long one attempt may take, such as 90s or 1h30m; 0 for no limit;
-	// default-timeout-minutes of the configuration when left out.
+	// Timeout limits each attempt. It defaults to default-timeout-minutes, and 0 means no limit.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:Pattern=`^\+?(0|(([0-9]+(\.[0-9]*)?|\.[0-9]+)(ns|us|µs|μs|ms|s|m|h))+)$`
 	Timeout *metav1.Duration `json:"timeout,omitempty"`
-	// What to add to the pod, or change of it.
+	// PodTemplate customizes the pod.
 	PodTemplate *PodTemplate `json:"podTemplate,omitempty"`
-	// Volumes for the workspaces that the task declares.
+	// Workspaces binds volumes to the task's workspaces.
 	Workspaces []WorkspaceBinding `json:"workspaces,omitempty"`
-	// Resources of single steps, over what the task says.
+	// StepSpecs overrides the resources of individual steps.
 	StepSpecs []TaskRunStepSpec `json:"stepSpecs,omitempty"`
-	// Resources of single sidecars, over what the task says.
+	// SidecarSpecs overrides the resources of individual sidecars.
 	SidecarSpecs []TaskRunSidecarSpec `json:"sidecarSpecs,omitempty"`
-	// Resources of all steps together. Excludes stepSpecs.
+	// ComputeResources is the total for all steps. It excludes stepSpecs.
 	ComputeResources *corev1.ResourceRequirements `json:"computeResources,omitempty"`
-	// The controller that is to execute the run; this one when left out or
-	// tekton.dev/pipeline. Cannot be changed.
+	// ManagedBy names the run's controller (default tekton.dev/pipeline). It is immutable.
 	ManagedBy *string `json:"managedBy,omitempty"`
 }
 
-// TaskRunSpecStatus is what a user wants of a run that exists.
+// TaskRunSpecStatus is a state that the user requests for a run.
 type TaskRunSpecStatus string
 
-// What a user may want of a run that exists.
 const (
 	TaskRunSpecStatusCancelled TaskRunSpecStatus = "TaskRunCancelled"
 	TaskRunSpecStatusPending   TaskRunSpecStatus = "TaskRunPending"
 )
 
-// TaskRunSpecStatusMessage says why a run was cancelled.
+// TaskRunSpecStatusMessage explains why a run was cancelled.
 type TaskRunSpecStatusMessage string
 
-// TaskRunDebug says where a run stops for a look inside.
+// TaskRunDebug holds the debug settings of a TaskRun.
 type TaskRunDebug struct {
-	// The places to stop at.
+	// Breakpoints specifies where the run pauses.
 	Breakpoints *TaskBreakpoints `json:"breakpoints,omitempty"`
 }
 
-// TaskBreakpoints are places where a run stops until somebody lets it go on.
+// TaskBreakpoints specifies where a run pauses until the user resumes it.
 type TaskBreakpoints struct {
-	// enabled keeps a step that failed from ending.
+	// OnFailure pauses a failed step when set to enabled.
 	// +kubebuilder:validation:Enum="";enabled
 	OnFailure string `json:"onFailure,omitempty"`
-	// Steps to stop before.
+	// BeforeSteps lists the steps that pause before they start.
 	BeforeSteps []string `json:"beforeSteps,omitempty"`
 }
 
-// TaskRunStepSpec overrides the resources of one step.
+// TaskRunStepSpec overrides a step's resources.
 type TaskRunStepSpec struct {
-	// The step, as the task names it.
+	// Name identifies the step.
 	Name string `json:"name"`
-	// What the step requests and may use.
+	// ComputeResources sets requests and limits.
 	ComputeResources corev1.ResourceRequirements `json:"computeResources,omitzero"`
 }
 
-// TaskRunSidecarSpec overrides the resources of one sidecar.
+// TaskRunSidecarSpec overrides a sidecar's resources.
 type TaskRunSidecarSpec struct {
-	// The sidecar, as the task names it.
+	// Name identifies the sidecar.
 	Name string `json:"name"`
-	// What the sidecar requests and may use.
+	// ComputeResources sets requests and limits.
 	ComputeResources corev1.ResourceRequirements `json:"computeResources,omitzero"`
 }

@@ -1,97 +1,70 @@
 package crds
 
-// TaskRunReason is the reason of a TaskRun's condition Succeeded. The words are
-// Tekton's: scripts and dashboards compare them.
+// TaskRunReason is a reason of the Succeeded condition. The values match Tekton's, because scripts
+// and dashboards compare them.
 type TaskRunReason string
 
-// Reasons of a run that goes on (Succeeded is Unknown).
+// These reasons apply while the run is in progress (Succeeded is Unknown).
 const (
-	// TaskRunReasonStarted: the controller has seen the run.
 	TaskRunReasonStarted TaskRunReason = "Started"
-	// TaskRunReasonPending: the pod exists and has not started.
-	TaskRunReasonPending TaskRunReason = "Pending"
-	// TaskRunReasonRunning: steps are being run.
-	TaskRunReasonRunning TaskRunReason = "Running"
-	// TaskRunReasonToBeRetried: an attempt has failed and another follows.
+	// TaskRunReasonPending means that the pod exists but has not started.
+	TaskRunReasonPending     TaskRunReason = "Pending"
+	TaskRunReasonRunning     TaskRunReason = "Running"
 	TaskRunReasonToBeRetried TaskRunReason = "ToBeRetried"
-	// TaskRunReasonSpecPending: a user keeps the run from starting (spec.status).
-	TaskRunReasonSpecPending TaskRunReason = "TaskRunPending"
-	// TaskRunReasonResolvingTaskRef: a resolver fetches the task.
-	TaskRunReasonResolvingTaskRef TaskRunReason = "ResolvingTaskRef"
-	// TaskRunReasonResolvingStepActionRef: a resolver fetches a StepAction.
+	// TaskRunReasonSpecPending means that spec.status keeps the run from starting.
+	TaskRunReasonSpecPending            TaskRunReason = "TaskRunPending"
+	TaskRunReasonResolvingTaskRef       TaskRunReason = "ResolvingTaskRef"
 	TaskRunReasonResolvingStepActionRef TaskRunReason = "ResolvingStepActionRef"
-	// TaskRunReasonExceededResourceQuota: the pod does not fit the namespace's quota now.
-	TaskRunReasonExceededResourceQuota TaskRunReason = "ExceededResourceQuota"
-	// TaskRunReasonExceededNodeResources: no node has room for the pod now.
-	TaskRunReasonExceededNodeResources TaskRunReason = "ExceededNodeResources"
-	// TaskRunReasonPullImageFailed: an image cannot be pulled yet; the kubelet goes on trying.
+	TaskRunReasonExceededResourceQuota  TaskRunReason = "ExceededResourceQuota"
+	TaskRunReasonExceededNodeResources  TaskRunReason = "ExceededNodeResources"
+	// TaskRunReasonPullImageFailed means that the kubelet is retrying an image pull.
 	TaskRunReasonPullImageFailed TaskRunReason = "PullImageFailed"
-	// TaskRunReasonCreateContainerConfigError: a container lacks something (a Secret, a ConfigMap)
-	// that it names. Also the reason when that lasts and fails the run.
+	// TaskRunReasonCreateContainerConfigError also fails the run if it persists.
 	TaskRunReasonCreateContainerConfigError TaskRunReason = "CreateContainerConfigError"
 )
 
-// Reason of a run that ended well (Succeeded is True).
+// This reason applies to a successful run (Succeeded is True).
 const (
-	// TaskRunReasonSuccessful: every step has ended, and none failed the run.
 	TaskRunReasonSuccessful TaskRunReason = "Succeeded"
 )
 
-// Reasons of a run that ended otherwise (Succeeded is False).
+// These reasons apply to a failed run (Succeeded is False).
 const (
-	// TaskRunReasonFailed: a step or the pod failed, for no reason more exact.
-	TaskRunReasonFailed TaskRunReason = "Failed"
-	// TaskRunReasonCancelled: a user stopped the run.
+	TaskRunReasonFailed    TaskRunReason = "Failed"
 	TaskRunReasonCancelled TaskRunReason = "TaskRunCancelled"
-	// TaskRunReasonTimedOut: an attempt took longer than spec.timeout.
-	TaskRunReasonTimedOut TaskRunReason = "TaskRunTimeout"
-	// TaskRunReasonImagePullFailed: an image cannot be pulled, and that is final.
-	TaskRunReasonImagePullFailed TaskRunReason = "TaskRunImagePullFailed"
-	// TaskRunReasonPodCreationFailed: the pod, or a container of it, could not be made.
-	TaskRunReasonPodCreationFailed TaskRunReason = "PodCreationFailed"
-	// TaskRunReasonPodAdmissionFailed: the API server or the node refused the pod.
+	TaskRunReasonTimedOut  TaskRunReason = "TaskRunTimeout"
+	// TaskRunReasonImagePullFailed means that an image pull failed permanently.
+	TaskRunReasonImagePullFailed    TaskRunReason = "TaskRunImagePullFailed"
+	TaskRunReasonPodCreationFailed  TaskRunReason = "PodCreationFailed"
 	TaskRunReasonPodAdmissionFailed TaskRunReason = "PodAdmissionFailed"
-	// TaskRunReasonPodEvicted: the node put the pod out.
-	TaskRunReasonPodEvicted TaskRunReason = "PodEvicted"
-	// TaskRunReasonPodDeleted: somebody deleted the pod after a step had begun. A
-	// word of ours: Tekton runs the steps again.
+	TaskRunReasonPodEvicted         TaskRunReason = "PodEvicted"
+	// TaskRunReasonPodDeleted means that the pod was deleted after a step started. Tekton reruns
+	// the steps.
 	TaskRunReasonPodDeleted TaskRunReason = "PodDeleted"
-	// TaskRunReasonClaimLost: a claim that was made for a workspace of the run is gone. A
-	// word of ours: Tekton goes on with an empty one.
-	TaskRunReasonClaimLost TaskRunReason = "WorkspaceClaimLost"
-	// TaskRunReasonStepOOM: a step was killed for want of memory.
-	TaskRunReasonStepOOM TaskRunReason = "StepOOM"
-	// TaskRunReasonStepFailed: a step ended with an error, or could not start.
-	TaskRunReasonStepFailed TaskRunReason = "StepFailed"
-	// TaskRunReasonSidecarOOM: a sidecar was killed for want of memory.
-	TaskRunReasonSidecarOOM TaskRunReason = "SidecarOOM"
-	// TaskRunReasonSidecarFailed: a sidecar ended with an error.
-	TaskRunReasonSidecarFailed TaskRunReason = "SidecarFailed"
-	// TaskRunReasonInitContainerOOM: an init container was killed for want of memory.
-	TaskRunReasonInitContainerOOM TaskRunReason = "InitContainerOOM"
-	// TaskRunReasonInitContainerFailed: an init container ended with an error.
+	// TaskRunReasonClaimLost means that a workspace's PVC was deleted. Tekton continues with an
+	// empty PVC.
+	TaskRunReasonClaimLost           TaskRunReason = "WorkspaceClaimLost"
+	TaskRunReasonStepOOM             TaskRunReason = "StepOOM"
+	TaskRunReasonStepFailed          TaskRunReason = "StepFailed"
+	TaskRunReasonSidecarOOM          TaskRunReason = "SidecarOOM"
+	TaskRunReasonSidecarFailed       TaskRunReason = "SidecarFailed"
+	TaskRunReasonInitContainerOOM    TaskRunReason = "InitContainerOOM"
 	TaskRunReasonInitContainerFailed TaskRunReason = "InitContainerFailed"
-	// TaskRunReasonStopSidecarFailed: a sidecar could not be stopped.
-	TaskRunReasonStopSidecarFailed TaskRunReason = "TaskRunStopSidecarFailed"
-	// TaskRunReasonFailedResolution: the task, or something it refers to, could not be had.
-	TaskRunReasonFailedResolution TaskRunReason = "TaskRunResolutionFailed"
-	// TaskRunReasonFailedValidation: the run does not fit its task, or is wrong in itself.
+	TaskRunReasonStopSidecarFailed   TaskRunReason = "TaskRunStopSidecarFailed"
+	TaskRunReasonFailedResolution    TaskRunReason = "TaskRunResolutionFailed"
+	// TaskRunReasonFailedValidation means that the run is invalid or does not match its task.
 	TaskRunReasonFailedValidation TaskRunReason = "TaskRunValidationFailed"
-	// TaskRunReasonTaskFailedValidation: the task is wrong in itself.
+	// TaskRunReasonTaskFailedValidation means that the task itself is invalid.
 	TaskRunReasonTaskFailedValidation TaskRunReason = "TaskValidationFailed"
-	// TaskRunReasonInvalidParamValue: a parameter's value is not among those allowed.
-	TaskRunReasonInvalidParamValue TaskRunReason = "InvalidParamValue"
-	// TaskRunReasonInvalidResult: a result is not of its declared type.
-	TaskRunReasonInvalidResult TaskRunReason = "InvalidResult"
-	// TaskRunReasonResultLargerThanAllowedLimit: the results do not fit where they are kept.
+	TaskRunReasonInvalidParamValue    TaskRunReason = "InvalidParamValue"
+	// TaskRunReasonInvalidResult means that a result does not have its declared type.
+	TaskRunReasonInvalidResult                TaskRunReason = "InvalidResult"
 	TaskRunReasonResultLargerThanAllowedLimit TaskRunReason = "TaskRunResultLargerThanAllowedLimit"
-	// TaskRunReasonResourceVerificationFailed: the task's signature is missing or wrong.
-	TaskRunReasonResourceVerificationFailed TaskRunReason = "ResourceVerificationFailed"
-	// TaskRunReasonFailureIgnored: the run failed, and its Pipeline goes on regardless.
-	TaskRunReasonFailureIgnored TaskRunReason = "FailureIgnored"
-	// TaskRunReasonCouldntCreateWorkspacePVC: the API server rejected the PVC of a volumeClaimTemplate.
+	TaskRunReasonResourceVerificationFailed   TaskRunReason = "ResourceVerificationFailed"
+	// TaskRunReasonFailureIgnored means that the run failed but its pipeline continues.
+	TaskRunReasonFailureIgnored            TaskRunReason = "FailureIgnored"
 	TaskRunReasonCouldntCreateWorkspacePVC TaskRunReason = "CouldntCreateWorkspacePVC"
 )
 
-// String returns the word itself.
+// String implements fmt.Stringer.
 func (r TaskRunReason) String() string { return string(r) }

@@ -2,43 +2,42 @@ package crds
 
 import corev1 "k8s.io/api/core/v1"
 
-// Succeeded returns the run's condition Succeeded; a run that has none yet is
-// Unknown, without a reason.
+// Succeeded returns the Succeeded condition, or an Unknown one if it is not set.
 func (tr *TaskRun) Succeeded() Condition {
 	return tr.Status.Conditions.succeeded()
 }
 
-// IsDone tells whether the run has ended, well or not: nothing more will happen to it.
+// IsDone reports whether the run has completed, successfully or not.
 func (tr *TaskRun) IsDone() bool {
 	return tr.IsSuccessful() || tr.IsFailed()
 }
 
-// IsSuccessful tells whether the run has ended well.
+// IsSuccessful reports whether the run has succeeded.
 func (tr *TaskRun) IsSuccessful() bool {
 	return tr.Succeeded().Status == corev1.ConditionTrue
 }
 
-// IsFailed tells whether the run has ended in failure, cancellation or time-out.
+// IsFailed reports whether the run has failed, timed out or been cancelled.
 func (tr *TaskRun) IsFailed() bool {
 	return tr.Succeeded().Status == corev1.ConditionFalse
 }
 
-// IsCancelled tells whether a user has asked to stop the run; it may not have ended yet.
+// IsCancelled reports whether the user requested cancellation. The run may still be running.
 func (tr *TaskRun) IsCancelled() bool {
 	return tr.Spec.Status == TaskRunSpecStatusCancelled
 }
 
-// IsPending tells whether a user has asked to keep the run from starting.
+// IsPending reports whether spec.status keeps the run from starting.
 func (tr *TaskRun) IsPending() bool {
 	return tr.Spec.Status == TaskRunSpecStatusPending
 }
 
-// HasStarted tells whether the current attempt has begun.
+// HasStarted reports whether the current attempt has started.
 func (tr *TaskRun) HasStarted() bool {
 	return !tr.Status.StartTime.IsZero()
 }
 
-// IsRetriable tells whether the run has attempts left after the current one.
+// IsRetriable reports whether the run has retries left.
 func (tr *TaskRun) IsRetriable() bool {
 	return len(tr.Status.RetriesStatus) < tr.Spec.Retries
 }

@@ -7,7 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-func TestStateOfARun(t *testing.T) {
+func TestTaskRunStatePredicates(t *testing.T) {
 	cases := []struct {
 		name                     string
 		status                   corev1.ConditionStatus
@@ -32,7 +32,7 @@ func TestStateOfARun(t *testing.T) {
 }
 
 // What a user asks for is not yet what has happened.
-func TestAskedIsNotDone(t *testing.T) {
+func TestCancelRequestDoesNotCompleteTaskRun(t *testing.T) {
 	tr := TaskRun{Spec: TaskRunSpec{Status: TaskRunSpecStatusCancelled}}
 	if !tr.IsCancelled() || tr.IsPending() || tr.IsDone() {
 		t.Error("a run that is to be cancelled reads as something else")

@@ -5,97 +5,95 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// TaskRunStatus is what has come of a TaskRun so far.
+// TaskRunStatus is the observed state of a TaskRun.
 type TaskRunStatus struct {
-	// The generation of the spec that this status tells of.
+	// ObservedGeneration is the generation that this status reflects.
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
-	// Succeeded: Unknown while the run goes on, then True or False.
+	// Conditions includes Succeeded, which is Unknown until the run completes.
 	// +listType=map
 	// +listMapKey=type
 	Conditions Conditions `json:"conditions,omitempty"`
-	// Further facts about the status, for tools.
+	// Annotations holds extra status data for tools.
 	Annotations map[string]string `json:"annotations,omitempty"`
-	// The pod of the current attempt, in the namespace of the run.
+	// PodName identifies the current attempt's pod in the run's namespace.
 	PodName string `json:"podName,omitempty"`
-	// When the current attempt began.
+	// StartTime is when the current attempt started.
 	StartTime *metav1.Time `json:"startTime,omitempty"`
-	// When the run ended.
+	// CompletionTime is when the run completed.
 	CompletionTime *metav1.Time `json:"completionTime,omitempty"`
-	// How each step fares, in the order of the task.
+	// Steps reports the state of each step, in order.
 	Steps []StepState `json:"steps,omitempty"`
-	// How each sidecar fares.
+	// Sidecars reports the state of each sidecar.
 	Sidecars []SidecarState `json:"sidecars,omitempty"`
-	// What the task left as results.
+	// Results lists the values that the task produced.
 	Results []TaskRunResult `json:"results,omitempty"`
-	// What the task took and made, as its steps told.
+	// Artifacts lists the inputs and outputs that the steps reported.
 	Artifacts *Artifacts `json:"artifacts,omitempty"`
-	// The status of each attempt that failed and was tried again, oldest first.
+	// RetriesStatus holds the status of each earlier failed attempt, oldest first.
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:Type=array
 	RetriesStatus []TaskRunStatus `json:"retriesStatus,omitempty"`
-	// The task as it was run: fetched, and with its variables replaced.
+	// TaskSpec is the resolved task, with variables substituted.
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:pruning:PreserveUnknownFields
 	// +kubebuilder:validation:Type=object
 	TaskSpec *TaskSpec `json:"taskSpec,omitempty"`
-	// Where the task came from, and with which settings it was run.
+	// Provenance records the task's source and the feature flags.
 	Provenance *Provenance `json:"provenance,omitempty"`
-	// The trace that the run belongs to.
+	// SpanContext identifies the run's trace.
 	SpanContext map[string]string `json:"spanContext,omitempty"`
 }
 
-// ContainerState is where a container stands: at most one of the three is set.
-// A corev1.ContainerState converts to it.
+// ContainerState mirrors corev1.ContainerState. At most one field is set.
 type ContainerState struct {
-	// The container has not started, and why.
+	// Waiting is set until the container starts.
 	Waiting *corev1.ContainerStateWaiting `json:"waiting,omitempty"`
-	// The container runs, and since when.
+	// Running is set while the container runs.
 	Running *corev1.ContainerStateRunning `json:"running,omitempty"`
-	// The container has ended, and how.
+	// Terminated is set after the container exits.
 	Terminated *corev1.ContainerStateTerminated `json:"terminated,omitempty"`
 }
 
-// StepState is where one step stands.
+// StepState is the observed state of a step.
 type StepState struct {
 	ContainerState `json:",inline"`
 
-	// The step, as the task names it.
+	// Name identifies the step.
 	Name string `json:"name,omitempty"`
-	// Its container in the pod.
+	// Container is the container's name in the pod.
 	Container string `json:"container,omitempty"`
-	// The image that ran, with its digest.
+	// ImageID identifies the image that ran, by digest.
 	ImageID string `json:"imageID,omitempty"`
-	// What the step left as results.
+	// Results lists the values that the step produced.
 	Results []TaskRunResult `json:"results,omitempty"`
-	// Where the step's StepAction came from.
+	// Provenance records the source of the step's StepAction.
 	Provenance *Provenance `json:"provenance,omitempty"`
-	// Completed, Continued, Error, Skipped, TimeoutExceeded or Cancelled: more
-	// exact than the container's own reason.
+	// TerminationReason is Completed, Continued, Error, Skipped, TimeoutExceeded or Cancelled.
 	TerminationReason string `json:"terminationReason,omitempty"`
-	// What the step took, as it told.
+	// Inputs lists the artifacts that the step consumed.
 	Inputs []Artifact `json:"inputs,omitempty"`
-	// What the step made, as it told.
+	// Outputs lists the artifacts that the step produced.
 	Outputs []Artifact `json:"outputs,omitempty"`
 }
 
-// SidecarState is where one sidecar stands.
+// SidecarState is the observed state of a sidecar.
 type SidecarState struct {
 	ContainerState `json:",inline"`
 
-	// The sidecar, as the task names it.
+	// Name identifies the sidecar.
 	Name string `json:"name,omitempty"`
-	// Its container in the pod.
+	// Container is the container's name in the pod.
 	Container string `json:"container,omitempty"`
-	// The image that ran, with its digest.
+	// ImageID identifies the image that ran, by digest.
 	ImageID string `json:"imageID,omitempty"`
 }
 
-// TaskRunResult is a result with its value.
+// TaskRunResult is an output value.
 type TaskRunResult struct {
-	// The declared name.
+	// Name matches a declaration.
 	Name string `json:"name"`
-	// string, array or object.
+	// Type is string, array or object.
 	Type ParamType `json:"type,omitempty"`
-	// A string, an array of strings or an object of strings.
+	// Value is a string, or an array or object of strings.
 	Value ParamValue `json:"value"`
 }

@@ -31,47 +31,45 @@ spec:
     name: v1beta1
     schema:
       openAPIV3Schema:
-        description: 'CustomRun is a task that somebody else''s controller runs: one
-          that knows the kind that the run refers to. It is tekton.dev/v1beta1.'
+        description: CustomRun executes a custom task, which a third-party controller
+          implements.
         properties:
           apiVersion:
-            description: The group and version of the kind.
+            description: This is the object's API group and version.
             type: string
           kind:
-            description: The kind.
+            description: This is the object's kind.
             type: string
           metadata:
             type: object
           spec:
-            description: What to run, and with what.
+            description: Spec defines what to run and its inputs.
             properties:
               customRef:
-                description: The kind of custom task, and an object of it. Excludes
-                  customSpec.
+                description: CustomRef refers to a custom task by kind and name. It
+                  excludes customSpec.
                 properties:
                   apiVersion:
-                    description: The group and version of that kind; tekton.dev/v1
-                      when left out.
+                    description: APIVersion defaults to tekton.dev/v1.
                     type: string
                   kind:
-                    description: Task when left out. In a Pipeline, another kind makes
-                      the task a CustomRun.
+                    description: Kind defaults to Task. In a Pipeline, other kinds
+                      create a CustomRun.
                     type: string
                   name:
-                    description: Name of a Task in the namespace of the run.
+                    description: Name selects a Task in the run's namespace.
                     type: string
                   params:
-                    description: What the resolver is to fetch; each resolver names
-                      its own parameters.
+                    description: Params is passed to the resolver.
                     items:
-                      description: Param gives a parameter its value.
+                      description: Param sets a parameter.
                       properties:
                         name:
-                          description: The declared name.
+                          description: Name matches a declaration.
                           type: string
                         value:
-                          description: A string, an array of strings or an object
-                            of strings.
+                          description: Value is a string, or an array or object of
+                            strings.
                           x-kubernetes-preserve-unknown-fields: true
                       required:
                       - name
@@ -80,8 +78,8 @@ spec:
                       x-kubernetes-preserve-unknown-fields: true
                     type: array
                   resolver:
-                    description: 'Who fetches the definition: cluster, git, http,
-                      bundles, hub or one of your own.'
+                    description: Resolver is cluster, git, http, bundles, hub or a
+                      custom resolver.
                     type: string
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
@@ -95,31 +93,32 @@ spec:
                   reason: FieldValueRequired
                   rule: has(self.kind) && self.kind != ""
               customSpec:
-                description: The custom task, given here. Excludes customRef.
+                description: CustomSpec embeds the custom task. It excludes customRef.
                 properties:
                   apiVersion:
-                    description: The group and version of the custom task.
+                    description: APIVersion is the custom task's group and version.
                     type: string
                   kind:
-                    description: Its kind.
+                    description: Kind is the custom task's kind.
                     type: string
                   metadata:
-                    description: Labels and annotations, for the custom-task controller.
+                    description: Metadata holds labels and annotations for the custom
+                      task's controller.
                     properties:
                       annotations:
                         additionalProperties:
                           type: string
-                        description: Annotations, which win over those of the PipelineRun.
+                        description: Annotations override the PipelineRun's.
                         type: object
                       labels:
                         additionalProperties:
                           type: string
-                        description: Labels, which win over those of the PipelineRun.
+                        description: Labels override the PipelineRun's.
                         type: object
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   spec:
-                    description: The spec, in that controller's own words.
+                    description: Spec is passed to the custom task's controller.
                     nullable: true
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
@@ -135,15 +134,15 @@ spec:
                   reason: FieldValueRequired
                   rule: has(self.kind) && self.kind != ""
               params:
-                description: Values for the parameters of the custom task.
+                description: Params supplies the custom task's parameter values.
                 items:
-                  description: Param gives a parameter its value.
+                  description: Param sets a parameter.
                   properties:
                     name:
-                      description: The declared name.
+                      description: Name matches a declaration.
                       type: string
                     value:
-                      description: A string, an array of strings or an object of strings.
+                      description: Value is a string, or an array or object of strings.
                       x-kubernetes-preserve-unknown-fields: true
                   required:
                   - name
@@ -152,57 +151,57 @@ spec:
                   x-kubernetes-preserve-unknown-fields: true
                 type: array
               retries:
-                description: How often the custom-task controller is to try again.
+                description: Retries is how many times the custom task's controller
+                  retries a failed run.
                 type: integer
               serviceAccountName:
-                description: The ServiceAccount to act as.
+                description: ServiceAccountName names the ServiceAccount that the
+                  run uses.
                 type: string
               status:
-                description: RunCancelled stops the run.
+                description: Status cancels the run when set to RunCancelled.
                 type: string
               statusMessage:
-                description: Why the run was cancelled, for people.
+                description: StatusMessage explains why the run was cancelled.
                 type: string
               timeout:
-                description: How long one attempt may take, such as 90s or 1h30m.
+                description: Timeout limits each attempt, such as 90s or 1h30m.
                 type: string
               workspaces:
-                description: Volumes for the workspaces of the custom task.
+                description: Workspaces binds volumes to the custom task's workspaces.
                 items:
-                  description: 'WorkspaceBinding gives a declared workspace its volume:
-                    exactly one source.'
+                  description: WorkspaceBinding binds exactly one volume source to
+                    a workspace.
                   properties:
                     configMap:
-                      description: The keys of a ConfigMap as files.
+                      description: ConfigMap mounts a ConfigMap's keys as files.
                       properties:
                         defaultMode:
-                          description: The permission bits of files that say no other;
-                            0644 when left out.
+                          description: Files get these permissions by default (0644
+                            if unset).
                           format: int32
                           type: integer
                         defaultUser:
-                          description: The user ID that owns files that name no other.
+                          description: This UID owns the files by default.
                           format: int64
                           type: integer
                         items:
-                          description: Which keys, and as which files; all of them
-                            when left out.
+                          description: Items map keys to files. If unset, all keys
+                            are mounted.
                           items:
                             properties:
                               key:
-                                description: The key.
+                                description: This selects the key.
                                 type: string
                               mode:
-                                description: The permission bits of the file; defaultMode
-                                  when left out.
+                                description: This overrides defaultMode for the file.
                                 format: int32
                                 type: integer
                               path:
-                                description: The file to write.
+                                description: The value is written to this file.
                                 type: string
                               user:
-                                description: The user ID that owns the file; defaultUser
-                                  when left out.
+                                description: This UID owns the file, overriding defaultUser.
                                 format: int64
                                 type: integer
                             required:
@@ -212,116 +211,117 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         name:
-                          description: The name.
+                          description: This names the object.
                           type: string
                         optional:
-                          description: Go on without it if it is not there.
+                          description: If true, the source may be missing.
                           type: boolean
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     csi:
-                      description: A volume that a CSI driver makes for the pod.
+                      description: CSI uses an ephemeral volume from a CSI driver.
                       properties:
                         driver:
-                          description: The driver to use.
+                          description: This names the driver.
                           type: string
                         fsType:
-                          description: The file system, such as ext4.
+                          description: This is the file system, such as ext4.
                           type: string
                         nodePublishSecretRef:
-                          description: The Secret that the driver gets to mount the
-                            volume.
+                          description: The driver uses this Secret to mount the volume.
                           properties:
                             name:
-                              description: The name.
+                              description: This names the object.
                               type: string
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         readOnly:
-                          description: Mount it without the right to write.
+                          description: If true, the mount is read-only.
                           type: boolean
                         volumeAttributes:
                           additionalProperties:
                             type: string
-                          description: What the driver is told, in its own words.
+                          description: These are passed to the driver.
                           type: object
                       required:
                       - driver
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     emptyDir:
-                      description: A directory that lives as long as the pod.
+                      description: EmptyDir uses a directory that is deleted with
+                        the pod.
                       properties:
                         medium:
-                          description: Memory for a file system in memory; the node's
-                            disk when left out.
+                          description: Set this to Memory to use RAM instead of the
+                            node's disk.
                           type: string
                         mode:
-                          description: The permission bits of the directory.
+                          description: This sets the directory's permissions.
                           format: int32
                           type: integer
                         sizeLimit:
                           anyOf:
                           - type: integer
                           - type: string
-                          description: How large it may grow.
+                          description: This limits the volume's size.
                           pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                           x-kubernetes-int-or-string: true
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     name:
-                      description: The declared name.
+                      description: Name matches a declaration.
                       type: string
                     persistentVolumeClaim:
-                      description: A claim that exists in the namespace of the run.
+                      description: PersistentVolumeClaim uses an existing PVC.
                       properties:
                         claimName:
-                          description: The claim.
+                          description: This names the PVC.
                           type: string
                         readOnly:
-                          description: Mount it without the right to write.
+                          description: If true, the mount is read-only.
                           type: boolean
                       required:
                       - claimName
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     projected:
-                      description: Several sources in one directory.
+                      description: Projected combines sources in one directory.
                       properties:
                         defaultMode:
-                          description: The permission bits of files that say no other;
-                            0644 when left out.
+                          description: Files get these permissions by default (0644
+                            if unset).
                           format: int32
                           type: integer
                         defaultUser:
-                          description: The user ID that owns files that name no other.
+                          description: This UID owns the files by default.
                           format: int64
                           type: integer
                         sources:
-                          description: What is put together.
+                          description: These sources are combined.
                           items:
                             properties:
                               clusterTrustBundle:
-                                description: Trusted certificates of the cluster as
-                                  a file.
+                                description: This mounts trusted certificates as a
+                                  file.
                                 properties:
                                   labelSelector:
-                                    description: Which bundles of the signer; with
-                                      signerName.
+                                    description: This filters the bundles of signerName.
                                     properties:
                                       matchExpressions:
-                                        description: Conditions on labels, all of
-                                          which must hold.
+                                        description: Labels must meet all of these
+                                          requirements.
                                         items:
                                           properties:
                                             key:
-                                              description: The label.
+                                              description: This names the label.
                                               type: string
                                             operator:
-                                              description: In, NotIn, Exists or DoesNotExist.
+                                              description: The operator is In, NotIn,
+                                                Exists or DoesNotExist.
                                               type: string
                                             values:
-                                              description: The values.
+                                              description: The operator compares with
+                                                these values.
                                               items:
                                                 type: string
                                               type: array
@@ -334,25 +334,25 @@ spec:
                                       matchLabels:
                                         additionalProperties:
                                           type: string
-                                        description: Labels that must have these values.
+                                        description: Labels must have these values.
                                         type: object
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   name:
-                                    description: One bundle, by its name.
+                                    description: This selects one bundle.
                                     type: string
                                   optional:
-                                    description: Go on without it if it is not there.
+                                    description: If true, the source may be missing.
                                     type: boolean
                                   path:
-                                    description: The file to write.
+                                    description: The bundle is written to this file.
                                     type: string
                                   signerName:
-                                    description: All bundles of a signer.
+                                    description: This selects the bundles of a signer.
                                     type: string
                                   user:
-                                    description: The user ID that owns the file; defaultUser
-                                      when left out.
+                                    description: This UID owns the file, overriding
+                                      defaultUser.
                                     format: int64
                                     type: integer
                                 required:
@@ -360,27 +360,28 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               configMap:
-                                description: The keys of a ConfigMap as files.
+                                description: This mounts a ConfigMap's keys as files.
                                 properties:
                                   items:
-                                    description: Which keys, and as which files; all
-                                      of them when left out.
+                                    description: Items map keys to files. If unset,
+                                      all keys are mounted.
                                     items:
                                       properties:
                                         key:
-                                          description: The key.
+                                          description: This selects the key.
                                           type: string
                                         mode:
-                                          description: The permission bits of the
-                                            file; defaultMode when left out.
+                                          description: This overrides defaultMode
+                                            for the file.
                                           format: int32
                                           type: integer
                                         path:
-                                          description: The file to write.
+                                          description: The value is written to this
+                                            file.
                                           type: string
                                         user:
-                                          description: The user ID that owns the file;
-                                            defaultUser when left out.
+                                          description: This UID owns the file, overriding
+                                            defaultUser.
                                           format: int64
                                           type: integer
                                       required:
@@ -390,67 +391,71 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   name:
-                                    description: The name.
+                                    description: This names the object.
                                     type: string
                                   optional:
-                                    description: Go on without it if it is not there.
+                                    description: If true, the source may be missing.
                                     type: boolean
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               downwardAPI:
-                                description: Facts about the pod as files.
+                                description: This mounts pod fields as files.
                                 properties:
                                   items:
-                                    description: Which facts, and as which files.
+                                    description: Items map pod fields to files.
                                     items:
                                       properties:
                                         fieldRef:
-                                          description: A field of the pod.
+                                          description: This selects a pod field.
                                           properties:
                                             apiVersion:
-                                              description: The version that the path
-                                                is of; v1 when left out.
+                                              description: The path uses this version
+                                                (default v1).
                                               type: string
                                             fieldPath:
-                                              description: The field, such as metadata.name.
+                                              description: This selects a field, such
+                                                as metadata.name.
                                               type: string
                                           required:
                                           - fieldPath
                                           type: object
                                           x-kubernetes-preserve-unknown-fields: true
                                         mode:
-                                          description: The permission bits of the
-                                            file; defaultMode when left out.
+                                          description: This overrides defaultMode
+                                            for the file.
                                           format: int32
                                           type: integer
                                         path:
-                                          description: The file to write.
+                                          description: The value is written to this
+                                            file.
                                           type: string
                                         resourceFieldRef:
-                                          description: What a container requests or
-                                            may use.
+                                          description: This selects a container's
+                                            request or limit.
                                           properties:
                                             containerName:
-                                              description: The container; this one
-                                                when left out.
+                                              description: 'This names the container
+                                                (default: this container).'
                                               type: string
                                             divisor:
                                               anyOf:
                                               - type: integer
                                               - type: string
-                                              description: The unit to count in.
+                                              description: The value is divided by
+                                                this unit.
                                               pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                               x-kubernetes-int-or-string: true
                                             resource:
-                                              description: The resource, such as limits.cpu.
+                                              description: This selects a resource,
+                                                such as limits.cpu.
                                               type: string
                                           required:
                                           - resource
                                           type: object
                                           x-kubernetes-preserve-unknown-fields: true
                                         user:
-                                          description: The user ID that owns the file;
-                                            defaultUser when left out.
+                                          description: This UID owns the file, overriding
+                                            defaultUser.
                                           format: int64
                                           type: integer
                                       required:
@@ -461,39 +466,38 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               podCertificate:
-                                description: A key and a certificate for the pod,
-                                  made and renewed.
+                                description: This mounts an automatically renewed
+                                  key and certificate.
                                 properties:
                                   certificateChainPath:
-                                    description: The file for the certificates alone.
+                                    description: This file receives the certificates.
                                     type: string
                                   credentialBundlePath:
-                                    description: The file for key and certificates
-                                      together.
+                                    description: This file receives the key and certificates.
                                     type: string
                                   keyPath:
-                                    description: The file for the key alone.
+                                    description: This file receives the key.
                                     type: string
                                   keyType:
-                                    description: The kind of key, such as ECDSAP256.
+                                    description: This selects the key type, such as
+                                      ECDSAP256.
                                     type: string
                                   maxExpirationSeconds:
-                                    description: How long the certificate may hold.
+                                    description: This limits the certificate's lifetime.
                                     format: int32
                                     type: integer
                                   signerName:
-                                    description: Who is to sign.
+                                    description: This signer issues the certificate.
                                     type: string
                                   user:
-                                    description: The user ID that owns the file; defaultUser
-                                      when left out.
+                                    description: This UID owns the file, overriding
+                                      defaultUser.
                                     format: int64
                                     type: integer
                                   userAnnotations:
                                     additionalProperties:
                                       type: string
-                                    description: What the signer is told, in its own
-                                      words.
+                                    description: These are passed to the signer.
                                     type: object
                                 required:
                                 - keyType
@@ -501,27 +505,28 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               secret:
-                                description: The keys of a Secret as files.
+                                description: This mounts a Secret's keys as files.
                                 properties:
                                   items:
-                                    description: Which keys, and as which files; all
-                                      of them when left out.
+                                    description: Items map keys to files. If unset,
+                                      all keys are mounted.
                                     items:
                                       properties:
                                         key:
-                                          description: The key.
+                                          description: This selects the key.
                                           type: string
                                         mode:
-                                          description: The permission bits of the
-                                            file; defaultMode when left out.
+                                          description: This overrides defaultMode
+                                            for the file.
                                           format: int32
                                           type: integer
                                         path:
-                                          description: The file to write.
+                                          description: The value is written to this
+                                            file.
                                           type: string
                                         user:
-                                          description: The user ID that owns the file;
-                                            defaultUser when left out.
+                                          description: This UID owns the file, overriding
+                                            defaultUser.
                                           format: int64
                                           type: integer
                                       required:
@@ -531,31 +536,32 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   name:
-                                    description: The name.
+                                    description: This names the object.
                                     type: string
                                   optional:
-                                    description: Go on without it if it is not there.
+                                    description: If true, the source may be missing.
                                     type: boolean
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               serviceAccountToken:
-                                description: A token of the ServiceAccount as a file.
+                                description: This mounts a ServiceAccount token as
+                                  a file.
                                 properties:
                                   audience:
-                                    description: Who is to accept the token; the API
-                                      server when left out.
+                                    description: 'The token is for this audience (default:
+                                      the API server).'
                                     type: string
                                   expirationSeconds:
-                                    description: How long the token holds; an hour
-                                      when left out.
+                                    description: 'The token is valid for this long
+                                      (default: one hour).'
                                     format: int64
                                     type: integer
                                   path:
-                                    description: The file to write.
+                                    description: The token is written to this file.
                                     type: string
                                   user:
-                                    description: The user ID that owns the file; defaultUser
-                                      when left out.
+                                    description: This UID owns the file, overriding
+                                      defaultUser.
                                     format: int64
                                     type: integer
                                 required:
@@ -568,36 +574,34 @@ spec:
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     secret:
-                      description: The keys of a Secret as files.
+                      description: Secret mounts a Secret's keys as files.
                       properties:
                         defaultMode:
-                          description: The permission bits of files that say no other;
-                            0644 when left out.
+                          description: Files get these permissions by default (0644
+                            if unset).
                           format: int32
                           type: integer
                         defaultUser:
-                          description: The user ID that owns files that name no other.
+                          description: This UID owns the files by default.
                           format: int64
                           type: integer
                         items:
-                          description: Which keys, and as which files; all of them
-                            when left out.
+                          description: Items map keys to files. If unset, all keys
+                            are mounted.
                           items:
                             properties:
                               key:
-                                description: The key.
+                                description: This selects the key.
                                 type: string
                               mode:
-                                description: The permission bits of the file; defaultMode
-                                  when left out.
+                                description: This overrides defaultMode for the file.
                                 format: int32
                                 type: integer
                               path:
-                                description: The file to write.
+                                description: The value is written to this file.
                                 type: string
                               user:
-                                description: The user ID that owns the file; defaultUser
-                                  when left out.
+                                description: This UID owns the file, overriding defaultUser.
                                 format: int64
                                 type: integer
                             required:
@@ -607,79 +611,78 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         optional:
-                          description: Go on without it if it is not there.
+                          description: If true, the source may be missing.
                           type: boolean
                         secretName:
-                          description: The Secret.
+                          description: This names the Secret.
                           type: string
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     subPath:
-                      description: A directory of the volume to mount instead of its
-                        root.
+                      description: SubPath is the subdirectory to mount.
                       type: string
                     volumeClaimTemplate:
-                      description: A claim that is made for this run and deleted with
-                        it.
+                      description: VolumeClaimTemplate creates a PVC that is deleted
+                        with the run.
                       properties:
                         apiVersion:
-                          description: The group and version of the kind.
+                          description: This is the object's API group and version.
                           type: string
                         kind:
-                          description: The kind.
+                          description: This is the object's kind.
                           type: string
                         metadata:
-                          description: Name, labels and annotations of what is made.
+                          description: Metadata is set on the created object.
                           properties:
                             annotations:
                               additionalProperties:
                                 type: string
-                              description: Facts for tools, by name.
+                              description: Annotations hold data for tools.
                               type: object
                             creationTimestamp:
-                              description: 'Nothing: what is made has its own.'
+                              description: This field is ignored.
                               format: date-time
                               nullable: true
                               type: string
                             finalizers:
-                              description: Who must agree before it is removed.
+                              description: Finalizers must all be removed before the
+                                object is deleted.
                               items:
                                 type: string
                               type: array
                             labels:
                               additionalProperties:
                                 type: string
-                              description: What it is found by.
+                              description: Selectors match these labels.
                               type: object
                             name:
-                              description: The name.
+                              description: This names the object.
                               type: string
                             namespace:
-                              description: The namespace.
+                              description: This is the object's namespace.
                               type: string
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         spec:
-                          description: What to make.
+                          description: The spec defines the PVC to create.
                           properties:
                             accessModes:
-                              description: ReadWriteOnce, ReadOnlyMany, ReadWriteMany
+                              description: Each is ReadWriteOnce, ReadOnlyMany, ReadWriteMany
                                 or ReadWriteOncePod.
                               items:
                                 type: string
                               type: array
                             dataSource:
-                              description: 'What to fill the volume from: a snapshot
-                                or a claim.'
+                              description: This snapshot or PVC populates the volume.
                               properties:
                                 apiGroup:
-                                  description: The group of the kind.
+                                  description: This is the object's API group.
                                   type: string
                                 kind:
-                                  description: The kind.
+                                  description: This is the object's kind.
                                   type: string
                                 name:
-                                  description: The name.
+                                  description: This names the object.
                                   type: string
                               required:
                               - kind
@@ -687,20 +690,19 @@ spec:
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             dataSourceRef:
-                              description: 'What to fill the volume from: any object
-                                that knows how.'
+                              description: This object populates the volume.
                               properties:
                                 apiGroup:
-                                  description: The group of the kind.
+                                  description: This is the object's API group.
                                   type: string
                                 kind:
-                                  description: The kind.
+                                  description: This is the object's kind.
                                   type: string
                                 name:
-                                  description: The name.
+                                  description: This names the object.
                                   type: string
                                 namespace:
-                                  description: The namespace.
+                                  description: This is the object's namespace.
                                   type: string
                               required:
                               - kind
@@ -708,7 +710,7 @@ spec:
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             resources:
-                              description: How much it needs.
+                              description: This sets the required storage.
                               properties:
                                 limits:
                                   additionalProperties:
@@ -717,7 +719,7 @@ spec:
                                     - type: string
                                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                     x-kubernetes-int-or-string: true
-                                  description: The most it may get.
+                                  description: Limits cap the volume's size.
                                   type: object
                                 requests:
                                   additionalProperties:
@@ -726,26 +728,28 @@ spec:
                                     - type: string
                                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                     x-kubernetes-int-or-string: true
-                                  description: How much it needs; storage is the size.
+                                  description: The storage request sets the volume's
+                                    size.
                                   type: object
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             selector:
-                              description: Which volumes will do, by their labels.
+                              description: This selects eligible volumes by label.
                               properties:
                                 matchExpressions:
-                                  description: Conditions on labels, all of which
-                                    must hold.
+                                  description: Labels must meet all of these requirements.
                                   items:
                                     properties:
                                       key:
-                                        description: The label.
+                                        description: This names the label.
                                         type: string
                                       operator:
-                                        description: In, NotIn, Exists or DoesNotExist.
+                                        description: The operator is In, NotIn, Exists
+                                          or DoesNotExist.
                                         type: string
                                       values:
-                                        description: The values.
+                                        description: The operator compares with these
+                                          values.
                                         items:
                                           type: string
                                         type: array
@@ -758,37 +762,36 @@ spec:
                                 matchLabels:
                                   additionalProperties:
                                     type: string
-                                  description: Labels that must have these values.
+                                  description: Labels must have these values.
                                   type: object
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             storageClassName:
-                              description: The class of storage; the cluster's own
-                                when left out.
+                              description: If unset, the default StorageClass is used.
                               type: string
                             volumeAttributesClassName:
-                              description: The class of what can be changed later.
+                              description: This class holds the mutable attributes.
                               type: string
                             volumeMode:
-                              description: Filesystem (when left out) or Block.
+                              description: The mode is Filesystem (default) or Block.
                               type: string
                             volumeName:
-                              description: The volume to bind to.
+                              description: The PVC binds to this volume.
                               type: string
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         status:
-                          description: Where it stands; for who fills it in.
+                          description: Kubernetes sets the status.
                           properties:
                             accessModes:
-                              description: How the volume can be mounted.
+                              description: The volume supports these modes.
                               items:
                                 type: string
                               type: array
                             allocatedResourceStatuses:
                               additionalProperties:
                                 type: string
-                              description: How changes of size fare.
+                              description: This reports resize progress.
                               type: object
                             allocatedResources:
                               additionalProperties:
@@ -797,7 +800,7 @@ spec:
                                 - type: string
                                 pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                 x-kubernetes-int-or-string: true
-                              description: How much was set aside.
+                              description: This much storage is allocated.
                               type: object
                             capacity:
                               additionalProperties:
@@ -806,31 +809,32 @@ spec:
                                 - type: string
                                 pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                 x-kubernetes-int-or-string: true
-                              description: How large the volume is.
+                              description: This is the volume's size.
                               type: object
                             conditions:
-                              description: What there is to know of the claim.
+                              description: Conditions describe the PVC's state.
                               items:
                                 properties:
                                   lastProbeTime:
-                                    description: When it was last looked at.
+                                    description: The condition was last checked at
+                                      this time.
                                     format: date-time
                                     type: string
                                   lastTransitionTime:
-                                    description: When its status last changed.
+                                    description: The status last changed at this time.
                                     format: date-time
                                     type: string
                                   message:
-                                    description: What there is to say of it.
+                                    description: The message gives details.
                                     type: string
                                   reason:
-                                    description: Why, in one word.
+                                    description: The reason is a one-word cause.
                                     type: string
                                   status:
-                                    description: True, False or Unknown.
+                                    description: The status is True, False or Unknown.
                                     type: string
                                   type:
-                                    description: What it is about.
+                                    description: This names the condition.
                                     type: string
                                 required:
                                 - status
@@ -839,24 +843,24 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               type: array
                             currentVolumeAttributesClassName:
-                              description: The class that the volume has.
+                              description: The volume has this class.
                               type: string
                             healthStatus:
-                              description: How the volume is.
+                              description: This reports the volume's health.
                               properties:
                                 healthConditions:
-                                  description: What is known of it.
+                                  description: Conditions describe the volume's health.
                                   items:
                                     properties:
                                       message:
-                                        description: What there is to say of it.
+                                        description: The message gives details.
                                         type: string
                                       reason:
-                                        description: Why, in one word.
+                                        description: The reason is a one-word cause.
                                         minLength: 1
                                         type: string
                                       status:
-                                        description: How it is.
+                                        description: This reports the volume's health.
                                         enum:
                                         - DataLoss
                                         - Degraded
@@ -871,26 +875,26 @@ spec:
                                   maxItems: 16
                                   type: array
                                 lastTransitionTime:
-                                  description: When that last changed.
+                                  description: The health last changed at this time.
                                   format: date-time
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             modifyVolumeStatus:
-                              description: How a change of class fares.
+                              description: This reports a class change's progress.
                               properties:
                                 status:
-                                  description: How the change fares.
+                                  description: This reports the modification's progress.
                                   type: string
                                 targetVolumeAttributesClassName:
-                                  description: The class that is being changed to.
+                                  description: The volume is changing to this class.
                                   type: string
                               required:
                               - status
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             phase:
-                              description: Pending, Bound or Lost.
+                              description: The phase is Pending, Bound or Lost.
                               type: string
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
@@ -930,44 +934,42 @@ spec:
               rule: '!has(self.statusMessage) || self.statusMessage == "" || has(self.status)
                 && self.status != ""'
           status:
-            description: What has come of it so far; the custom-task controller writes
-              it.
+            description: Status is the run's progress, written by the custom task's
+              controller.
             properties:
               annotations:
                 additionalProperties:
                   type: string
-                description: Further facts about the status, for tools.
+                description: Annotations holds extra status data for tools.
                 type: object
               completionTime:
-                description: When the run ended.
+                description: CompletionTime is when the run completed.
                 format: date-time
                 type: string
               conditions:
-                description: 'Succeeded: Unknown while the run goes on, then True
-                  or False.'
+                description: Conditions includes Succeeded, which is Unknown until
+                  the run completes.
                 items:
-                  description: 'Condition is a fact about a run, in the shape that
-                    Tekton''s clients read: unlike metav1.Condition it has no observedGeneration,
-                    and reason may be empty.'
+                  description: Condition describes one aspect of the object's state.
                   properties:
                     lastTransitionTime:
-                      description: When status last changed.
+                      description: LastTransitionTime is when status last changed.
                       format: date-time
                       type: string
                     message:
-                      description: Why, in a sentence for people.
+                      description: Message explains the cause to users.
                       type: string
                     reason:
-                      description: Why, in one word for programs.
+                      description: Reason is a one-word cause for programs.
                       type: string
                     severity:
-                      description: Error (the empty one), Warning or Info.
+                      description: Severity is Warning or Info. Empty means Error.
                       type: string
                     status:
-                      description: Unknown, True or False.
+                      description: Status is Unknown, True or False.
                       type: string
                     type:
-                      description: Succeeded.
+                      description: Type names the condition, such as Succeeded.
                       type: string
                   required:
                   - status
@@ -978,24 +980,25 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               extraFields:
-                description: Whatever else the custom-task controller has to say.
+                description: ExtraFields holds any other status that the custom task's
+                  controller reports.
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               observedGeneration:
-                description: The generation of the spec that this status tells of.
+                description: ObservedGeneration is the generation that this status
+                  reflects.
                 format: int64
                 type: integer
               results:
-                description: What the run left as results.
+                description: Results lists the values that the run produced.
                 items:
-                  description: CustomRunResult is a result with its value, always
-                    a string.
+                  description: CustomRunResult is a named string that the run produced.
                   properties:
                     name:
-                      description: What the result is called.
+                      description: Name identifies the result.
                       type: string
                     value:
-                      description: Its value.
+                      description: Value is the result's content.
                       type: string
                   required:
                   - name
@@ -1003,14 +1006,14 @@ spec:
                   type: object
                 type: array
               retriesStatus:
-                description: The status of each attempt that failed and was tried
-                  again, oldest first.
+                description: RetriesStatus holds the status of each earlier failed
+                  attempt, oldest first.
                 items:
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
                 type: array
               startTime:
-                description: When the current attempt began.
+                description: StartTime is when the current attempt started.
                 format: date-time
                 type: string
             type: object

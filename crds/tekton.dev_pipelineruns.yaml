@@ -45,35 +45,34 @@ spec:
     name: v1
     schema:
       openAPIV3Schema:
-        description: 'PipelineRun executes a Pipeline once: it gives the pipeline
-          its parameters and workspaces, makes a run for each task, and its status
-          tells what came of them.'
+        description: PipelineRun executes a Pipeline once, creating a run for each
+          of its tasks.
         properties:
           apiVersion:
-            description: The group and version of the kind.
+            description: This is the object's API group and version.
             type: string
           kind:
-            description: The kind.
+            description: This is the object's kind.
             type: string
           metadata:
             type: object
           spec:
-            description: What to run, and with what.
+            description: Spec defines what to run and its inputs.
             properties:
               managedBy:
-                description: The controller that is to execute the run; this one when
-                  left out or tekton.dev/pipeline. Cannot be changed.
+                description: ManagedBy names the run's controller (default tekton.dev/pipeline).
+                  It is immutable.
                 type: string
               params:
-                description: Values for the parameters of the pipeline.
+                description: Params supplies the pipeline's parameter values.
                 items:
-                  description: Param gives a parameter its value.
+                  description: Param sets a parameter.
                   properties:
                     name:
-                      description: The declared name.
+                      description: Name matches a declaration.
                       type: string
                     value:
-                      description: A string, an array of strings or an object of strings.
+                      description: Value is a string, or an array or object of strings.
                       x-kubernetes-preserve-unknown-fields: true
                   required:
                   - name
@@ -82,28 +81,26 @@ spec:
                   x-kubernetes-preserve-unknown-fields: true
                 type: array
               pipelineRef:
-                description: The pipeline to run, by name or through a resolver. Excludes
+                description: PipelineRef refers to the Pipeline to run. It excludes
                   pipelineSpec.
                 properties:
                   apiVersion:
-                    description: The group and version of the kind Pipeline; tekton.dev/v1
-                      when left out.
+                    description: APIVersion defaults to tekton.dev/v1.
                     type: string
                   name:
-                    description: Name of a Pipeline in the namespace of the run.
+                    description: Name selects a Pipeline in the run's namespace.
                     type: string
                   params:
-                    description: What the resolver is to fetch; each resolver names
-                      its own parameters.
+                    description: Params is passed to the resolver.
                     items:
-                      description: Param gives a parameter its value.
+                      description: Param sets a parameter.
                       properties:
                         name:
-                          description: The declared name.
+                          description: Name matches a declaration.
                           type: string
                         value:
-                          description: A string, an array of strings or an object
-                            of strings.
+                          description: Value is a string, or an array or object of
+                            strings.
                           x-kubernetes-preserve-unknown-fields: true
                       required:
                       - name
@@ -112,8 +109,8 @@ spec:
                       x-kubernetes-preserve-unknown-fields: true
                     type: array
                   resolver:
-                    description: 'Who fetches the definition: cluster, git, http,
-                      bundles, hub or one of your own.'
+                    description: Resolver is cluster, git, http, bundles, hub or a
+                      custom resolver.
                     type: string
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
@@ -131,57 +128,52 @@ spec:
                   rule: '!has(self.params) || size(self.params) == 0 || has(self.resolver)
                     && self.resolver != ""'
               pipelineSpec:
-                description: The pipeline to run, given here (pipeline.spec explains
-                  all of its fields). Excludes pipelineRef.
+                description: PipelineSpec embeds the pipeline (see kubectl explain
+                  pipeline.spec). It excludes pipelineRef.
                 properties:
                   description:
-                    description: What the pipeline is for, for people.
+                    description: Description documents the pipeline.
                     type: string
                   displayName:
-                    description: A name for people; may hold $(params.<name>).
+                    description: DisplayName is shown to users. It may use variables.
                     type: string
                   finally:
-                    description: Tasks that run when the graph has ended, well or
-                      not, all at once.
+                    description: Finally lists tasks that run in parallel after all
+                      others, even after a failure.
                     items:
-                      description: 'PipelineTask is one node of the graph: which task
-                        to run, with what, and when. Exactly one of taskRef, taskSpec,
-                        pipelineRef and pipelineSpec is given.'
+                      description: PipelineTask is a node of the graph. It sets one
+                        of taskRef, taskSpec, pipelineRef and pipelineSpec.
                       properties:
                         description:
-                          description: What the task is for, for people.
+                          description: Description documents the task.
                           type: string
                         displayName:
-                          description: A name for people; may hold variables.
+                          description: DisplayName is shown to users. It may use variables.
                           type: string
                         matrix:
-                          description: Run the task once for each combination of some
-                            parameters.
+                          description: Matrix runs the task once per parameter combination.
                           properties:
                             include:
-                              description: Further combinations, and additions to
-                                those of params that they match.
+                              description: Include adds combinations or extends matching
+                                ones.
                               items:
-                                description: MatrixInclude is one combination, or
-                                  what to add to some.
+                                description: MatrixInclude adds or extends combinations.
                                 properties:
                                   name:
-                                    description: What the combination is for, for
-                                      people.
+                                    description: Name labels the entry for users.
                                     type: string
                                   params:
-                                    description: String parameters. Those that are
-                                      in the matrix too say which combinations the
-                                      others are added to.
+                                    description: Params lists strings. Those also
+                                      in the matrix select the combinations to extend.
                                     items:
-                                      description: Param gives a parameter its value.
+                                      description: Param sets a parameter.
                                       properties:
                                         name:
-                                          description: The declared name.
+                                          description: Name matches a declaration.
                                           type: string
                                         value:
-                                          description: A string, an array of strings
-                                            or an object of strings.
+                                          description: Value is a string, or an array
+                                            or object of strings.
                                           x-kubernetes-preserve-unknown-fields: true
                                       required:
                                       - name
@@ -193,17 +185,17 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               type: array
                             params:
-                              description: Array parameters, of which each run takes
-                                one element each.
+                              description: Params lists arrays. Each run gets one
+                                element of each.
                               items:
-                                description: Param gives a parameter its value.
+                                description: Param sets a parameter.
                                 properties:
                                   name:
-                                    description: The declared name.
+                                    description: Name matches a declaration.
                                     type: string
                                   value:
-                                    description: A string, an array of strings or
-                                      an object of strings.
+                                    description: Value is a string, or an array or
+                                      object of strings.
                                     x-kubernetes-preserve-unknown-fields: true
                                 required:
                                 - name
@@ -214,27 +206,25 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         name:
-                          description: What other tasks of the pipeline call this
-                            one; a DNS label, unique in the pipeline.
+                          description: Name is a DNS label that is unique in the pipeline.
                           maxLength: 63
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                           type: string
                         onError:
-                          description: 'What becomes of the pipeline when the task
-                            fails: stopAndFail (when left out) or continue, or a reference
-                            to a parameter.'
+                          description: OnError is stopAndFail (default), continue
+                            or a parameter reference.
                           pattern: ^(|continue|stopAndFail|\$\(params.*)$
                           type: string
                         params:
-                          description: Values for the parameters of the task.
+                          description: Params supplies the task's parameter values.
                           items:
-                            description: Param gives a parameter its value.
+                            description: Param sets a parameter.
                             properties:
                               name:
-                                description: The declared name.
+                                description: Name matches a declaration.
                                 type: string
                               value:
-                                description: A string, an array of strings or an object
+                                description: Value is a string, or an array or object
                                   of strings.
                                 x-kubernetes-preserve-unknown-fields: true
                             required:
@@ -244,29 +234,26 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         pipelineRef:
-                          description: The Pipeline to run as a task, by name or through
-                            a resolver. Needs the feature flag enable-api-fields=alpha.
+                          description: PipelineRef refers to a nested Pipeline. It
+                            requires enable-api-fields=alpha.
                           properties:
                             apiVersion:
-                              description: The group and version of the kind Pipeline;
-                                tekton.dev/v1 when left out.
+                              description: APIVersion defaults to tekton.dev/v1.
                               type: string
                             name:
-                              description: Name of a Pipeline in the namespace of
-                                the run.
+                              description: Name selects a Pipeline in the run's namespace.
                               type: string
                             params:
-                              description: What the resolver is to fetch; each resolver
-                                names its own parameters.
+                              description: Params is passed to the resolver.
                               items:
-                                description: Param gives a parameter its value.
+                                description: Param sets a parameter.
                                 properties:
                                   name:
-                                    description: The declared name.
+                                    description: Name matches a declaration.
                                     type: string
                                   value:
-                                    description: A string, an array of strings or
-                                      an object of strings.
+                                    description: Value is a string, or an array or
+                                      object of strings.
                                     x-kubernetes-preserve-unknown-fields: true
                                 required:
                                 - name
@@ -275,55 +262,50 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               type: array
                             resolver:
-                              description: 'Who fetches the definition: cluster, git,
-                                http, bundles, hub or one of your own.'
+                              description: Resolver is cluster, git, http, bundles,
+                                hub or a custom resolver.
                               type: string
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         pipelineSpec:
-                          description: The pipeline to run as a task, given here.
-                            Needs the feature flag enable-api-fields=alpha.
+                          description: PipelineSpec embeds a nested pipeline. It requires
+                            enable-api-fields=alpha.
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         retries:
-                          description: How often a failed run is tried again; 0 when
-                            left out.
+                          description: Retries is the maximum number of retries (default
+                            0).
                           type: integer
                         runAfter:
-                          description: Tasks that must have ended before this one
-                            begins.
+                          description: RunAfter lists tasks that must complete first.
                           items:
                             type: string
                           type: array
                         taskRef:
-                          description: The Task to run, by name or through a resolver;
-                            or, by another kind and apiVersion, what a custom-task
-                            controller is to run.
+                          description: TaskRef refers to a Task or, with another kind
+                            and apiVersion, to a custom task.
                           properties:
                             apiVersion:
-                              description: The group and version of that kind; tekton.dev/v1
-                                when left out.
+                              description: APIVersion defaults to tekton.dev/v1.
                               type: string
                             kind:
-                              description: Task when left out. In a Pipeline, another
-                                kind makes the task a CustomRun.
+                              description: Kind defaults to Task. In a Pipeline, other
+                                kinds create a CustomRun.
                               type: string
                             name:
-                              description: Name of a Task in the namespace of the
-                                run.
+                              description: Name selects a Task in the run's namespace.
                               type: string
                             params:
-                              description: What the resolver is to fetch; each resolver
-                                names its own parameters.
+                              description: Params is passed to the resolver.
                               items:
-                                description: Param gives a parameter its value.
+                                description: Param sets a parameter.
                                 properties:
                                   name:
-                                    description: The declared name.
+                                    description: Name matches a declaration.
                                     type: string
                                   value:
-                                    description: A string, an array of strings or
-                                      an object of strings.
+                                    description: Value is a string, or an array or
+                                      object of strings.
                                     x-kubernetes-preserve-unknown-fields: true
                                 required:
                                 - name
@@ -332,8 +314,8 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               type: array
                             resolver:
-                              description: 'Who fetches the definition: cluster, git,
-                                http, bundles, hub or one of your own.'
+                              description: Resolver is cluster, git, http, bundles,
+                                hub or a custom resolver.
                               type: string
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
@@ -345,85 +327,78 @@ spec:
                             rule: '!has(self.name) || self.name == "" || !has(self.resolver)
                               || self.resolver == ""'
                         taskSpec:
-                          description: The task to run, given here.
+                          description: TaskSpec embeds the task to run.
                           properties:
                             apiVersion:
-                              description: The group and version of a custom task;
-                                none for a task of steps.
+                              description: APIVersion is set only for a custom task.
                               type: string
                             description:
-                              description: What the task is for, for people.
+                              description: Description documents the task.
                               type: string
                             displayName:
-                              description: A name for people; may hold $(params.<name>).
+                              description: DisplayName is shown to users. It may use
+                                variables.
                               type: string
                             kind:
-                              description: The kind of a custom task; none for a task
-                                of steps.
+                              description: Kind is set only for a custom task.
                               type: string
                             metadata:
-                              description: Labels and annotations for the run that
-                                is made.
+                              description: Metadata is added to the task's run.
                               properties:
                                 annotations:
                                   additionalProperties:
                                     type: string
-                                  description: Annotations, which win over those of
-                                    the PipelineRun.
+                                  description: Annotations override the PipelineRun's.
                                   type: object
                                 labels:
                                   additionalProperties:
                                     type: string
-                                  description: Labels, which win over those of the
-                                    PipelineRun.
+                                  description: Labels override the PipelineRun's.
                                   type: object
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             params:
-                              description: What a run may or must set.
+                              description: Params declares the parameters.
                               items:
-                                description: ParamSpec declares one parameter of a
-                                  Task or StepAction.
+                                description: ParamSpec declares a parameter.
                                 properties:
                                   default:
-                                    description: 'The value when a run gives none:
-                                      a string, an array of strings or an object of
-                                      strings. Without it the parameter must be given.'
+                                    description: Default is the value used if none
+                                      is passed. Without it, the parameter is required.
                                     x-kubernetes-preserve-unknown-fields: true
                                   description:
-                                    description: What the parameter is for, for people.
+                                    description: Description documents the parameter.
                                     type: string
                                   enum:
-                                    description: The only values that are accepted.
-                                      Needs the feature flag enable-param-enum.
+                                    description: Enum lists the allowed values. It
+                                      requires enable-param-enum.
                                     items:
                                       type: string
                                     type: array
                                   name:
-                                    description: What the parameter is called in $(params.<name>).
-                                      Letters, digits, "_", "-" and ".", beginning
-                                      with a letter or "_"; object parameters without
-                                      dots.
+                                    description: Name has letters, digits, _, - and
+                                      dots (none for objects), and starts with a letter
+                                      or _.
                                     type: string
                                   properties:
                                     additionalProperties:
-                                      description: PropertySpec declares one key of
-                                        an object.
+                                      description: PropertySpec declares an object
+                                        key.
                                       nullable: true
                                       properties:
                                         type:
-                                          description: Always string.
+                                          description: Type must be string.
                                           enum:
                                           - ""
                                           - string
                                           type: string
                                       type: object
                                       x-kubernetes-preserve-unknown-fields: true
-                                    description: The keys of an object parameter.
+                                    description: Properties declares an object's keys.
                                     type: object
                                   type:
-                                    description: string, array or object. Left out,
-                                      it follows from the default, else it is string.
+                                    description: Type is string, array or object.
+                                      If unset, it is the default's type, or string.
                                     enum:
                                     - ""
                                     - string
@@ -436,36 +411,36 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               type: array
                             results:
-                              description: What the steps write to $(results.<name>.path).
+                              description: Results are written to $(results.NAME.path).
                               items:
-                                description: TaskResult declares one result of a Task.
+                                description: TaskResult declares a task's output.
                                 properties:
                                   description:
-                                    description: What the result is, for people.
+                                    description: Description documents the result.
                                     type: string
                                   name:
-                                    description: What the result is called in $(results.<name>.path).
+                                    description: Name identifies the result.
                                     pattern: ^([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]$
                                     type: string
                                   properties:
                                     additionalProperties:
-                                      description: PropertySpec declares one key of
-                                        an object.
+                                      description: PropertySpec declares an object
+                                        key.
                                       nullable: true
                                       properties:
                                         type:
-                                          description: Always string.
+                                          description: Type must be string.
                                           enum:
                                           - ""
                                           - string
                                           type: string
                                       type: object
                                       x-kubernetes-preserve-unknown-fields: true
-                                    description: The keys of an object result.
+                                    description: Properties declares an object's keys.
                                     type: object
                                   type:
-                                    description: string, array or object; string when
-                                      left out.
+                                    description: Type is string (default), array or
+                                      object.
                                     enum:
                                     - ""
                                     - string
@@ -473,7 +448,7 @@ spec:
                                     - object
                                     type: string
                                   value:
-                                    description: 'Take the value from a step: $(steps.<step>.results.<name>).'
+                                    description: 'Value copies a step result: $(steps.STEP.results.NAME).'
                                     x-kubernetes-preserve-unknown-fields: true
                                 required:
                                 - name
@@ -481,26 +456,26 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               type: array
                             sidecars:
-                              description: Containers that run beside the steps and
-                                are stopped after the last of them.
+                              description: Sidecars run alongside the steps and stop
+                                after the last step.
                               items:
-                                description: Sidecar is a container that runs beside
+                                description: Sidecar is a container that runs alongside
                                   the steps.
                                 properties:
                                   args:
-                                    description: Further arguments.
+                                    description: Args are passed to the command.
                                     items:
                                       type: string
                                     type: array
                                   command:
-                                    description: The program and its first arguments;
-                                      the image's own when left out. Excludes script.
+                                    description: Command replaces the image's entrypoint.
+                                      It excludes script.
                                     items:
                                       type: string
                                     type: array
                                   computeResources:
-                                    description: CPU, memory and other resources that
-                                      the sidecar requests and may use.
+                                    description: ComputeResources sets requests and
+                                      limits.
                                     properties:
                                       claims:
                                         items:
@@ -533,7 +508,7 @@ spec:
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   env:
-                                    description: Environment variables.
+                                    description: Env sets environment variables.
                                     items:
                                       properties:
                                         name:
@@ -616,8 +591,8 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   envFrom:
-                                    description: ConfigMaps and Secrets whose keys
-                                      become environment variables.
+                                    description: EnvFrom imports ConfigMaps and Secrets
+                                      as variables.
                                     items:
                                       properties:
                                         configMapRef:
@@ -642,14 +617,15 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   image:
-                                    description: The image to run.
+                                    description: Image is the container image.
                                     type: string
                                   imagePullPolicy:
-                                    description: Always, IfNotPresent or Never.
+                                    description: ImagePullPolicy is Always, IfNotPresent
+                                      or Never.
                                     type: string
                                   lifecycle:
-                                    description: What to run after the container starts
-                                      and before it stops.
+                                    description: Lifecycle sets post-start and pre-stop
+                                      hooks.
                                     properties:
                                       postStart:
                                         properties:
@@ -788,8 +764,8 @@ spec:
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   livenessProbe:
-                                    description: How to tell that the sidecar is alive;
-                                      it is restarted when not.
+                                    description: LivenessProbe restarts the sidecar
+                                      if it fails.
                                     properties:
                                       exec:
                                         properties:
@@ -878,11 +854,11 @@ spec:
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   name:
-                                    description: Names the container sidecar-<name>;
-                                      a DNS label, unique in the task.
+                                    description: Name is a unique DNS label. The container
+                                      is named sidecar-NAME.
                                     type: string
                                   ports:
-                                    description: Ports that the sidecar listens on.
+                                    description: Ports lists the listening ports.
                                     items:
                                       properties:
                                         containerPort:
@@ -903,8 +879,8 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   readinessProbe:
-                                    description: How to tell that the sidecar is ready;
-                                      the first step waits for it.
+                                    description: ReadinessProbe must pass before the
+                                      first step starts.
                                     properties:
                                       exec:
                                         properties:
@@ -993,17 +969,17 @@ spec:
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   restartPolicy:
-                                    description: Always, or unset. It has no effect
-                                      without enable-kubernetes-sidecar.
+                                    description: RestartPolicy is Always or unset.
+                                      It needs enable-kubernetes-sidecar to take effect.
                                     type: string
                                   script:
-                                    description: A text to run instead of a command;
-                                      its first line may name the interpreter (#!),
-                                      else it is /bin/sh with "set -e".
+                                    description: 'Script runs instead of command.
+                                      Without a #! line, it uses /bin/sh with set
+                                      -e.'
                                     type: string
                                   securityContext:
-                                    description: User, privileges and the like of
-                                      this container.
+                                    description: SecurityContext sets the user and
+                                      privileges.
                                     properties:
                                       allowPrivilegeEscalation:
                                         type: boolean
@@ -1080,8 +1056,8 @@ spec:
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   startupProbe:
-                                    description: How to tell that the sidecar has
-                                      started; the other probes wait for it.
+                                    description: StartupProbe must pass before the
+                                      other probes start.
                                     properties:
                                       exec:
                                         properties:
@@ -1170,26 +1146,27 @@ spec:
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   stdin:
-                                    description: Keep standard input open.
+                                    description: Stdin keeps standard input open.
                                     type: boolean
                                   stdinOnce:
-                                    description: Close standard input after the first
-                                      client has gone.
+                                    description: StdinOnce closes stdin after the
+                                      first client detaches.
                                     type: boolean
                                   terminationMessagePath:
-                                    description: The file that the container may leave
-                                      its last words in.
+                                    description: TerminationMessagePath is the file
+                                      for the exit message.
                                     type: string
                                   terminationMessagePolicy:
-                                    description: 'Whether the end of the log may stand
-                                      in for that file: File or FallbackToLogsOnError.'
+                                    description: TerminationMessagePolicy is File
+                                      or FallbackToLogsOnError.
                                     type: string
                                   tty:
-                                    description: Give the container a terminal; needs
+                                    description: TTY allocates a terminal. It requires
                                       stdin.
                                     type: boolean
                                   volumeDevices:
-                                    description: Block devices that the sidecar sees.
+                                    description: VolumeDevices lists the block devices
+                                      to attach.
                                     items:
                                       properties:
                                         devicePath:
@@ -1203,8 +1180,8 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   volumeMounts:
-                                    description: Where the sidecar sees volumes of
-                                      the pod.
+                                    description: VolumeMounts lists the volumes to
+                                      mount.
                                     items:
                                       properties:
                                         bindMountOptions:
@@ -1232,23 +1209,21 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   workingDir:
-                                    description: The directory to start in.
+                                    description: WorkingDir is the initial directory.
                                     type: string
                                   workspaces:
-                                    description: Workspaces that only the steps and
-                                      sidecars that name them can see.
+                                    description: Workspaces listed here are hidden
+                                      from containers that do not list them.
                                     items:
-                                      description: |-
-                                        WorkspaceUsage keeps a workspace to the steps and sidecars that name it.
-
-                                        Its schema lets other fields pass, for the sake of mountpath: see UnmarshalJSON.
+                                      description: WorkspaceUsage restricts a workspace
+                                        to the containers that list it.
                                       properties:
                                         mountPath:
-                                          description: Where this step or sidecar
-                                            sees it; as declared when left out.
+                                          description: MountPath overrides the declared
+                                            path.
                                           type: string
                                         name:
-                                          description: The declared name.
+                                          description: Name matches a declaration.
                                           type: string
                                       required:
                                       - name
@@ -1260,28 +1235,26 @@ spec:
                               maxItems: 10000
                               type: array
                             spec:
-                              description: The spec of a custom task, in that controller's
-                                own words.
+                              description: Spec is passed to the custom task's controller.
                               nullable: true
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             stepTemplate:
-                              description: Values that each step starts from and may
-                                override.
+                              description: StepTemplate sets defaults for all steps.
                               properties:
                                 args:
-                                  description: The arguments of steps that give none.
+                                  description: Args are the default arguments.
                                   items:
                                     type: string
                                   type: array
                                 command:
-                                  description: The command of steps that give none.
+                                  description: Command is the default command.
                                   items:
                                     type: string
                                   type: array
                                 computeResources:
-                                  description: CPU, memory and other resources of
-                                    steps that say nothing else.
+                                  description: ComputeResources sets default requests
+                                    and limits.
                                   properties:
                                     claims:
                                       items:
@@ -1314,8 +1287,8 @@ spec:
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 env:
-                                  description: Environment variables; a step's own
-                                    of the same name wins.
+                                  description: Env sets variables that a step can
+                                    override by name.
                                   items:
                                     properties:
                                       name:
@@ -1398,8 +1371,8 @@ spec:
                                     x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 envFrom:
-                                  description: ConfigMaps and Secrets whose keys become
-                                    environment variables.
+                                  description: EnvFrom imports ConfigMaps and Secrets
+                                    as variables.
                                   items:
                                     properties:
                                       configMapRef:
@@ -1424,14 +1397,15 @@ spec:
                                     x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 image:
-                                  description: The image of steps that name none.
+                                  description: Image is the default image.
                                   type: string
                                 imagePullPolicy:
-                                  description: Always, IfNotPresent or Never.
+                                  description: ImagePullPolicy is Always, IfNotPresent
+                                    or Never.
                                   type: string
                                 securityContext:
-                                  description: User, privileges and the like; a step's
-                                    own fields win one by one.
+                                  description: SecurityContext sets defaults that
+                                    a step overrides per field.
                                   properties:
                                     allowPrivilegeEscalation:
                                       type: boolean
@@ -1508,7 +1482,7 @@ spec:
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 volumeDevices:
-                                  description: Block devices that each step sees.
+                                  description: VolumeDevices are added to every step.
                                   items:
                                     properties:
                                       devicePath:
@@ -1522,8 +1496,7 @@ spec:
                                     x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 volumeMounts:
-                                  description: Where each step sees volumes of the
-                                    pod.
+                                  description: VolumeMounts are added to every step.
                                   items:
                                     properties:
                                       bindMountOptions:
@@ -1551,33 +1524,32 @@ spec:
                                     x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 workingDir:
-                                  description: The directory that steps start in if
-                                    they name none.
+                                  description: WorkingDir is the default directory.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             steps:
-                              description: The containers to run, in this order, each
-                                after the one before has ended well.
+                              description: Steps run in order, each after the previous
+                                step succeeds.
                               items:
-                                description: Step is one container of a Task. It starts
-                                  when the step before has ended.
+                                description: Step is a container that starts after
+                                  the previous step completes.
                                 properties:
                                   args:
-                                    description: 'Further arguments. An array parameter
-                                      may stand for several: $(params.<name>[*]).'
+                                    description: Args are passed to the command. $(params.NAME[*])
+                                      expands an array.
                                     items:
                                       type: string
                                     type: array
                                   command:
-                                    description: The program and its first arguments;
-                                      the image's own when left out. Excludes script.
+                                    description: Command replaces the image's entrypoint.
+                                      It excludes script.
                                     items:
                                       type: string
                                     type: array
                                   computeResources:
-                                    description: CPU, memory and other resources that
-                                      the step requests and may use.
+                                    description: ComputeResources sets requests and
+                                      limits.
                                     properties:
                                       claims:
                                         items:
@@ -1610,10 +1582,10 @@ spec:
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   displayName:
-                                    description: A name for people.
+                                    description: DisplayName is shown to users.
                                     type: string
                                   env:
-                                    description: Environment variables.
+                                    description: Env sets environment variables.
                                     items:
                                       properties:
                                         name:
@@ -1696,8 +1668,8 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   envFrom:
-                                    description: ConfigMaps and Secrets whose keys
-                                      become environment variables.
+                                    description: EnvFrom imports ConfigMaps and Secrets
+                                      as variables.
                                     items:
                                       properties:
                                         configMapRef:
@@ -1722,34 +1694,34 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   image:
-                                    description: The image to run.
+                                    description: Image is the container image.
                                     type: string
                                   imagePullPolicy:
-                                    description: Always, IfNotPresent or Never.
+                                    description: ImagePullPolicy is Always, IfNotPresent
+                                      or Never.
                                     type: string
                                   name:
-                                    description: Names the container step-<name>;
-                                      a DNS label, unique in the task.
+                                    description: Name is a unique DNS label. The container
+                                      is named step-NAME.
                                     maxLength: 63
                                     pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?)?$
                                     type: string
                                   onError:
-                                    description: stopAndFail (when left out) or continue,
-                                      or a reference to a parameter.
+                                    description: OnError is stopAndFail (default),
+                                      continue or a parameter reference.
                                     pattern: ^(|continue|stopAndFail|\$\(params.*)$
                                     type: string
                                   params:
-                                    description: Values for the parameters of that
-                                      StepAction.
+                                    description: Params is passed to the StepAction.
                                     items:
-                                      description: Param gives a parameter its value.
+                                      description: Param sets a parameter.
                                       properties:
                                         name:
-                                          description: The declared name.
+                                          description: Name matches a declaration.
                                           type: string
                                         value:
-                                          description: A string, an array of strings
-                                            or an object of strings.
+                                          description: Value is a string, or an array
+                                            or object of strings.
                                           x-kubernetes-preserve-unknown-fields: true
                                       required:
                                       - name
@@ -1758,26 +1730,24 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   ref:
-                                    description: The StepAction to run instead of
-                                      an image given here.
+                                    description: Ref selects a StepAction to run instead
+                                      of image.
                                     properties:
                                       name:
-                                        description: Name of a StepAction in the namespace
-                                          of the run.
+                                        description: Name selects a StepAction in
+                                          the run's namespace.
                                         type: string
                                       params:
-                                        description: What the resolver is to fetch;
-                                          each resolver names its own parameters.
+                                        description: Params is passed to the resolver.
                                         items:
-                                          description: Param gives a parameter its
-                                            value.
+                                          description: Param sets a parameter.
                                           properties:
                                             name:
-                                              description: The declared name.
+                                              description: Name matches a declaration.
                                               type: string
                                             value:
-                                              description: A string, an array of strings
-                                                or an object of strings.
+                                              description: Value is a string, or an
+                                                array or object of strings.
                                               x-kubernetes-preserve-unknown-fields: true
                                           required:
                                           - name
@@ -1786,44 +1756,42 @@ spec:
                                           x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       resolver:
-                                        description: 'Who fetches the definition:
-                                          cluster, git, http, bundles, hub or one
-                                          of your own.'
+                                        description: Resolver is cluster, git, http,
+                                          bundles, hub or a custom resolver.
                                         type: string
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   results:
-                                    description: What the step writes to $(step.results.<name>.path).
+                                    description: Results are written to $(step.results.NAME.path).
                                     items:
-                                      description: StepResult declares one result
-                                        of a step.
+                                      description: StepResult declares a step's output.
                                       properties:
                                         description:
-                                          description: What the result is, for people.
+                                          description: Description documents the result.
                                           type: string
                                         name:
-                                          description: What the result is called in
-                                            $(step.results.<name>.path).
+                                          description: Name identifies the result.
                                           type: string
                                         properties:
                                           additionalProperties:
-                                            description: PropertySpec declares one
-                                              key of an object.
+                                            description: PropertySpec declares an
+                                              object key.
                                             nullable: true
                                             properties:
                                               type:
-                                                description: Always string.
+                                                description: Type must be string.
                                                 enum:
                                                 - ""
                                                 - string
                                                 type: string
                                             type: object
                                             x-kubernetes-preserve-unknown-fields: true
-                                          description: The keys of an object result.
+                                          description: Properties declares an object's
+                                            keys.
                                           type: object
                                         type:
-                                          description: string, array or object; string
-                                            when left out.
+                                          description: Type is string (default), array
+                                            or object.
                                           enum:
                                           - ""
                                           - string
@@ -1836,13 +1804,13 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   script:
-                                    description: A text to run instead of a command;
-                                      its first line may name the interpreter (#!),
-                                      else it is /bin/sh with "set -e".
+                                    description: 'Script runs instead of command.
+                                      Without a #! line, it uses /bin/sh with set
+                                      -e.'
                                     type: string
                                   securityContext:
-                                    description: User, privileges and the like of
-                                      this container.
+                                    description: SecurityContext sets the user and
+                                      privileges.
                                     properties:
                                       allowPrivilegeEscalation:
                                         type: boolean
@@ -1919,32 +1887,33 @@ spec:
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   stderrConfig:
-                                    description: Where to copy what the step writes
-                                      to standard error.
+                                    description: StderrConfig copies standard error
+                                      to a file.
                                     properties:
                                       path:
-                                        description: The file to write; a relative
-                                          one is relative to the working directory.
+                                        description: Path is the file to write, relative
+                                          to workingDir unless absolute.
                                         type: string
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   stdoutConfig:
-                                    description: Where to copy what the step writes
-                                      to standard output.
+                                    description: StdoutConfig copies standard output
+                                      to a file.
                                     properties:
                                       path:
-                                        description: The file to write; a relative
-                                          one is relative to the working directory.
+                                        description: Path is the file to write, relative
+                                          to workingDir unless absolute.
                                         type: string
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   timeout:
-                                    description: How long the step may take, such
-                                      as 90s or 1h30m; no limit when left out.
+                                    description: Timeout limits the step, such as
+                                      90s. The default is no limit.
                                     pattern: ^\+?(0|(([0-9]+(\.[0-9]*)?|\.[0-9]+)(ns|us|µs|μs|ms|s|m|h))+)$
                                     type: string
                                   volumeDevices:
-                                    description: Block devices that the step sees.
+                                    description: VolumeDevices lists the block devices
+                                      to attach.
                                     items:
                                       properties:
                                         devicePath:
@@ -1958,8 +1927,8 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   volumeMounts:
-                                    description: Where the step sees volumes of the
-                                      pod.
+                                    description: VolumeMounts lists the volumes to
+                                      mount.
                                     items:
                                       properties:
                                         bindMountOptions:
@@ -1987,31 +1956,30 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   when:
-                                    description: Run the step only if all of these
-                                      hold; else it is skipped and the next one runs.
+                                    description: The step is skipped unless all of
+                                      these expressions are true.
                                     items:
-                                      description: 'WhenExpression is a condition:
-                                        an input that is, or is not, one of some values;
-                                        or an expression in CEL.'
+                                      description: WhenExpression is a membership
+                                        test or a CEL expression.
                                       properties:
                                         cel:
-                                          description: An expression instead of the
-                                            other three. Needs the feature flag enable-cel-in-whenexpression.
+                                          description: CEL replaces the other fields.
+                                            It requires enable-cel-in-whenexpression.
                                           type: string
                                         input:
-                                          description: The text to look for; may be
-                                            a variable.
+                                          description: Input is the string to test.
+                                            It may use variables.
                                           type: string
                                         operator:
-                                          description: in or notin.
+                                          description: Operator is "in" or "notin".
                                           enum:
                                           - ""
                                           - in
                                           - notin
                                           type: string
                                         values:
-                                          description: 'What to look among. An array
-                                            parameter may stand for several: $(params.<name>[*]).'
+                                          description: Values are compared with input.
+                                            $(params.NAME[*]) expands an array.
                                           items:
                                             type: string
                                           type: array
@@ -2019,23 +1987,21 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   workingDir:
-                                    description: The directory to start in.
+                                    description: WorkingDir is the initial directory.
                                     type: string
                                   workspaces:
-                                    description: Workspaces that only the steps and
-                                      sidecars that name them can see.
+                                    description: Workspaces listed here are hidden
+                                      from containers that do not list them.
                                     items:
-                                      description: |-
-                                        WorkspaceUsage keeps a workspace to the steps and sidecars that name it.
-
-                                        Its schema lets other fields pass, for the sake of mountpath: see UnmarshalJSON.
+                                      description: WorkspaceUsage restricts a workspace
+                                        to the containers that list it.
                                       properties:
                                         mountPath:
-                                          description: Where this step or sidecar
-                                            sees it; as declared when left out.
+                                          description: MountPath overrides the declared
+                                            path.
                                           type: string
                                         name:
-                                          description: The declared name.
+                                          description: Name matches a declaration.
                                           type: string
                                       required:
                                       - name
@@ -2047,8 +2013,7 @@ spec:
                               maxItems: 10000
                               type: array
                             volumes:
-                              description: Volumes of the pod that steps and sidecars
-                                may mount.
+                              description: Volumes can be mounted by steps and sidecars.
                               items:
                                 properties:
                                   awsElasticBlockStore:
@@ -2928,28 +2893,26 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               type: array
                             workspaces:
-                              description: Directories that a run must or may provide.
+                              description: Workspaces declares the volumes that a
+                                run binds.
                               items:
-                                description: WorkspaceDeclaration is a directory that
-                                  a Task asks of whoever runs it.
+                                description: WorkspaceDeclaration declares a workspace.
                                 properties:
                                   description:
-                                    description: What the task expects to find there,
-                                      or leaves there.
+                                    description: Description documents the workspace.
                                     type: string
                                   mountPath:
-                                    description: Where the steps see it; /workspace/<name>
-                                      when left out.
+                                    description: MountPath defaults to /workspace/NAME.
                                     type: string
                                   name:
-                                    description: What the workspace is called in $(workspaces.<name>.path).
+                                    description: Name identifies the workspace.
                                     type: string
                                   optional:
-                                    description: A run may leave this workspace out;
-                                      $(workspaces.<name>.bound) tells.
+                                    description: Optional lets a run leave the workspace
+                                      unbound.
                                     type: boolean
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: ReadOnly prevents writes.
                                     type: boolean
                                 required:
                                 - name
@@ -2965,34 +2928,34 @@ spec:
                             rule: '!has(self.apiVersion) || self.apiVersion == ""
                               || has(self.kind) && self.kind != ""'
                         timeout:
-                          description: How long one attempt may take, such as 90s
-                            or 1h30m.
+                          description: Timeout limits each attempt, such as 90s or
+                            1h30m.
                           type: string
                         when:
-                          description: Run the task only if all of these hold; else
-                            it is skipped.
+                          description: The task is skipped unless all of these expressions
+                            are true.
                           items:
-                            description: 'WhenExpression is a condition: an input
-                              that is, or is not, one of some values; or an expression
-                              in CEL.'
+                            description: WhenExpression is a membership test or a
+                              CEL expression.
                             properties:
                               cel:
-                                description: An expression instead of the other three.
-                                  Needs the feature flag enable-cel-in-whenexpression.
+                                description: CEL replaces the other fields. It requires
+                                  enable-cel-in-whenexpression.
                                 type: string
                               input:
-                                description: The text to look for; may be a variable.
+                                description: Input is the string to test. It may use
+                                  variables.
                                 type: string
                               operator:
-                                description: in or notin.
+                                description: Operator is "in" or "notin".
                                 enum:
                                 - ""
                                 - in
                                 - notin
                                 type: string
                               values:
-                                description: 'What to look among. An array parameter
-                                  may stand for several: $(params.<name>[*]).'
+                                description: Values are compared with input. $(params.NAME[*])
+                                  expands an array.
                                 items:
                                   type: string
                                 type: array
@@ -3000,22 +2963,22 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         workspaces:
-                          description: Which workspaces of the pipeline the task sees,
-                            and under which names.
+                          description: Workspaces maps pipeline workspaces to the
+                            task's.
                           items:
-                            description: WorkspacePipelineTaskBinding shows a task
-                              a workspace of its pipeline.
+                            description: WorkspacePipelineTaskBinding passes a workspace
+                              to a task.
                             properties:
                               name:
-                                description: What the task calls the workspace.
+                                description: Name is the task's workspace.
                                 type: string
                               subPath:
-                                description: A directory of the volume to mount instead
-                                  of its root; may hold variables.
+                                description: SubPath is the subdirectory to mount.
+                                  It may use variables.
                                 type: string
                               workspace:
-                                description: What the pipeline calls it; the same
-                                  when left out.
+                                description: Workspace is the pipeline's workspace.
+                                  It defaults to name.
                                 type: string
                             required:
                             - name
@@ -3043,47 +3006,45 @@ spec:
                         remove runAfter'
                       rule: self.all(t, !has(t.runAfter) || size(t.runAfter) == 0)
                   params:
-                    description: What a run may or must set.
+                    description: Params declares the parameters.
                     items:
-                      description: ParamSpec declares one parameter of a Task or StepAction.
+                      description: ParamSpec declares a parameter.
                       properties:
                         default:
-                          description: 'The value when a run gives none: a string,
-                            an array of strings or an object of strings. Without it
-                            the parameter must be given.'
+                          description: Default is the value used if none is passed.
+                            Without it, the parameter is required.
                           x-kubernetes-preserve-unknown-fields: true
                         description:
-                          description: What the parameter is for, for people.
+                          description: Description documents the parameter.
                           type: string
                         enum:
-                          description: The only values that are accepted. Needs the
-                            feature flag enable-param-enum.
+                          description: Enum lists the allowed values. It requires
+                            enable-param-enum.
                           items:
                             type: string
                           type: array
                         name:
-                          description: What the parameter is called in $(params.<name>).
-                            Letters, digits, "_", "-" and ".", beginning with a letter
-                            or "_"; object parameters without dots.
+                          description: Name has letters, digits, _, - and dots (none
+                            for objects), and starts with a letter or _.
                           type: string
                         properties:
                           additionalProperties:
-                            description: PropertySpec declares one key of an object.
+                            description: PropertySpec declares an object key.
                             nullable: true
                             properties:
                               type:
-                                description: Always string.
+                                description: Type must be string.
                                 enum:
                                 - ""
                                 - string
                                 type: string
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
-                          description: The keys of an object parameter.
+                          description: Properties declares an object's keys.
                           type: object
                         type:
-                          description: string, array or object. Left out, it follows
-                            from the default, else it is string.
+                          description: Type is string, array or object. If unset,
+                            it is the default's type, or string.
                           enum:
                           - ""
                           - string
@@ -3096,19 +3057,18 @@ spec:
                       x-kubernetes-preserve-unknown-fields: true
                     type: array
                   results:
-                    description: What the run leaves, out of the results of its tasks.
+                    description: Results declares outputs built from task results.
                     items:
-                      description: PipelineResult declares one result of a Pipeline.
+                      description: PipelineResult declares a result of a Pipeline.
                       properties:
                         description:
-                          description: What the result is, for people.
+                          description: Description documents the result.
                           type: string
                         name:
-                          description: What the result is called in the status of
-                            a run.
+                          description: Name identifies the result.
                           type: string
                         type:
-                          description: string, array or object; string when left out.
+                          description: Type is string (default), array or object.
                           enum:
                           - ""
                           - string
@@ -3116,8 +3076,8 @@ spec:
                           - object
                           type: string
                         value:
-                          description: 'Where the value comes from: text with $(tasks.<task>.results.<name>)
-                            in it, or an array or object of such texts.'
+                          description: Value is a string, array or object that uses
+                            $(tasks.TASK.results.NAME).
                           x-kubernetes-preserve-unknown-fields: true
                       required:
                       - name
@@ -3126,47 +3086,42 @@ spec:
                       x-kubernetes-preserve-unknown-fields: true
                     type: array
                   tasks:
-                    description: The graph. A task runs after those that it names
-                      in runAfter and those whose results it refers to.
+                    description: Tasks lists the tasks. Each waits for its runAfter
+                      tasks and for the results that it uses.
                     items:
-                      description: 'PipelineTask is one node of the graph: which task
-                        to run, with what, and when. Exactly one of taskRef, taskSpec,
-                        pipelineRef and pipelineSpec is given.'
+                      description: PipelineTask is a node of the graph. It sets one
+                        of taskRef, taskSpec, pipelineRef and pipelineSpec.
                       properties:
                         description:
-                          description: What the task is for, for people.
+                          description: Description documents the task.
                           type: string
                         displayName:
-                          description: A name for people; may hold variables.
+                          description: DisplayName is shown to users. It may use variables.
                           type: string
                         matrix:
-                          description: Run the task once for each combination of some
-                            parameters.
+                          description: Matrix runs the task once per parameter combination.
                           properties:
                             include:
-                              description: Further combinations, and additions to
-                                those of params that they match.
+                              description: Include adds combinations or extends matching
+                                ones.
                               items:
-                                description: MatrixInclude is one combination, or
-                                  what to add to some.
+                                description: MatrixInclude adds or extends combinations.
                                 properties:
                                   name:
-                                    description: What the combination is for, for
-                                      people.
+                                    description: Name labels the entry for users.
                                     type: string
                                   params:
-                                    description: String parameters. Those that are
-                                      in the matrix too say which combinations the
-                                      others are added to.
+                                    description: Params lists strings. Those also
+                                      in the matrix select the combinations to extend.
                                     items:
-                                      description: Param gives a parameter its value.
+                                      description: Param sets a parameter.
                                       properties:
                                         name:
-                                          description: The declared name.
+                                          description: Name matches a declaration.
                                           type: string
                                         value:
-                                          description: A string, an array of strings
-                                            or an object of strings.
+                                          description: Value is a string, or an array
+                                            or object of strings.
                                           x-kubernetes-preserve-unknown-fields: true
                                       required:
                                       - name
@@ -3178,17 +3133,17 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               type: array
                             params:
-                              description: Array parameters, of which each run takes
-                                one element each.
+                              description: Params lists arrays. Each run gets one
+                                element of each.
                               items:
-                                description: Param gives a parameter its value.
+                                description: Param sets a parameter.
                                 properties:
                                   name:
-                                    description: The declared name.
+                                    description: Name matches a declaration.
                                     type: string
                                   value:
-                                    description: A string, an array of strings or
-                                      an object of strings.
+                                    description: Value is a string, or an array or
+                                      object of strings.
                                     x-kubernetes-preserve-unknown-fields: true
                                 required:
                                 - name
@@ -3199,27 +3154,25 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         name:
-                          description: What other tasks of the pipeline call this
-                            one; a DNS label, unique in the pipeline.
+                          description: Name is a DNS label that is unique in the pipeline.
                           maxLength: 63
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                           type: string
                         onError:
-                          description: 'What becomes of the pipeline when the task
-                            fails: stopAndFail (when left out) or continue, or a reference
-                            to a parameter.'
+                          description: OnError is stopAndFail (default), continue
+                            or a parameter reference.
                           pattern: ^(|continue|stopAndFail|\$\(params.*)$
                           type: string
                         params:
-                          description: Values for the parameters of the task.
+                          description: Params supplies the task's parameter values.
                           items:
-                            description: Param gives a parameter its value.
+                            description: Param sets a parameter.
                             properties:
                               name:
-                                description: The declared name.
+                                description: Name matches a declaration.
                                 type: string
                               value:
-                                description: A string, an array of strings or an object
+                                description: Value is a string, or an array or object
                                   of strings.
                                 x-kubernetes-preserve-unknown-fields: true
                             required:
@@ -3229,29 +3182,26 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         pipelineRef:
-                          description: The Pipeline to run as a task, by name or through
-                            a resolver. Needs the feature flag enable-api-fields=alpha.
+                          description: PipelineRef refers to a nested Pipeline. It
+                            requires enable-api-fields=alpha.
                           properties:
                             apiVersion:
-                              description: The group and version of the kind Pipeline;
-                                tekton.dev/v1 when left out.
+                              description: APIVersion defaults to tekton.dev/v1.
                               type: string
                             name:
-                              description: Name of a Pipeline in the namespace of
-                                the run.
+                              description: Name selects a Pipeline in the run's namespace.
                               type: string
                             params:
-                              description: What the resolver is to fetch; each resolver
-                                names its own parameters.
+                              description: Params is passed to the resolver.
                               items:
-                                description: Param gives a parameter its value.
+                                description: Param sets a parameter.
                                 properties:
                                   name:
-                                    description: The declared name.
+                                    description: Name matches a declaration.
                                     type: string
                                   value:
-                                    description: A string, an array of strings or
-                                      an object of strings.
+                                    description: Value is a string, or an array or
+                                      object of strings.
                                     x-kubernetes-preserve-unknown-fields: true
                                 required:
                                 - name
@@ -3260,55 +3210,50 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               type: array
                             resolver:
-                              description: 'Who fetches the definition: cluster, git,
-                                http, bundles, hub or one of your own.'
+                              description: Resolver is cluster, git, http, bundles,
+                                hub or a custom resolver.
                               type: string
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         pipelineSpec:
-                          description: The pipeline to run as a task, given here.
-                            Needs the feature flag enable-api-fields=alpha.
+                          description: PipelineSpec embeds a nested pipeline. It requires
+                            enable-api-fields=alpha.
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         retries:
-                          description: How often a failed run is tried again; 0 when
-                            left out.
+                          description: Retries is the maximum number of retries (default
+                            0).
                           type: integer
                         runAfter:
-                          description: Tasks that must have ended before this one
-                            begins.
+                          description: RunAfter lists tasks that must complete first.
                           items:
                             type: string
                           type: array
                         taskRef:
-                          description: The Task to run, by name or through a resolver;
-                            or, by another kind and apiVersion, what a custom-task
-                            controller is to run.
+                          description: TaskRef refers to a Task or, with another kind
+                            and apiVersion, to a custom task.
                           properties:
                             apiVersion:
-                              description: The group and version of that kind; tekton.dev/v1
-                                when left out.
+                              description: APIVersion defaults to tekton.dev/v1.
                               type: string
                             kind:
-                              description: Task when left out. In a Pipeline, another
-                                kind makes the task a CustomRun.
+                              description: Kind defaults to Task. In a Pipeline, other
+                                kinds create a CustomRun.
                               type: string
                             name:
-                              description: Name of a Task in the namespace of the
-                                run.
+                              description: Name selects a Task in the run's namespace.
                               type: string
                             params:
-                              description: What the resolver is to fetch; each resolver
-                                names its own parameters.
+                              description: Params is passed to the resolver.
                               items:
-                                description: Param gives a parameter its value.
+                                description: Param sets a parameter.
                                 properties:
                                   name:
-                                    description: The declared name.
+                                    description: Name matches a declaration.
                                     type: string
                                   value:
-                                    description: A string, an array of strings or
-                                      an object of strings.
+                                    description: Value is a string, or an array or
+                                      object of strings.
                                     x-kubernetes-preserve-unknown-fields: true
                                 required:
                                 - name
@@ -3317,8 +3262,8 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               type: array
                             resolver:
-                              description: 'Who fetches the definition: cluster, git,
-                                http, bundles, hub or one of your own.'
+                              description: Resolver is cluster, git, http, bundles,
+                                hub or a custom resolver.
                               type: string
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
@@ -3330,85 +3275,78 @@ spec:
                             rule: '!has(self.name) || self.name == "" || !has(self.resolver)
                               || self.resolver == ""'
                         taskSpec:
-                          description: The task to run, given here.
+                          description: TaskSpec embeds the task to run.
                           properties:
                             apiVersion:
-                              description: The group and version of a custom task;
-                                none for a task of steps.
+                              description: APIVersion is set only for a custom task.
                               type: string
                             description:
-                              description: What the task is for, for people.
+                              description: Description documents the task.
                               type: string
                             displayName:
-                              description: A name for people; may hold $(params.<name>).
+                              description: DisplayName is shown to users. It may use
+                                variables.
                               type: string
                             kind:
-                              description: The kind of a custom task; none for a task
-                                of steps.
+                              description: Kind is set only for a custom task.
                               type: string
                             metadata:
-                              description: Labels and annotations for the run that
-                                is made.
+                              description: Metadata is added to the task's run.
                               properties:
                                 annotations:
                                   additionalProperties:
                                     type: string
-                                  description: Annotations, which win over those of
-                                    the PipelineRun.
+                                  description: Annotations override the PipelineRun's.
                                   type: object
                                 labels:
                                   additionalProperties:
                                     type: string
-                                  description: Labels, which win over those of the
-                                    PipelineRun.
+                                  description: Labels override the PipelineRun's.
                                   type: object
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             params:
-                              description: What a run may or must set.
+                              description: Params declares the parameters.
                               items:
-                                description: ParamSpec declares one parameter of a
-                                  Task or StepAction.
+                                description: ParamSpec declares a parameter.
                                 properties:
                                   default:
-                                    description: 'The value when a run gives none:
-                                      a string, an array of strings or an object of
-                                      strings. Without it the parameter must be given.'
+                                    description: Default is the value used if none
+                                      is passed. Without it, the parameter is required.
                                     x-kubernetes-preserve-unknown-fields: true
                                   description:
-                                    description: What the parameter is for, for people.
+                                    description: Description documents the parameter.
                                     type: string
                                   enum:
-                                    description: The only values that are accepted.
-                                      Needs the feature flag enable-param-enum.
+                                    description: Enum lists the allowed values. It
+                                      requires enable-param-enum.
                                     items:
                                       type: string
                                     type: array
                                   name:
-                                    description: What the parameter is called in $(params.<name>).
-                                      Letters, digits, "_", "-" and ".", beginning
-                                      with a letter or "_"; object parameters without
-                                      dots.
+                                    description: Name has letters, digits, _, - and
+                                      dots (none for objects), and starts with a letter
+                                      or _.
                                     type: string
                                   properties:
                                     additionalProperties:
-                                      description: PropertySpec declares one key of
-                                        an object.
+                                      description: PropertySpec declares an object
+                                        key.
                                       nullable: true
                                       properties:
                                         type:
-                                          description: Always string.
+                                          description: Type must be string.
                                           enum:
                                           - ""
                                           - string
                                           type: string
                                       type: object
                                       x-kubernetes-preserve-unknown-fields: true
-                                    description: The keys of an object parameter.
+                                    description: Properties declares an object's keys.
                                     type: object
                                   type:
-                                    description: string, array or object. Left out,
-                                      it follows from the default, else it is string.
+                                    description: Type is string, array or object.
+                                      If unset, it is the default's type, or string.
                                     enum:
                                     - ""
                                     - string
@@ -3421,36 +3359,36 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               type: array
                             results:
-                              description: What the steps write to $(results.<name>.path).
+                              description: Results are written to $(results.NAME.path).
                               items:
-                                description: TaskResult declares one result of a Task.
+                                description: TaskResult declares a task's output.
                                 properties:
                                   description:
-                                    description: What the result is, for people.
+                                    description: Description documents the result.
                                     type: string
                                   name:
-                                    description: What the result is called in $(results.<name>.path).
+                                    description: Name identifies the result.
                                     pattern: ^([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]$
                                     type: string
                                   properties:
                                     additionalProperties:
-                                      description: PropertySpec declares one key of
-                                        an object.
+                                      description: PropertySpec declares an object
+                                        key.
                                       nullable: true
                                       properties:
                                         type:
-                                          description: Always string.
+                                          description: Type must be string.
                                           enum:
                                           - ""
                                           - string
                                           type: string
                                       type: object
                                       x-kubernetes-preserve-unknown-fields: true
-                                    description: The keys of an object result.
+                                    description: Properties declares an object's keys.
                                     type: object
                                   type:
-                                    description: string, array or object; string when
-                                      left out.
+                                    description: Type is string (default), array or
+                                      object.
                                     enum:
                                     - ""
                                     - string
@@ -3458,7 +3396,7 @@ spec:
                                     - object
                                     type: string
                                   value:
-                                    description: 'Take the value from a step: $(steps.<step>.results.<name>).'
+                                    description: 'Value copies a step result: $(steps.STEP.results.NAME).'
                                     x-kubernetes-preserve-unknown-fields: true
                                 required:
                                 - name
@@ -3466,26 +3404,26 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               type: array
                             sidecars:
-                              description: Containers that run beside the steps and
-                                are stopped after the last of them.
+                              description: Sidecars run alongside the steps and stop
+                                after the last step.
                               items:
-                                description: Sidecar is a container that runs beside
+                                description: Sidecar is a container that runs alongside
                                   the steps.
                                 properties:
                                   args:
-                                    description: Further arguments.
+                                    description: Args are passed to the command.
                                     items:
                                       type: string
                                     type: array
                                   command:
-                                    description: The program and its first arguments;
-                                      the image's own when left out. Excludes script.
+                                    description: Command replaces the image's entrypoint.
+                                      It excludes script.
                                     items:
                                       type: string
                                     type: array
                                   computeResources:
-                                    description: CPU, memory and other resources that
-                                      the sidecar requests and may use.
+                                    description: ComputeResources sets requests and
+                                      limits.
                                     properties:
                                       claims:
                                         items:
@@ -3518,7 +3456,7 @@ spec:
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   env:
-                                    description: Environment variables.
+                                    description: Env sets environment variables.
                                     items:
                                       properties:
                                         name:
@@ -3601,8 +3539,8 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   envFrom:
-                                    description: ConfigMaps and Secrets whose keys
-                                      become environment variables.
+                                    description: EnvFrom imports ConfigMaps and Secrets
+                                      as variables.
                                     items:
                                       properties:
                                         configMapRef:
@@ -3627,14 +3565,15 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   image:
-                                    description: The image to run.
+                                    description: Image is the container image.
                                     type: string
                                   imagePullPolicy:
-                                    description: Always, IfNotPresent or Never.
+                                    description: ImagePullPolicy is Always, IfNotPresent
+                                      or Never.
                                     type: string
                                   lifecycle:
-                                    description: What to run after the container starts
-                                      and before it stops.
+                                    description: Lifecycle sets post-start and pre-stop
+                                      hooks.
                                     properties:
                                       postStart:
                                         properties:
@@ -3773,8 +3712,8 @@ spec:
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   livenessProbe:
-                                    description: How to tell that the sidecar is alive;
-                                      it is restarted when not.
+                                    description: LivenessProbe restarts the sidecar
+                                      if it fails.
                                     properties:
                                       exec:
                                         properties:
@@ -3863,11 +3802,11 @@ spec:
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   name:
-                                    description: Names the container sidecar-<name>;
-                                      a DNS label, unique in the task.
+                                    description: Name is a unique DNS label. The container
+                                      is named sidecar-NAME.
                                     type: string
                                   ports:
-                                    description: Ports that the sidecar listens on.
+                                    description: Ports lists the listening ports.
                                     items:
                                       properties:
                                         containerPort:
@@ -3888,8 +3827,8 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   readinessProbe:
-                                    description: How to tell that the sidecar is ready;
-                                      the first step waits for it.
+                                    description: ReadinessProbe must pass before the
+                                      first step starts.
                                     properties:
                                       exec:
                                         properties:
@@ -3978,17 +3917,17 @@ spec:
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   restartPolicy:
-                                    description: Always, or unset. It has no effect
-                                      without enable-kubernetes-sidecar.
+                                    description: RestartPolicy is Always or unset.
+                                      It needs enable-kubernetes-sidecar to take effect.
                                     type: string
                                   script:
-                                    description: A text to run instead of a command;
-                                      its first line may name the interpreter (#!),
-                                      else it is /bin/sh with "set -e".
+                                    description: 'Script runs instead of command.
+                                      Without a #! line, it uses /bin/sh with set
+                                      -e.'
                                     type: string
                                   securityContext:
-                                    description: User, privileges and the like of
-                                      this container.
+                                    description: SecurityContext sets the user and
+                                      privileges.
                                     properties:
                                       allowPrivilegeEscalation:
                                         type: boolean
@@ -4065,8 +4004,8 @@ spec:
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   startupProbe:
-                                    description: How to tell that the sidecar has
-                                      started; the other probes wait for it.
+                                    description: StartupProbe must pass before the
+                                      other probes start.
                                     properties:
                                       exec:
                                         properties:
@@ -4155,26 +4094,27 @@ spec:
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   stdin:
-                                    description: Keep standard input open.
+                                    description: Stdin keeps standard input open.
                                     type: boolean
                                   stdinOnce:
-                                    description: Close standard input after the first
-                                      client has gone.
+                                    description: StdinOnce closes stdin after the
+                                      first client detaches.
                                     type: boolean
                                   terminationMessagePath:
-                                    description: The file that the container may leave
-                                      its last words in.
+                                    description: TerminationMessagePath is the file
+                                      for the exit message.
                                     type: string
                                   terminationMessagePolicy:
-                                    description: 'Whether the end of the log may stand
-                                      in for that file: File or FallbackToLogsOnError.'
+                                    description: TerminationMessagePolicy is File
+                                      or FallbackToLogsOnError.
                                     type: string
                                   tty:
-                                    description: Give the container a terminal; needs
+                                    description: TTY allocates a terminal. It requires
                                       stdin.
                                     type: boolean
                                   volumeDevices:
-                                    description: Block devices that the sidecar sees.
+                                    description: VolumeDevices lists the block devices
+                                      to attach.
                                     items:
                                       properties:
                                         devicePath:
@@ -4188,8 +4128,8 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   volumeMounts:
-                                    description: Where the sidecar sees volumes of
-                                      the pod.
+                                    description: VolumeMounts lists the volumes to
+                                      mount.
                                     items:
                                       properties:
                                         bindMountOptions:
@@ -4217,23 +4157,21 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   workingDir:
-                                    description: The directory to start in.
+                                    description: WorkingDir is the initial directory.
                                     type: string
                                   workspaces:
-                                    description: Workspaces that only the steps and
-                                      sidecars that name them can see.
+                                    description: Workspaces listed here are hidden
+                                      from containers that do not list them.
                                     items:
-                                      description: |-
-                                        WorkspaceUsage keeps a workspace to the steps and sidecars that name it.
-
-                                        Its schema lets other fields pass, for the sake of mountpath: see UnmarshalJSON.
+                                      description: WorkspaceUsage restricts a workspace
+                                        to the containers that list it.
                                       properties:
                                         mountPath:
-                                          description: Where this step or sidecar
-                                            sees it; as declared when left out.
+                                          description: MountPath overrides the declared
+                                            path.
                                           type: string
                                         name:
-                                          description: The declared name.
+                                          description: Name matches a declaration.
                                           type: string
                                       required:
                                       - name
@@ -4245,28 +4183,26 @@ spec:
                               maxItems: 10000
                               type: array
                             spec:
-                              description: The spec of a custom task, in that controller's
-                                own words.
+                              description: Spec is passed to the custom task's controller.
                               nullable: true
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             stepTemplate:
-                              description: Values that each step starts from and may
-                                override.
+                              description: StepTemplate sets defaults for all steps.
                               properties:
                                 args:
-                                  description: The arguments of steps that give none.
+                                  description: Args are the default arguments.
                                   items:
                                     type: string
                                   type: array
                                 command:
-                                  description: The command of steps that give none.
+                                  description: Command is the default command.
                                   items:
                                     type: string
                                   type: array
                                 computeResources:
-                                  description: CPU, memory and other resources of
-                                    steps that say nothing else.
+                                  description: ComputeResources sets default requests
+                                    and limits.
                                   properties:
                                     claims:
                                       items:
@@ -4299,8 +4235,8 @@ spec:
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 env:
-                                  description: Environment variables; a step's own
-                                    of the same name wins.
+                                  description: Env sets variables that a step can
+                                    override by name.
                                   items:
                                     properties:
                                       name:
@@ -4383,8 +4319,8 @@ spec:
                                     x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 envFrom:
-                                  description: ConfigMaps and Secrets whose keys become
-                                    environment variables.
+                                  description: EnvFrom imports ConfigMaps and Secrets
+                                    as variables.
                                   items:
                                     properties:
                                       configMapRef:
@@ -4409,14 +4345,15 @@ spec:
                                     x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 image:
-                                  description: The image of steps that name none.
+                                  description: Image is the default image.
                                   type: string
                                 imagePullPolicy:
-                                  description: Always, IfNotPresent or Never.
+                                  description: ImagePullPolicy is Always, IfNotPresent
+                                    or Never.
                                   type: string
                                 securityContext:
-                                  description: User, privileges and the like; a step's
-                                    own fields win one by one.
+                                  description: SecurityContext sets defaults that
+                                    a step overrides per field.
                                   properties:
                                     allowPrivilegeEscalation:
                                       type: boolean
@@ -4493,7 +4430,7 @@ spec:
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 volumeDevices:
-                                  description: Block devices that each step sees.
+                                  description: VolumeDevices are added to every step.
                                   items:
                                     properties:
                                       devicePath:
@@ -4507,8 +4444,7 @@ spec:
                                     x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 volumeMounts:
-                                  description: Where each step sees volumes of the
-                                    pod.
+                                  description: VolumeMounts are added to every step.
                                   items:
                                     properties:
                                       bindMountOptions:
@@ -4536,33 +4472,32 @@ spec:
                                     x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 workingDir:
-                                  description: The directory that steps start in if
-                                    they name none.
+                                  description: WorkingDir is the default directory.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             steps:
-                              description: The containers to run, in this order, each
-                                after the one before has ended well.
+                              description: Steps run in order, each after the previous
+                                step succeeds.
                               items:
-                                description: Step is one container of a Task. It starts
-                                  when the step before has ended.
+                                description: Step is a container that starts after
+                                  the previous step completes.
                                 properties:
                                   args:
-                                    description: 'Further arguments. An array parameter
-                                      may stand for several: $(params.<name>[*]).'
+                                    description: Args are passed to the command. $(params.NAME[*])
+                                      expands an array.
                                     items:
                                       type: string
                                     type: array
                                   command:
-                                    description: The program and its first arguments;
-                                      the image's own when left out. Excludes script.
+                                    description: Command replaces the image's entrypoint.
+                                      It excludes script.
                                     items:
                                       type: string
                                     type: array
                                   computeResources:
-                                    description: CPU, memory and other resources that
-                                      the step requests and may use.
+                                    description: ComputeResources sets requests and
+                                      limits.
                                     properties:
                                       claims:
                                         items:
@@ -4595,10 +4530,10 @@ spec:
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   displayName:
-                                    description: A name for people.
+                                    description: DisplayName is shown to users.
                                     type: string
                                   env:
-                                    description: Environment variables.
+                                    description: Env sets environment variables.
                                     items:
                                       properties:
                                         name:
@@ -4681,8 +4616,8 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   envFrom:
-                                    description: ConfigMaps and Secrets whose keys
-                                      become environment variables.
+                                    description: EnvFrom imports ConfigMaps and Secrets
+                                      as variables.
                                     items:
                                       properties:
                                         configMapRef:
@@ -4707,34 +4642,34 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   image:
-                                    description: The image to run.
+                                    description: Image is the container image.
                                     type: string
                                   imagePullPolicy:
-                                    description: Always, IfNotPresent or Never.
+                                    description: ImagePullPolicy is Always, IfNotPresent
+                                      or Never.
                                     type: string
                                   name:
-                                    description: Names the container step-<name>;
-                                      a DNS label, unique in the task.
+                                    description: Name is a unique DNS label. The container
+                                      is named step-NAME.
                                     maxLength: 63
                                     pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?)?$
                                     type: string
                                   onError:
-                                    description: stopAndFail (when left out) or continue,
-                                      or a reference to a parameter.
+                                    description: OnError is stopAndFail (default),
+                                      continue or a parameter reference.
                                     pattern: ^(|continue|stopAndFail|\$\(params.*)$
                                     type: string
                                   params:
-                                    description: Values for the parameters of that
-                                      StepAction.
+                                    description: Params is passed to the StepAction.
                                     items:
-                                      description: Param gives a parameter its value.
+                                      description: Param sets a parameter.
                                       properties:
                                         name:
-                                          description: The declared name.
+                                          description: Name matches a declaration.
                                           type: string
                                         value:
-                                          description: A string, an array of strings
-                                            or an object of strings.
+                                          description: Value is a string, or an array
+                                            or object of strings.
                                           x-kubernetes-preserve-unknown-fields: true
                                       required:
                                       - name
@@ -4743,26 +4678,24 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   ref:
-                                    description: The StepAction to run instead of
-                                      an image given here.
+                                    description: Ref selects a StepAction to run instead
+                                      of image.
                                     properties:
                                       name:
-                                        description: Name of a StepAction in the namespace
-                                          of the run.
+                                        description: Name selects a StepAction in
+                                          the run's namespace.
                                         type: string
                                       params:
-                                        description: What the resolver is to fetch;
-                                          each resolver names its own parameters.
+                                        description: Params is passed to the resolver.
                                         items:
-                                          description: Param gives a parameter its
-                                            value.
+                                          description: Param sets a parameter.
                                           properties:
                                             name:
-                                              description: The declared name.
+                                              description: Name matches a declaration.
                                               type: string
                                             value:
-                                              description: A string, an array of strings
-                                                or an object of strings.
+                                              description: Value is a string, or an
+                                                array or object of strings.
                                               x-kubernetes-preserve-unknown-fields: true
                                           required:
                                           - name
@@ -4771,44 +4704,42 @@ spec:
                                           x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       resolver:
-                                        description: 'Who fetches the definition:
-                                          cluster, git, http, bundles, hub or one
-                                          of your own.'
+                                        description: Resolver is cluster, git, http,
+                                          bundles, hub or a custom resolver.
                                         type: string
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   results:
-                                    description: What the step writes to $(step.results.<name>.path).
+                                    description: Results are written to $(step.results.NAME.path).
                                     items:
-                                      description: StepResult declares one result
-                                        of a step.
+                                      description: StepResult declares a step's output.
                                       properties:
                                         description:
-                                          description: What the result is, for people.
+                                          description: Description documents the result.
                                           type: string
                                         name:
-                                          description: What the result is called in
-                                            $(step.results.<name>.path).
+                                          description: Name identifies the result.
                                           type: string
                                         properties:
                                           additionalProperties:
-                                            description: PropertySpec declares one
-                                              key of an object.
+                                            description: PropertySpec declares an
+                                              object key.
                                             nullable: true
                                             properties:
                                               type:
-                                                description: Always string.
+                                                description: Type must be string.
                                                 enum:
                                                 - ""
                                                 - string
                                                 type: string
                                             type: object
                                             x-kubernetes-preserve-unknown-fields: true
-                                          description: The keys of an object result.
+                                          description: Properties declares an object's
+                                            keys.
                                           type: object
                                         type:
-                                          description: string, array or object; string
-                                            when left out.
+                                          description: Type is string (default), array
+                                            or object.
                                           enum:
                                           - ""
                                           - string
@@ -4821,13 +4752,13 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   script:
-                                    description: A text to run instead of a command;
-                                      its first line may name the interpreter (#!),
-                                      else it is /bin/sh with "set -e".
+                                    description: 'Script runs instead of command.
+                                      Without a #! line, it uses /bin/sh with set
+                                      -e.'
                                     type: string
                                   securityContext:
-                                    description: User, privileges and the like of
-                                      this container.
+                                    description: SecurityContext sets the user and
+                                      privileges.
                                     properties:
                                       allowPrivilegeEscalation:
                                         type: boolean
@@ -4904,32 +4835,33 @@ spec:
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   stderrConfig:
-                                    description: Where to copy what the step writes
-                                      to standard error.
+                                    description: StderrConfig copies standard error
+                                      to a file.
                                     properties:
                                       path:
-                                        description: The file to write; a relative
-                                          one is relative to the working directory.
+                                        description: Path is the file to write, relative
+                                          to workingDir unless absolute.
                                         type: string
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   stdoutConfig:
-                                    description: Where to copy what the step writes
-                                      to standard output.
+                                    description: StdoutConfig copies standard output
+                                      to a file.
                                     properties:
                                       path:
-                                        description: The file to write; a relative
-                                          one is relative to the working directory.
+                                        description: Path is the file to write, relative
+                                          to workingDir unless absolute.
                                         type: string
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   timeout:
-                                    description: How long the step may take, such
-                                      as 90s or 1h30m; no limit when left out.
+                                    description: Timeout limits the step, such as
+                                      90s. The default is no limit.
                                     pattern: ^\+?(0|(([0-9]+(\.[0-9]*)?|\.[0-9]+)(ns|us|µs|μs|ms|s|m|h))+)$
                                     type: string
                                   volumeDevices:
-                                    description: Block devices that the step sees.
+                                    description: VolumeDevices lists the block devices
+                                      to attach.
                                     items:
                                       properties:
                                         devicePath:
@@ -4943,8 +4875,8 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   volumeMounts:
-                                    description: Where the step sees volumes of the
-                                      pod.
+                                    description: VolumeMounts lists the volumes to
+                                      mount.
                                     items:
                                       properties:
                                         bindMountOptions:
@@ -4972,31 +4904,30 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   when:
-                                    description: Run the step only if all of these
-                                      hold; else it is skipped and the next one runs.
+                                    description: The step is skipped unless all of
+                                      these expressions are true.
                                     items:
-                                      description: 'WhenExpression is a condition:
-                                        an input that is, or is not, one of some values;
-                                        or an expression in CEL.'
+                                      description: WhenExpression is a membership
+                                        test or a CEL expression.
                                       properties:
                                         cel:
-                                          description: An expression instead of the
-                                            other three. Needs the feature flag enable-cel-in-whenexpression.
+                                          description: CEL replaces the other fields.
+                                            It requires enable-cel-in-whenexpression.
                                           type: string
                                         input:
-                                          description: The text to look for; may be
-                                            a variable.
+                                          description: Input is the string to test.
+                                            It may use variables.
                                           type: string
                                         operator:
-                                          description: in or notin.
+                                          description: Operator is "in" or "notin".
                                           enum:
                                           - ""
                                           - in
                                           - notin
                                           type: string
                                         values:
-                                          description: 'What to look among. An array
-                                            parameter may stand for several: $(params.<name>[*]).'
+                                          description: Values are compared with input.
+                                            $(params.NAME[*]) expands an array.
                                           items:
                                             type: string
                                           type: array
@@ -5004,23 +4935,21 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   workingDir:
-                                    description: The directory to start in.
+                                    description: WorkingDir is the initial directory.
                                     type: string
                                   workspaces:
-                                    description: Workspaces that only the steps and
-                                      sidecars that name them can see.
+                                    description: Workspaces listed here are hidden
+                                      from containers that do not list them.
                                     items:
-                                      description: |-
-                                        WorkspaceUsage keeps a workspace to the steps and sidecars that name it.
-
-                                        Its schema lets other fields pass, for the sake of mountpath: see UnmarshalJSON.
+                                      description: WorkspaceUsage restricts a workspace
+                                        to the containers that list it.
                                       properties:
                                         mountPath:
-                                          description: Where this step or sidecar
-                                            sees it; as declared when left out.
+                                          description: MountPath overrides the declared
+                                            path.
                                           type: string
                                         name:
-                                          description: The declared name.
+                                          description: Name matches a declaration.
                                           type: string
                                       required:
                                       - name
@@ -5032,8 +4961,7 @@ spec:
                               maxItems: 10000
                               type: array
                             volumes:
-                              description: Volumes of the pod that steps and sidecars
-                                may mount.
+                              description: Volumes can be mounted by steps and sidecars.
                               items:
                                 properties:
                                   awsElasticBlockStore:
@@ -5913,28 +5841,26 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               type: array
                             workspaces:
-                              description: Directories that a run must or may provide.
+                              description: Workspaces declares the volumes that a
+                                run binds.
                               items:
-                                description: WorkspaceDeclaration is a directory that
-                                  a Task asks of whoever runs it.
+                                description: WorkspaceDeclaration declares a workspace.
                                 properties:
                                   description:
-                                    description: What the task expects to find there,
-                                      or leaves there.
+                                    description: Description documents the workspace.
                                     type: string
                                   mountPath:
-                                    description: Where the steps see it; /workspace/<name>
-                                      when left out.
+                                    description: MountPath defaults to /workspace/NAME.
                                     type: string
                                   name:
-                                    description: What the workspace is called in $(workspaces.<name>.path).
+                                    description: Name identifies the workspace.
                                     type: string
                                   optional:
-                                    description: A run may leave this workspace out;
-                                      $(workspaces.<name>.bound) tells.
+                                    description: Optional lets a run leave the workspace
+                                      unbound.
                                     type: boolean
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: ReadOnly prevents writes.
                                     type: boolean
                                 required:
                                 - name
@@ -5950,34 +5876,34 @@ spec:
                             rule: '!has(self.apiVersion) || self.apiVersion == ""
                               || has(self.kind) && self.kind != ""'
                         timeout:
-                          description: How long one attempt may take, such as 90s
-                            or 1h30m.
+                          description: Timeout limits each attempt, such as 90s or
+                            1h30m.
                           type: string
                         when:
-                          description: Run the task only if all of these hold; else
-                            it is skipped.
+                          description: The task is skipped unless all of these expressions
+                            are true.
                           items:
-                            description: 'WhenExpression is a condition: an input
-                              that is, or is not, one of some values; or an expression
-                              in CEL.'
+                            description: WhenExpression is a membership test or a
+                              CEL expression.
                             properties:
                               cel:
-                                description: An expression instead of the other three.
-                                  Needs the feature flag enable-cel-in-whenexpression.
+                                description: CEL replaces the other fields. It requires
+                                  enable-cel-in-whenexpression.
                                 type: string
                               input:
-                                description: The text to look for; may be a variable.
+                                description: Input is the string to test. It may use
+                                  variables.
                                 type: string
                               operator:
-                                description: in or notin.
+                                description: Operator is "in" or "notin".
                                 enum:
                                 - ""
                                 - in
                                 - notin
                                 type: string
                               values:
-                                description: 'What to look among. An array parameter
-                                  may stand for several: $(params.<name>[*]).'
+                                description: Values are compared with input. $(params.NAME[*])
+                                  expands an array.
                                 items:
                                   type: string
                                 type: array
@@ -5985,22 +5911,22 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         workspaces:
-                          description: Which workspaces of the pipeline the task sees,
-                            and under which names.
+                          description: Workspaces maps pipeline workspaces to the
+                            task's.
                           items:
-                            description: WorkspacePipelineTaskBinding shows a task
-                              a workspace of its pipeline.
+                            description: WorkspacePipelineTaskBinding passes a workspace
+                              to a task.
                             properties:
                               name:
-                                description: What the task calls the workspace.
+                                description: Name is the task's workspace.
                                 type: string
                               subPath:
-                                description: A directory of the volume to mount instead
-                                  of its root; may hold variables.
+                                description: SubPath is the subdirectory to mount.
+                                  It may use variables.
                                 type: string
                               workspace:
-                                description: What the pipeline calls it; the same
-                                  when left out.
+                                description: Workspace is the pipeline's workspace.
+                                  It defaults to name.
                                 type: string
                             required:
                             - name
@@ -6024,21 +5950,18 @@ spec:
                           || !has(self.retries) || self.retries <= 0'
                     type: array
                   workspaces:
-                    description: Volumes that a run must or may provide.
+                    description: Workspaces declares the volumes that a run binds.
                     items:
-                      description: PipelineWorkspaceDeclaration is a volume that a
-                        Pipeline asks of whoever runs it.
+                      description: PipelineWorkspaceDeclaration declares a workspace.
                       properties:
                         description:
-                          description: What the pipeline expects to find there, or
-                            leaves there.
+                          description: Description documents the workspace.
                           type: string
                         name:
-                          description: What the tasks of the pipeline call the workspace.
+                          description: Name identifies the workspace.
                           type: string
                         optional:
-                          description: A run may leave this workspace out; $(workspaces.<name>.bound)
-                            tells.
+                          description: Optional lets a run leave the workspace unbound.
                           type: boolean
                       required:
                       - name
@@ -6048,10 +5971,10 @@ spec:
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               status:
-                description: Cancelled stops everything; CancelledRunFinally stops
-                  the tasks and runs those of finally; StoppedRunFinally starts no
-                  more tasks, waits for those that run, and runs those of finally;
-                  PipelineRunPending keeps the run from starting.
+                description: Status controls the run. Cancelled cancels all tasks.
+                  CancelledRunFinally cancels tasks and runs finally. StoppedRunFinally
+                  lets running tasks complete and runs finally. PipelineRunPending
+                  delays the start.
                 enum:
                 - ""
                 - Cancelled
@@ -6060,25 +5983,26 @@ spec:
                 - PipelineRunPending
                 type: string
               taskRunSpecs:
-                description: What the TaskRuns of single tasks get, over the template.
+                description: TaskRunSpecs overrides taskRunTemplate for individual
+                  tasks.
                 items:
-                  description: PipelineTaskRunSpec is what the TaskRuns of one task
-                    get, over the template.
+                  description: PipelineTaskRunSpec holds overrides for one task's
+                    runs.
                   properties:
                     computeResources:
-                      description: Resources of all steps together. Excludes stepSpecs.
+                      description: ComputeResources is the total for all steps. It
+                        excludes stepSpecs.
                       properties:
                         claims:
-                          description: Devices that the pod claims and the container
-                            uses.
+                          description: The container uses these resource claims.
                           items:
                             properties:
                               name:
-                                description: One of the claims of the pod.
+                                description: This names a resource claim of the pod.
                                 type: string
                               request:
-                                description: One of the requests of that claim; all
-                                  when left out.
+                                description: 'This selects one request of the claim
+                                  (default: all).'
                                 type: string
                             required:
                             - name
@@ -6092,7 +6016,7 @@ spec:
                             - type: string
                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                             x-kubernetes-int-or-string: true
-                          description: The most it may use.
+                          description: Limits cap resource usage.
                           type: object
                         requests:
                           additionalProperties:
@@ -6101,41 +6025,40 @@ spec:
                             - type: string
                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                             x-kubernetes-int-or-string: true
-                          description: What it is sure to get.
+                          description: Requests reserve resources.
                           type: object
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     metadata:
-                      description: Labels and annotations of its TaskRuns.
+                      description: Metadata is added to the task's TaskRuns.
                       properties:
                         annotations:
                           additionalProperties:
                             type: string
-                          description: Annotations, which win over those of the PipelineRun.
+                          description: Annotations override the PipelineRun's.
                           type: object
                         labels:
                           additionalProperties:
                             type: string
-                          description: Labels, which win over those of the PipelineRun.
+                          description: Labels override the PipelineRun's.
                           type: object
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     pipelineTaskName:
-                      description: The task, as the pipeline names it.
+                      description: PipelineTaskName identifies the pipeline task.
                       type: string
                     podTemplate:
-                      description: What to add to its pods, or change of them; single
-                        fields win over the template's.
+                      description: PodTemplate overrides the template in taskRunTemplate
+                        field by field.
                       properties:
                         affinity:
-                          description: Which nodes the pod prefers or needs, and beside
-                            which pods.
+                          description: Affinity sets scheduling constraints.
                           properties:
                             nodeAffinity:
-                              description: Which nodes.
+                              description: This selects nodes for the pod.
                               properties:
                                 preferredDuringSchedulingIgnoredDuringExecution:
-                                  description: Nodes that are preferred.
+                                  description: Matching nodes are preferred.
                                   items:
                                     properties:
                                       preference:
@@ -6186,7 +6109,7 @@ spec:
                                     x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 requiredDuringSchedulingIgnoredDuringExecution:
-                                  description: Nodes that will do; no others.
+                                  description: Only matching nodes are used.
                                   properties:
                                     nodeSelectorTerms:
                                       items:
@@ -6235,10 +6158,10 @@ spec:
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             podAffinity:
-                              description: Beside which pods.
+                              description: This places the pod near other pods.
                               properties:
                                 preferredDuringSchedulingIgnoredDuringExecution:
-                                  description: Pods that are preferred as neighbours.
+                                  description: The pod runs near these pods if possible.
                                   items:
                                     properties:
                                       podAffinityTerm:
@@ -6321,7 +6244,7 @@ spec:
                                     x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 requiredDuringSchedulingIgnoredDuringExecution:
-                                  description: Pods that must be neighbours.
+                                  description: The pod must run near these pods.
                                   items:
                                     properties:
                                       labelSelector:
@@ -6396,10 +6319,10 @@ spec:
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             podAntiAffinity:
-                              description: Apart from which pods.
+                              description: This keeps the pod away from other pods.
                               properties:
                                 preferredDuringSchedulingIgnoredDuringExecution:
-                                  description: Pods to keep away from if possible.
+                                  description: The pod avoids these pods if possible.
                                   items:
                                     properties:
                                       podAffinityTerm:
@@ -6482,7 +6405,7 @@ spec:
                                     x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 requiredDuringSchedulingIgnoredDuringExecution:
-                                  description: Pods to keep away from.
+                                  description: The pod must avoid these pods.
                                   items:
                                     properties:
                                       labelSelector:
@@ -6559,19 +6482,19 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         automountServiceAccountToken:
-                          description: Whether the pod gets a token for the API server.
+                          description: AutomountServiceAccountToken mounts an API
+                            token.
                           type: boolean
                         dnsConfig:
-                          description: Name servers, search domains and options, added
-                            to those of the policy.
+                          description: DNSConfig extends the DNS policy's settings.
                           properties:
                             nameservers:
-                              description: Addresses of name servers.
+                              description: These are DNS server addresses.
                               items:
                                 type: string
                               type: array
                             options:
-                              description: Options of the resolver.
+                              description: These configure the DNS resolver.
                               items:
                                 properties:
                                   name:
@@ -6582,34 +6505,34 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               type: array
                             searches:
-                              description: Domains to search.
+                              description: These domains are searched.
                               items:
                                 type: string
                               type: array
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         dnsPolicy:
-                          description: ClusterFirst, ClusterFirstWithHostNet, Default
-                            or None.
+                          description: DNSPolicy is ClusterFirst, ClusterFirstWithHostNet,
+                            Default or None.
                           type: string
                         enableServiceLinks:
-                          description: Whether the pod gets environment variables
-                            about services.
+                          description: EnableServiceLinks adds Service environment
+                            variables.
                           type: boolean
                         env:
-                          description: Environment variables of every container; they
-                            win over those of the steps.
+                          description: Env is set in all containers and overrides
+                            step variables.
                           items:
                             properties:
                               name:
-                                description: What the variable is called.
+                                description: This names the variable.
                                 type: string
                               value:
-                                description: Its value; may hold $(NAME) of variables
-                                  before it.
+                                description: The value may use earlier variables as
+                                  $(NAME).
                                 type: string
                               valueFrom:
-                                description: Where its value comes from.
+                                description: This selects a source for the value.
                                 properties:
                                   configMapKeyRef:
                                     properties:
@@ -6685,16 +6608,16 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         hostAliases:
-                          description: Further lines of the pod's hosts file.
+                          description: HostAliases are added to /etc/hosts.
                           items:
                             properties:
                               hostnames:
-                                description: The names.
+                                description: These names resolve to ip.
                                 items:
                                   type: string
                                 type: array
                               ip:
-                                description: The address.
+                                description: The hostnames resolve to this address.
                                 type: string
                             required:
                             - ip
@@ -6702,18 +6625,18 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         hostNetwork:
-                          description: Use the network of the node.
+                          description: HostNetwork uses the node's network.
                           type: boolean
                         hostUsers:
-                          description: false runs the pod in a user namespace of its
-                            own.
+                          description: If HostUsers is false, the pod gets a new user
+                            namespace.
                           type: boolean
                         imagePullSecrets:
-                          description: Secrets to pull images with.
+                          description: ImagePullSecrets hold registry credentials.
                           items:
                             properties:
                               name:
-                                description: The name.
+                                description: This names the object.
                                 type: string
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
@@ -6721,99 +6644,100 @@ spec:
                         nodeSelector:
                           additionalProperties:
                             type: string
-                          description: Labels that a node must have.
+                          description: NodeSelector lists required node labels.
                           type: object
                         priorityClassName:
-                          description: The PriorityClass of the pod.
+                          description: PriorityClassName selects the PriorityClass.
                           type: string
                         runtimeClassName:
-                          description: The RuntimeClass to run the pod with.
+                          description: RuntimeClassName selects the RuntimeClass.
                           type: string
                         schedulerName:
-                          description: The scheduler to place the pod.
+                          description: SchedulerName selects the scheduler.
                           type: string
                         securityContext:
-                          description: User, groups and the like of the whole pod.
+                          description: SecurityContext sets pod-level security options.
                           properties:
                             appArmorProfile:
-                              description: The AppArmor profile.
+                              description: This sets the AppArmor profile.
                               properties:
                                 localhostProfile:
-                                  description: The profile's file on the node, for
-                                    type Localhost.
+                                  description: This names the node's profile for type
+                                    Localhost.
                                   type: string
                                 type:
-                                  description: Localhost, RuntimeDefault or Unconfined.
+                                  description: The type is Localhost, RuntimeDefault
+                                    or Unconfined.
                                   type: string
                               required:
                               - type
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             fsGroup:
-                              description: The group that owns volumes.
+                              description: This group owns the volumes.
                               format: int64
                               type: integer
                             fsGroupChangePolicy:
-                              description: Always, or OnRootMismatch to change owners
-                                only where needed.
+                              description: The policy is Always or OnRootMismatch.
                               type: string
                             runAsGroup:
-                              description: The group ID to run as.
+                              description: Processes run with this GID.
                               format: int64
                               type: integer
                             runAsNonRoot:
-                              description: Refuse to run as root.
+                              description: If true, running as root is rejected.
                               type: boolean
                             runAsUser:
-                              description: The user ID to run as.
+                              description: Processes run with this UID.
                               format: int64
                               type: integer
                             seLinuxChangePolicy:
-                              description: MountOption or Recursive.
+                              description: The policy is MountOption or Recursive.
                               type: string
                             seLinuxOptions:
-                              description: The SELinux labels.
+                              description: This sets the SELinux labels.
                               properties:
                                 level:
-                                  description: The level.
+                                  description: This is the SELinux level.
                                   type: string
                                 role:
-                                  description: The role.
+                                  description: This is the SELinux role.
                                   type: string
                                 type:
-                                  description: The type.
+                                  description: This is the SELinux type.
                                   type: string
                                 user:
-                                  description: The user.
+                                  description: This is the SELinux user.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             seccompProfile:
-                              description: The seccomp profile.
+                              description: This sets the seccomp profile.
                               properties:
                                 localhostProfile:
-                                  description: The profile's file on the node, for
-                                    type Localhost.
+                                  description: This names the node's profile for type
+                                    Localhost.
                                   type: string
                                 type:
-                                  description: Localhost, RuntimeDefault or Unconfined.
+                                  description: The type is Localhost, RuntimeDefault
+                                    or Unconfined.
                                   type: string
                               required:
                               - type
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             supplementalGroups:
-                              description: Further group IDs.
+                              description: Processes also get these GIDs.
                               items:
                                 format: int64
                                 type: integer
                               type: array
                             supplementalGroupsPolicy:
-                              description: Merge (when left out), or Strict to leave
-                                out those of the image.
+                              description: Merge (default) adds the image's groups.
+                                Strict does not.
                               type: string
                             sysctls:
-                              description: Kernel parameters to set.
+                              description: These kernel parameters are set.
                               items:
                                 properties:
                                   name:
@@ -6827,56 +6751,59 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               type: array
                             windowsOptions:
-                              description: What holds on Windows.
+                              description: These apply only on Windows.
                               properties:
                                 gmsaCredentialSpec:
-                                  description: The credential itself.
+                                  description: This embeds the GMSA credential spec.
                                   type: string
                                 gmsaCredentialSpecName:
-                                  description: The name of the credential.
+                                  description: This names the GMSA credential spec.
                                   type: string
                                 hostProcess:
-                                  description: Run as a process of the node.
+                                  description: If true, the container runs as a host
+                                    process.
                                   type: boolean
                                 runAsUserName:
-                                  description: The user to run as.
+                                  description: Processes run as this user.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         tolerations:
-                          description: Taints of nodes that the pod may ignore.
+                          description: Tolerations let the pod use tainted nodes.
                           items:
                             properties:
                               effect:
-                                description: NoSchedule, PreferNoSchedule or NoExecute;
-                                  all when left out.
+                                description: The effect is NoSchedule, PreferNoSchedule
+                                  or NoExecute. Empty matches all.
                                 type: string
                               key:
-                                description: The taint; all when left out.
+                                description: This is the taint's key. Empty matches
+                                  all.
                                 type: string
                               operator:
-                                description: Equal (when left out), Exists, Lt or
-                                  Gt.
+                                description: The operator is Equal (default), Exists,
+                                  Lt or Gt.
                                 type: string
                               tolerationSeconds:
-                                description: How long to stay on a node that has the
-                                  taint; for ever when left out.
+                                description: 'The pod stays on a tainted node this
+                                  long (default: forever).'
                                 format: int64
                                 type: integer
                               value:
-                                description: The value that the taint must have.
+                                description: The taint's value is compared with this.
                                 type: string
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         topologySpreadConstraints:
-                          description: How pods are to be spread over nodes and zones.
+                          description: TopologySpreadConstraints spread pods over
+                            nodes and zones.
                           items:
                             properties:
                               labelSelector:
-                                description: Which pods count.
+                                description: This selects the pods to consider.
                                 properties:
                                   matchExpressions:
                                     items:
@@ -6902,33 +6829,33 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               matchLabelKeys:
-                                description: Labels in whose values pods must be alike
-                                  to count.
+                                description: Pods count only if they share this pod's
+                                  values for these labels.
                                 items:
                                   type: string
                                 type: array
                               maxSkew:
-                                description: By how many pods places may differ.
+                                description: Pod counts may differ by this much between
+                                  domains.
                                 format: int32
                                 type: integer
                               minDomains:
-                                description: How many places there must be at least.
+                                description: At least this many domains are required.
                                 format: int32
                                 type: integer
                               nodeAffinityPolicy:
-                                description: Honor or Ignore nodeAffinity when places
-                                  are counted.
+                                description: Honor counts only nodes that match nodeAffinity.
+                                  Ignore counts all.
                                 type: string
                               nodeTaintsPolicy:
-                                description: Honor or Ignore taints when places are
-                                  counted.
+                                description: Honor skips nodes with untolerated taints.
+                                  Ignore counts all.
                                 type: string
                               topologyKey:
-                                description: The label of nodes that says which place
-                                  they are in.
+                                description: Each value of this node label is a domain.
                                 type: string
                               whenUnsatisfiable:
-                                description: DoNotSchedule, or ScheduleAnyway.
+                                description: The action is DoNotSchedule or ScheduleAnyway.
                                 type: string
                             required:
                             - maxSkew
@@ -6938,11 +6865,11 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         volumes:
-                          description: Further volumes of the pod.
+                          description: Volumes are added to the pod.
                           items:
                             properties:
                               awsElasticBlockStore:
-                                description: A disk of AWS.
+                                description: This mounts an AWS EBS disk.
                                 properties:
                                   fsType:
                                     type: string
@@ -6958,7 +6885,7 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               azureDisk:
-                                description: A disk of Azure.
+                                description: This mounts an Azure disk.
                                 properties:
                                   cachingMode:
                                     type: string
@@ -6978,7 +6905,7 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               azureFile:
-                                description: A share of Azure.
+                                description: This mounts an Azure share.
                                 properties:
                                   readOnly:
                                     type: boolean
@@ -6992,7 +6919,7 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               cephfs:
-                                description: A CephFS.
+                                description: This mounts CephFS.
                                 properties:
                                   monitors:
                                     items:
@@ -7017,7 +6944,7 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               cinder:
-                                description: A volume of OpenStack.
+                                description: This mounts a Cinder volume.
                                 properties:
                                   fsType:
                                     type: string
@@ -7036,7 +6963,7 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               configMap:
-                                description: The keys of a ConfigMap as files.
+                                description: This mounts a ConfigMap's keys as files.
                                 properties:
                                   defaultMode:
                                     format: int32
@@ -7070,8 +6997,7 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               csi:
-                                description: A volume that a CSI driver makes for
-                                  the pod.
+                                description: This mounts an ephemeral CSI volume.
                                 properties:
                                   driver:
                                     type: string
@@ -7094,7 +7020,7 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               downwardAPI:
-                                description: Facts about the pod as files.
+                                description: This mounts pod fields as files.
                                 properties:
                                   defaultMode:
                                     format: int32
@@ -7147,8 +7073,7 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               emptyDir:
-                                description: A directory that lives as long as the
-                                  pod.
+                                description: This directory is deleted with the pod.
                                 properties:
                                   medium:
                                     type: string
@@ -7164,8 +7089,8 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               ephemeral:
-                                description: A claim that is made for the pod and
-                                  deleted with it.
+                                description: This PVC is created and deleted with
+                                  the pod.
                                 properties:
                                   volumeClaimTemplate:
                                     properties:
@@ -7289,7 +7214,7 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               fc:
-                                description: A unit on Fibre Channel.
+                                description: This mounts a Fibre Channel unit.
                                 properties:
                                   fsType:
                                     type: string
@@ -7309,7 +7234,7 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               flexVolume:
-                                description: A volume of a FlexVolume driver; deprecated.
+                                description: FlexVolume drivers are deprecated.
                                 properties:
                                   driver:
                                     type: string
@@ -7332,7 +7257,7 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               flocker:
-                                description: A volume of Flocker; deprecated.
+                                description: Flocker volumes are deprecated.
                                 properties:
                                   datasetName:
                                     type: string
@@ -7341,7 +7266,7 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               gcePersistentDisk:
-                                description: A disk of Google Cloud.
+                                description: This mounts a Google Cloud disk.
                                 properties:
                                   fsType:
                                     type: string
@@ -7357,7 +7282,7 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               gitRepo:
-                                description: A clone of a repository; deprecated.
+                                description: This clones a repository (deprecated).
                                 properties:
                                   directory:
                                     type: string
@@ -7370,7 +7295,7 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               glusterfs:
-                                description: A volume of Gluster; deprecated.
+                                description: Gluster volumes are deprecated.
                                 properties:
                                   endpoints:
                                     type: string
@@ -7384,7 +7309,7 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               hostPath:
-                                description: A file or directory of the node.
+                                description: This mounts a path of the node.
                                 properties:
                                   path:
                                     type: string
@@ -7395,7 +7320,7 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               image:
-                                description: The files of an image.
+                                description: This mounts an image's files.
                                 properties:
                                   pullPolicy:
                                     type: string
@@ -7404,7 +7329,7 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               iscsi:
-                                description: A unit on iSCSI.
+                                description: This mounts an iSCSI unit.
                                 properties:
                                   chapAuthDiscovery:
                                     type: boolean
@@ -7442,10 +7367,10 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               name:
-                                description: What mounts call the volume.
+                                description: Mounts use this name.
                                 type: string
                               nfs:
-                                description: A directory of an NFS server.
+                                description: This mounts an NFS export.
                                 properties:
                                   path:
                                     type: string
@@ -7459,7 +7384,7 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               persistentVolumeClaim:
-                                description: A claim that exists in the namespace.
+                                description: This mounts an existing PVC.
                                 properties:
                                   claimName:
                                     type: string
@@ -7470,7 +7395,7 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               photonPersistentDisk:
-                                description: A disk of Photon; deprecated.
+                                description: Photon disks are deprecated.
                                 properties:
                                   fsType:
                                     type: string
@@ -7481,7 +7406,7 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               portworxVolume:
-                                description: A volume of Portworx.
+                                description: This mounts a Portworx volume.
                                 properties:
                                   fsType:
                                     type: string
@@ -7494,7 +7419,7 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               projected:
-                                description: Several sources in one directory.
+                                description: This combines sources in one directory.
                                 properties:
                                   defaultMode:
                                     format: int32
@@ -7696,7 +7621,7 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               quobyte:
-                                description: A volume of Quobyte; deprecated.
+                                description: Quobyte volumes are deprecated.
                                 properties:
                                   group:
                                     type: string
@@ -7716,7 +7641,7 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               rbd:
-                                description: An image of Ceph.
+                                description: This mounts a Ceph RBD image.
                                 properties:
                                   fsType:
                                     type: string
@@ -7746,7 +7671,7 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               scaleIO:
-                                description: A volume of ScaleIO; deprecated.
+                                description: ScaleIO volumes are deprecated.
                                 properties:
                                   fsType:
                                     type: string
@@ -7779,7 +7704,7 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               secret:
-                                description: The keys of a Secret as files.
+                                description: This mounts a Secret's keys as files.
                                 properties:
                                   defaultMode:
                                     format: int32
@@ -7813,7 +7738,7 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               storageos:
-                                description: A volume of StorageOS; deprecated.
+                                description: StorageOS volumes are deprecated.
                                 properties:
                                   fsType:
                                     type: string
@@ -7832,7 +7757,7 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               vsphereVolume:
-                                description: A disk of vSphere.
+                                description: This mounts a vSphere disk.
                                 properties:
                                   fsType:
                                     type: string
@@ -7854,20 +7779,19 @@ spec:
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     serviceAccountName:
-                      description: The ServiceAccount of its pods.
+                      description: ServiceAccountName applies to the task's pods.
                       type: string
                     sidecarSpecs:
-                      description: Resources of single sidecars.
+                      description: SidecarSpecs overrides the resources of individual
+                        sidecars.
                       items:
-                        description: TaskRunSidecarSpec overrides the resources of
-                          one sidecar.
+                        description: TaskRunSidecarSpec overrides a sidecar's resources.
                         properties:
                           computeResources:
-                            description: What the sidecar requests and may use.
+                            description: ComputeResources sets requests and limits.
                             properties:
                               claims:
-                                description: Devices that the pod claims and the container
-                                  uses.
+                                description: The container uses these resource claims.
                                 items:
                                   properties:
                                     name:
@@ -7886,7 +7810,7 @@ spec:
                                   - type: string
                                   pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                   x-kubernetes-int-or-string: true
-                                description: The most it may use.
+                                description: Limits cap resource usage.
                                 type: object
                               requests:
                                 additionalProperties:
@@ -7895,12 +7819,12 @@ spec:
                                   - type: string
                                   pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                   x-kubernetes-int-or-string: true
-                                description: What it is sure to get.
+                                description: Requests reserve resources.
                                 type: object
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           name:
-                            description: The sidecar, as the task names it.
+                            description: Name identifies the sidecar.
                             type: string
                         required:
                         - name
@@ -7908,17 +7832,16 @@ spec:
                         x-kubernetes-preserve-unknown-fields: true
                       type: array
                     stepSpecs:
-                      description: Resources of single steps.
+                      description: StepSpecs overrides the resources of individual
+                        steps.
                       items:
-                        description: TaskRunStepSpec overrides the resources of one
-                          step.
+                        description: TaskRunStepSpec overrides a step's resources.
                         properties:
                           computeResources:
-                            description: What the step requests and may use.
+                            description: ComputeResources sets requests and limits.
                             properties:
                               claims:
-                                description: Devices that the pod claims and the container
-                                  uses.
+                                description: The container uses these resource claims.
                                 items:
                                   properties:
                                     name:
@@ -7937,7 +7860,7 @@ spec:
                                   - type: string
                                   pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                   x-kubernetes-int-or-string: true
-                                description: The most it may use.
+                                description: Limits cap resource usage.
                                 type: object
                               requests:
                                 additionalProperties:
@@ -7946,12 +7869,12 @@ spec:
                                   - type: string
                                   pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                   x-kubernetes-int-or-string: true
-                                description: What it is sure to get.
+                                description: Requests reserve resources.
                                 type: object
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           name:
-                            description: The step, as the task names it.
+                            description: Name identifies the step.
                             type: string
                         required:
                         - name
@@ -7959,29 +7882,28 @@ spec:
                         x-kubernetes-preserve-unknown-fields: true
                       type: array
                     timeout:
-                      description: How long one attempt may take; wins over that of
-                        the pipeline.
+                      description: Timeout limits each attempt, overriding the pipeline
+                        task's timeout.
                       pattern: ^\+?(0|(([0-9]+(\.[0-9]*)?|\.[0-9]+)(ns|us|µs|μs|ms|s|m|h))+)$
                       type: string
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
                 type: array
               taskRunTemplate:
-                description: What every TaskRun of the run gets.
+                description: TaskRunTemplate applies to every TaskRun.
                 properties:
                   podTemplate:
-                    description: What to add to the pods, or change of them (taskrun.spec.podTemplate
-                      explains all of its fields).
+                    description: PodTemplate customizes the pods (see kubectl explain
+                      taskrun.spec.podTemplate).
                     properties:
                       affinity:
-                        description: Which nodes the pod prefers or needs, and beside
-                          which pods.
+                        description: Affinity sets scheduling constraints.
                         properties:
                           nodeAffinity:
-                            description: Which nodes.
+                            description: This selects nodes for the pod.
                             properties:
                               preferredDuringSchedulingIgnoredDuringExecution:
-                                description: Nodes that are preferred.
+                                description: Matching nodes are preferred.
                                 items:
                                   properties:
                                     preference:
@@ -8032,11 +7954,10 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               requiredDuringSchedulingIgnoredDuringExecution:
-                                description: Nodes that will do; no others.
+                                description: Only matching nodes are used.
                                 properties:
                                   nodeSelectorTerms:
-                                    description: Kinds of nodes, one of which it must
-                                      be.
+                                    description: A node must match one of these terms.
                                     items:
                                       properties:
                                         matchExpressions:
@@ -8083,10 +8004,10 @@ spec:
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           podAffinity:
-                            description: Beside which pods.
+                            description: This places the pod near other pods.
                             properties:
                               preferredDuringSchedulingIgnoredDuringExecution:
-                                description: Pods that are preferred as neighbours.
+                                description: The pod runs near these pods if possible.
                                 items:
                                   properties:
                                     podAffinityTerm:
@@ -8169,7 +8090,7 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               requiredDuringSchedulingIgnoredDuringExecution:
-                                description: Pods that must be neighbours.
+                                description: The pod must run near these pods.
                                 items:
                                   properties:
                                     labelSelector:
@@ -8244,10 +8165,10 @@ spec:
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           podAntiAffinity:
-                            description: Apart from which pods.
+                            description: This keeps the pod away from other pods.
                             properties:
                               preferredDuringSchedulingIgnoredDuringExecution:
-                                description: Pods to keep away from if possible.
+                                description: The pod avoids these pods if possible.
                                 items:
                                   properties:
                                     podAffinityTerm:
@@ -8330,7 +8251,7 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               requiredDuringSchedulingIgnoredDuringExecution:
-                                description: Pods to keep away from.
+                                description: The pod must avoid these pods.
                                 items:
                                   properties:
                                     labelSelector:
@@ -8407,62 +8328,60 @@ spec:
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       automountServiceAccountToken:
-                        description: Whether the pod gets a token for the API server.
+                        description: AutomountServiceAccountToken mounts an API token.
                         type: boolean
                       dnsConfig:
-                        description: Name servers, search domains and options, added
-                          to those of the policy.
+                        description: DNSConfig extends the DNS policy's settings.
                         properties:
                           nameservers:
-                            description: Addresses of name servers.
+                            description: These are DNS server addresses.
                             items:
                               type: string
                             type: array
                           options:
-                            description: Options of the resolver.
+                            description: These configure the DNS resolver.
                             items:
                               properties:
                                 name:
-                                  description: The name.
+                                  description: This names the option.
                                   type: string
                                 value:
-                                  description: The value.
+                                  description: This sets the value.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             type: array
                           searches:
-                            description: Domains to search.
+                            description: These domains are searched.
                             items:
                               type: string
                             type: array
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       dnsPolicy:
-                        description: ClusterFirst, ClusterFirstWithHostNet, Default
-                          or None.
+                        description: DNSPolicy is ClusterFirst, ClusterFirstWithHostNet,
+                          Default or None.
                         type: string
                       enableServiceLinks:
-                        description: Whether the pod gets environment variables about
-                          services.
+                        description: EnableServiceLinks adds Service environment variables.
                         type: boolean
                       env:
-                        description: Environment variables of every container; they
-                          win over those of the steps.
+                        description: Env is set in all containers and overrides step
+                          variables.
                         items:
                           properties:
                             name:
-                              description: What the variable is called.
+                              description: This names the variable.
                               type: string
                             value:
-                              description: Its value; may hold $(NAME) of variables
-                                before it.
+                              description: The value may use earlier variables as
+                                $(NAME).
                               type: string
                             valueFrom:
-                              description: Where its value comes from.
+                              description: This selects a source for the value.
                               properties:
                                 configMapKeyRef:
-                                  description: A key of a ConfigMap.
+                                  description: This selects a ConfigMap key.
                                   properties:
                                     key:
                                       type: string
@@ -8475,7 +8394,7 @@ spec:
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 fieldRef:
-                                  description: A field of the pod.
+                                  description: This selects a pod field.
                                   properties:
                                     apiVersion:
                                       type: string
@@ -8486,7 +8405,7 @@ spec:
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 fileKeyRef:
-                                  description: A key of a file in a volume.
+                                  description: This selects a key of a file in a volume.
                                   properties:
                                     key:
                                       type: string
@@ -8503,7 +8422,8 @@ spec:
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 resourceFieldRef:
-                                  description: What a container requests or may use.
+                                  description: This selects a container's request
+                                    or limit.
                                   properties:
                                     containerName:
                                       type: string
@@ -8520,7 +8440,7 @@ spec:
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 secretKeyRef:
-                                  description: A key of a Secret.
+                                  description: This selects a Secret key.
                                   properties:
                                     key:
                                       type: string
@@ -8540,16 +8460,16 @@ spec:
                           x-kubernetes-preserve-unknown-fields: true
                         type: array
                       hostAliases:
-                        description: Further lines of the pod's hosts file.
+                        description: HostAliases are added to /etc/hosts.
                         items:
                           properties:
                             hostnames:
-                              description: The names.
+                              description: These names resolve to ip.
                               items:
                                 type: string
                               type: array
                             ip:
-                              description: The address.
+                              description: The hostnames resolve to this address.
                               type: string
                           required:
                           - ip
@@ -8557,18 +8477,18 @@ spec:
                           x-kubernetes-preserve-unknown-fields: true
                         type: array
                       hostNetwork:
-                        description: Use the network of the node.
+                        description: HostNetwork uses the node's network.
                         type: boolean
                       hostUsers:
-                        description: false runs the pod in a user namespace of its
-                          own.
+                        description: If HostUsers is false, the pod gets a new user
+                          namespace.
                         type: boolean
                       imagePullSecrets:
-                        description: Secrets to pull images with.
+                        description: ImagePullSecrets hold registry credentials.
                         items:
                           properties:
                             name:
-                              description: The name.
+                              description: This names the object.
                               type: string
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
@@ -8576,106 +8496,107 @@ spec:
                       nodeSelector:
                         additionalProperties:
                           type: string
-                        description: Labels that a node must have.
+                        description: NodeSelector lists required node labels.
                         type: object
                       priorityClassName:
-                        description: The PriorityClass of the pod.
+                        description: PriorityClassName selects the PriorityClass.
                         type: string
                       runtimeClassName:
-                        description: The RuntimeClass to run the pod with.
+                        description: RuntimeClassName selects the RuntimeClass.
                         type: string
                       schedulerName:
-                        description: The scheduler to place the pod.
+                        description: SchedulerName selects the scheduler.
                         type: string
                       securityContext:
-                        description: User, groups and the like of the whole pod.
+                        description: SecurityContext sets pod-level security options.
                         properties:
                           appArmorProfile:
-                            description: The AppArmor profile.
+                            description: This sets the AppArmor profile.
                             properties:
                               localhostProfile:
-                                description: The profile's file on the node, for type
+                                description: This names the node's profile for type
                                   Localhost.
                                 type: string
                               type:
-                                description: Localhost, RuntimeDefault or Unconfined.
+                                description: The type is Localhost, RuntimeDefault
+                                  or Unconfined.
                                 type: string
                             required:
                             - type
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           fsGroup:
-                            description: The group that owns volumes.
+                            description: This group owns the volumes.
                             format: int64
                             type: integer
                           fsGroupChangePolicy:
-                            description: Always, or OnRootMismatch to change owners
-                              only where needed.
+                            description: The policy is Always or OnRootMismatch.
                             type: string
                           runAsGroup:
-                            description: The group ID to run as.
+                            description: Processes run with this GID.
                             format: int64
                             type: integer
                           runAsNonRoot:
-                            description: Refuse to run as root.
+                            description: If true, running as root is rejected.
                             type: boolean
                           runAsUser:
-                            description: The user ID to run as.
+                            description: Processes run with this UID.
                             format: int64
                             type: integer
                           seLinuxChangePolicy:
-                            description: MountOption or Recursive.
+                            description: The policy is MountOption or Recursive.
                             type: string
                           seLinuxOptions:
-                            description: The SELinux labels.
+                            description: This sets the SELinux labels.
                             properties:
                               level:
-                                description: The level.
+                                description: This is the SELinux level.
                                 type: string
                               role:
-                                description: The role.
+                                description: This is the SELinux role.
                                 type: string
                               type:
-                                description: The type.
+                                description: This is the SELinux type.
                                 type: string
                               user:
-                                description: The user.
+                                description: This is the SELinux user.
                                 type: string
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           seccompProfile:
-                            description: The seccomp profile.
+                            description: This sets the seccomp profile.
                             properties:
                               localhostProfile:
-                                description: The profile's file on the node, for type
+                                description: This names the node's profile for type
                                   Localhost.
                                 type: string
                               type:
-                                description: Localhost, RuntimeDefault or Unconfined.
+                                description: The type is Localhost, RuntimeDefault
+                                  or Unconfined.
                                 type: string
                             required:
                             - type
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           supplementalGroups:
-                            description: Further group IDs.
+                            description: Processes also get these GIDs.
                             items:
                               format: int64
                               type: integer
                             type: array
                           supplementalGroupsPolicy:
-                            description: Merge (when left out), or Strict to leave
-                              out those of the image.
+                            description: Merge (default) adds the image's groups.
+                              Strict does not.
                             type: string
                           sysctls:
-                            description: Kernel parameters to set.
+                            description: These kernel parameters are set.
                             items:
                               properties:
                                 name:
-                                  description: The name.
+                                  description: This names the parameter.
                                   type: string
                                 value:
-                                  description: The value.
+                                  description: This sets the value.
                                   type: string
                               required:
                               - name
@@ -8684,59 +8605,62 @@ spec:
                               x-kubernetes-preserve-unknown-fields: true
                             type: array
                           windowsOptions:
-                            description: What holds on Windows.
+                            description: These apply only on Windows.
                             properties:
                               gmsaCredentialSpec:
-                                description: The credential itself.
+                                description: This embeds the GMSA credential spec.
                                 type: string
                               gmsaCredentialSpecName:
-                                description: The name of the credential.
+                                description: This names the GMSA credential spec.
                                 type: string
                               hostProcess:
-                                description: Run as a process of the node.
+                                description: If true, the container runs as a host
+                                  process.
                                 type: boolean
                               runAsUserName:
-                                description: The user to run as.
+                                description: Processes run as this user.
                                 type: string
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       tolerations:
-                        description: Taints of nodes that the pod may ignore.
+                        description: Tolerations let the pod use tainted nodes.
                         items:
                           properties:
                             effect:
-                              description: NoSchedule, PreferNoSchedule or NoExecute;
-                                all when left out.
+                              description: The effect is NoSchedule, PreferNoSchedule
+                                or NoExecute. Empty matches all.
                               type: string
                             key:
-                              description: The taint; all when left out.
+                              description: This is the taint's key. Empty matches
+                                all.
                               type: string
                             operator:
-                              description: Equal (when left out), Exists, Lt or Gt.
+                              description: The operator is Equal (default), Exists,
+                                Lt or Gt.
                               type: string
                             tolerationSeconds:
-                              description: How long to stay on a node that has the
-                                taint; for ever when left out.
+                              description: 'The pod stays on a tainted node this long
+                                (default: forever).'
                               format: int64
                               type: integer
                             value:
-                              description: The value that the taint must have.
+                              description: The taint's value is compared with this.
                               type: string
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         type: array
                       topologySpreadConstraints:
-                        description: How pods are to be spread over nodes and zones.
+                        description: TopologySpreadConstraints spread pods over nodes
+                          and zones.
                         items:
                           properties:
                             labelSelector:
-                              description: Which pods count.
+                              description: This selects the pods to consider.
                               properties:
                                 matchExpressions:
-                                  description: Conditions on labels, all of which
-                                    must hold.
+                                  description: Labels must meet all of these requirements.
                                   items:
                                     properties:
                                       key:
@@ -8756,38 +8680,38 @@ spec:
                                 matchLabels:
                                   additionalProperties:
                                     type: string
-                                  description: Labels that must have these values.
+                                  description: Labels must have these values.
                                   type: object
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             matchLabelKeys:
-                              description: Labels in whose values pods must be alike
-                                to count.
+                              description: Pods count only if they share this pod's
+                                values for these labels.
                               items:
                                 type: string
                               type: array
                             maxSkew:
-                              description: By how many pods places may differ.
+                              description: Pod counts may differ by this much between
+                                domains.
                               format: int32
                               type: integer
                             minDomains:
-                              description: How many places there must be at least.
+                              description: At least this many domains are required.
                               format: int32
                               type: integer
                             nodeAffinityPolicy:
-                              description: Honor or Ignore nodeAffinity when places
-                                are counted.
+                              description: Honor counts only nodes that match nodeAffinity.
+                                Ignore counts all.
                               type: string
                             nodeTaintsPolicy:
-                              description: Honor or Ignore taints when places are
-                                counted.
+                              description: Honor skips nodes with untolerated taints.
+                                Ignore counts all.
                               type: string
                             topologyKey:
-                              description: The label of nodes that says which place
-                                they are in.
+                              description: Each value of this node label is a domain.
                               type: string
                             whenUnsatisfiable:
-                              description: DoNotSchedule, or ScheduleAnyway.
+                              description: The action is DoNotSchedule or ScheduleAnyway.
                               type: string
                           required:
                           - maxSkew
@@ -8797,50 +8721,50 @@ spec:
                           x-kubernetes-preserve-unknown-fields: true
                         type: array
                       volumes:
-                        description: Further volumes of the pod.
+                        description: Volumes are added to the pod.
                         items:
                           properties:
                             awsElasticBlockStore:
-                              description: A disk of AWS.
+                              description: This mounts an AWS EBS disk.
                               properties:
                                 fsType:
-                                  description: The file system, such as ext4.
+                                  description: This is the file system, such as ext4.
                                   type: string
                                 partition:
-                                  description: The partition; the whole disk when
-                                    left out.
+                                  description: This selects a partition instead of
+                                    the whole disk.
                                   format: int32
                                   type: integer
                                 readOnly:
-                                  description: Mount it without the right to write.
+                                  description: If true, the mount is read-only.
                                   type: boolean
                                 volumeID:
-                                  description: The ID of the volume.
+                                  description: This ID identifies the volume.
                                   type: string
                               required:
                               - volumeID
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             azureDisk:
-                              description: A disk of Azure.
+                              description: This mounts an Azure disk.
                               properties:
                                 cachingMode:
-                                  description: None, ReadOnly or ReadWrite.
+                                  description: The mode is None, ReadOnly or ReadWrite.
                                   type: string
                                 diskName:
-                                  description: The name of the disk.
+                                  description: This names the disk.
                                   type: string
                                 diskURI:
-                                  description: The address of the disk.
+                                  description: This URI locates the disk.
                                   type: string
                                 fsType:
-                                  description: The file system, such as ext4.
+                                  description: This is the file system, such as ext4.
                                   type: string
                                 kind:
-                                  description: Shared, Dedicated or Managed.
+                                  description: The kind is Shared, Dedicated or Managed.
                                   type: string
                                 readOnly:
-                                  description: Mount it without the right to write.
+                                  description: If true, the mount is read-only.
                                   type: boolean
                               required:
                               - diskName
@@ -8848,16 +8772,16 @@ spec:
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             azureFile:
-                              description: A share of Azure.
+                              description: This mounts an Azure share.
                               properties:
                                 readOnly:
-                                  description: Mount it without the right to write.
+                                  description: If true, the mount is read-only.
                                   type: boolean
                                 secretName:
-                                  description: The Secret with account and key.
+                                  description: This Secret holds the account and key.
                                   type: string
                                 shareName:
-                                  description: The name of the share.
+                                  description: This names the share.
                                   type: string
                               required:
                               - secretName
@@ -8865,77 +8789,75 @@ spec:
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             cephfs:
-                              description: A CephFS.
+                              description: This mounts CephFS.
                               properties:
                                 monitors:
-                                  description: The addresses of the monitors.
+                                  description: This lists the Ceph monitor addresses.
                                   items:
                                     type: string
                                   type: array
                                 path:
-                                  description: The directory to mount; the root when
-                                    left out.
+                                  description: This directory is mounted (default
+                                    /).
                                   type: string
                                 readOnly:
-                                  description: Mount it without the right to write.
+                                  description: If true, the mount is read-only.
                                   type: boolean
                                 secretFile:
-                                  description: The key's file on the node.
+                                  description: This file on the node holds the key.
                                   type: string
                                 secretRef:
-                                  description: The Secret to authenticate with.
+                                  description: This Secret holds the credentials.
                                   properties:
                                     name:
                                       type: string
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 user:
-                                  description: The user to authenticate as; admin
-                                    when left out.
+                                  description: This is the Ceph user (default admin).
                                   type: string
                               required:
                               - monitors
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             cinder:
-                              description: A volume of OpenStack.
+                              description: This mounts a Cinder volume.
                               properties:
                                 fsType:
-                                  description: The file system, such as ext4.
+                                  description: This is the file system, such as ext4.
                                   type: string
                                 readOnly:
-                                  description: Mount it without the right to write.
+                                  description: If true, the mount is read-only.
                                   type: boolean
                                 secretRef:
-                                  description: The Secret to authenticate with.
+                                  description: This Secret holds the credentials.
                                   properties:
                                     name:
                                       type: string
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 volumeID:
-                                  description: The ID of the volume.
+                                  description: This ID identifies the volume.
                                   type: string
                               required:
                               - volumeID
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             configMap:
-                              description: The keys of a ConfigMap as files.
+                              description: This mounts a ConfigMap's keys as files.
                               properties:
                                 defaultMode:
-                                  description: The permission bits of files that say
-                                    no other; 0644 when left out.
+                                  description: Files get these permissions by default
+                                    (0644 if unset).
                                   format: int32
                                   type: integer
                                 defaultUser:
-                                  description: The user ID that owns files that name
-                                    no other.
+                                  description: This UID owns the files by default.
                                   format: int64
                                   type: integer
                                 items:
-                                  description: Which keys, and as which files; all
-                                    of them when left out.
+                                  description: Items map keys to files. If unset,
+                                    all keys are mounted.
                                   items:
                                     properties:
                                       key:
@@ -8955,59 +8877,56 @@ spec:
                                     x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 name:
-                                  description: The name.
+                                  description: This names the object.
                                   type: string
                                 optional:
-                                  description: Go on without it if it is not there.
+                                  description: If true, the source may be missing.
                                   type: boolean
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             csi:
-                              description: A volume that a CSI driver makes for the
-                                pod.
+                              description: This mounts an ephemeral CSI volume.
                               properties:
                                 driver:
-                                  description: The driver to use.
+                                  description: This names the driver.
                                   type: string
                                 fsType:
-                                  description: The file system, such as ext4.
+                                  description: This is the file system, such as ext4.
                                   type: string
                                 nodePublishSecretRef:
-                                  description: The Secret that the driver gets to
-                                    mount the volume.
+                                  description: The driver uses this Secret to mount
+                                    the volume.
                                   properties:
                                     name:
                                       type: string
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 readOnly:
-                                  description: Mount it without the right to write.
+                                  description: If true, the mount is read-only.
                                   type: boolean
                                 volumeAttributes:
                                   additionalProperties:
                                     type: string
-                                  description: What the driver is told, in its own
-                                    words.
+                                  description: These are passed to the driver.
                                   type: object
                               required:
                               - driver
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             downwardAPI:
-                              description: Facts about the pod as files.
+                              description: This mounts pod fields as files.
                               properties:
                                 defaultMode:
-                                  description: The permission bits of files that say
-                                    no other; 0644 when left out.
+                                  description: Files get these permissions by default
+                                    (0644 if unset).
                                   format: int32
                                   type: integer
                                 defaultUser:
-                                  description: The user ID that owns files that name
-                                    no other.
+                                  description: This UID owns the files by default.
                                   format: int64
                                   type: integer
                                 items:
-                                  description: Which facts, and as which files.
+                                  description: Items map pod fields to files.
                                   items:
                                     properties:
                                       fieldRef:
@@ -9052,31 +8971,31 @@ spec:
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             emptyDir:
-                              description: A directory that lives as long as the pod.
+                              description: This directory is deleted with the pod.
                               properties:
                                 medium:
-                                  description: Memory for a file system in memory;
-                                    the node's disk when left out.
+                                  description: Set this to Memory to use RAM instead
+                                    of the node's disk.
                                   type: string
                                 mode:
-                                  description: The permission bits of the directory.
+                                  description: This sets the directory's permissions.
                                   format: int32
                                   type: integer
                                 sizeLimit:
                                   anyOf:
                                   - type: integer
                                   - type: string
-                                  description: How large it may grow.
+                                  description: This limits the volume's size.
                                   pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                   x-kubernetes-int-or-string: true
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             ephemeral:
-                              description: A claim that is made for the pod and deleted
-                                with it.
+                              description: This PVC is created and deleted with the
+                                pod.
                               properties:
                                 volumeClaimTemplate:
-                                  description: The claim to make.
+                                  description: This defines the PVC to create.
                                   properties:
                                     metadata:
                                       properties:
@@ -9198,51 +9117,50 @@ spec:
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             fc:
-                              description: A unit on Fibre Channel.
+                              description: This mounts a Fibre Channel unit.
                               properties:
                                 fsType:
-                                  description: The file system, such as ext4.
+                                  description: This is the file system, such as ext4.
                                   type: string
                                 lun:
-                                  description: The number of the unit.
+                                  description: This is the logical unit number.
                                   format: int32
                                   type: integer
                                 readOnly:
-                                  description: Mount it without the right to write.
+                                  description: If true, the mount is read-only.
                                   type: boolean
                                 targetWWNs:
-                                  description: The names of the targets.
+                                  description: These WWNs identify the targets.
                                   items:
                                     type: string
                                   type: array
                                 wwids:
-                                  description: The names of the volume; excludes targetWWNs
-                                    and lun.
+                                  description: These IDs identify the volume instead
+                                    of targetWWNs and lun.
                                   items:
                                     type: string
                                   type: array
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             flexVolume:
-                              description: A volume of a FlexVolume driver; deprecated.
+                              description: FlexVolume drivers are deprecated.
                               properties:
                                 driver:
-                                  description: The driver to use.
+                                  description: This names the driver.
                                   type: string
                                 fsType:
-                                  description: The file system, such as ext4.
+                                  description: This is the file system, such as ext4.
                                   type: string
                                 options:
                                   additionalProperties:
                                     type: string
-                                  description: What the driver is told, in its own
-                                    words.
+                                  description: These are passed to the driver.
                                   type: object
                                 readOnly:
-                                  description: Mount it without the right to write.
+                                  description: If true, the mount is read-only.
                                   type: boolean
                                 secretRef:
-                                  description: The Secret to authenticate with.
+                                  description: This Secret holds the credentials.
                                   properties:
                                     name:
                                       type: string
@@ -9253,64 +9171,65 @@ spec:
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             flocker:
-                              description: A volume of Flocker; deprecated.
+                              description: Flocker volumes are deprecated.
                               properties:
                                 datasetName:
-                                  description: The name of the dataset.
+                                  description: This names the dataset.
                                   type: string
                                 datasetUUID:
-                                  description: The ID of the dataset.
+                                  description: This ID identifies the dataset.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             gcePersistentDisk:
-                              description: A disk of Google Cloud.
+                              description: This mounts a Google Cloud disk.
                               properties:
                                 fsType:
-                                  description: The file system, such as ext4.
+                                  description: This is the file system, such as ext4.
                                   type: string
                                 partition:
-                                  description: The partition; the whole disk when
-                                    left out.
+                                  description: This selects a partition instead of
+                                    the whole disk.
                                   format: int32
                                   type: integer
                                 pdName:
-                                  description: The name of the disk.
+                                  description: This names the disk.
                                   type: string
                                 readOnly:
-                                  description: Mount it without the right to write.
+                                  description: If true, the mount is read-only.
                                   type: boolean
                               required:
                               - pdName
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             gitRepo:
-                              description: A clone of a repository; deprecated.
+                              description: This clones a repository (deprecated).
                               properties:
                                 directory:
-                                  description: The directory to clone into.
+                                  description: The repository is cloned into this
+                                    directory.
                                   type: string
                                 repository:
-                                  description: The address of the repository.
+                                  description: This URL locates the repository.
                                   type: string
                                 revision:
-                                  description: The commit to check out.
+                                  description: This commit is checked out.
                                   type: string
                               required:
                               - repository
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             glusterfs:
-                              description: A volume of Gluster; deprecated.
+                              description: Gluster volumes are deprecated.
                               properties:
                                 endpoints:
-                                  description: The Endpoints that name the servers.
+                                  description: This Endpoints object lists the servers.
                                   type: string
                                 path:
-                                  description: The name of the volume.
+                                  description: This names the volume.
                                   type: string
                                 readOnly:
-                                  description: Mount it without the right to write.
+                                  description: If true, the mount is read-only.
                                   type: boolean
                               required:
                               - endpoints
@@ -9318,72 +9237,74 @@ spec:
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             hostPath:
-                              description: A file or directory of the node.
+                              description: This mounts a path of the node.
                               properties:
                                 path:
-                                  description: The file or directory on the node.
+                                  description: This is a file or directory on the
+                                    node.
                                   type: string
                                 type:
-                                  description: What must be there, or may be made;
-                                    not looked at when left out.
+                                  description: This sets the kind of file to require
+                                    or create. If unset, nothing is checked.
                                   type: string
                               required:
                               - path
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             image:
-                              description: The files of an image.
+                              description: This mounts an image's files.
                               properties:
                                 pullPolicy:
-                                  description: Always, IfNotPresent or Never.
+                                  description: The policy is Always, IfNotPresent
+                                    or Never.
                                   type: string
                                 reference:
-                                  description: The image.
+                                  description: This names the image.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             iscsi:
-                              description: A unit on iSCSI.
+                              description: This mounts an iSCSI unit.
                               properties:
                                 chapAuthDiscovery:
-                                  description: Authenticate discovery by CHAP.
+                                  description: If true, discovery uses CHAP.
                                   type: boolean
                                 chapAuthSession:
-                                  description: Authenticate the session by CHAP.
+                                  description: If true, the session uses CHAP.
                                   type: boolean
                                 fsType:
-                                  description: The file system, such as ext4.
+                                  description: This is the file system, such as ext4.
                                   type: string
                                 initiatorName:
-                                  description: The name to go by.
+                                  description: This names the initiator.
                                   type: string
                                 iqn:
-                                  description: The name of the target.
+                                  description: This IQN identifies the target.
                                   type: string
                                 iscsiInterface:
-                                  description: The interface to use.
+                                  description: This names the iSCSI interface.
                                   type: string
                                 lun:
-                                  description: The number of the unit.
+                                  description: This is the logical unit number.
                                   format: int32
                                   type: integer
                                 portals:
-                                  description: Further addresses of the target.
+                                  description: These are additional target addresses.
                                   items:
                                     type: string
                                   type: array
                                 readOnly:
-                                  description: Mount it without the right to write.
+                                  description: If true, the mount is read-only.
                                   type: boolean
                                 secretRef:
-                                  description: The Secret to authenticate with.
+                                  description: This Secret holds the credentials.
                                   properties:
                                     name:
                                       type: string
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 targetPortal:
-                                  description: The address of the target.
+                                  description: This is the target's address.
                                   type: string
                               required:
                               - iqn
@@ -9392,19 +9313,19 @@ spec:
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             name:
-                              description: What mounts call the volume.
+                              description: Mounts use this name.
                               type: string
                             nfs:
-                              description: A directory of an NFS server.
+                              description: This mounts an NFS export.
                               properties:
                                 path:
-                                  description: The directory that the server exports.
+                                  description: The server exports this directory.
                                   type: string
                                 readOnly:
-                                  description: Mount it without the right to write.
+                                  description: If true, the mount is read-only.
                                   type: boolean
                                 server:
-                                  description: The name or address of the server.
+                                  description: This is the server's name or address.
                                   type: string
                               required:
                               - path
@@ -9412,62 +9333,61 @@ spec:
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             persistentVolumeClaim:
-                              description: A claim that exists in the namespace.
+                              description: This mounts an existing PVC.
                               properties:
                                 claimName:
-                                  description: The claim.
+                                  description: This names the PVC.
                                   type: string
                                 readOnly:
-                                  description: Mount it without the right to write.
+                                  description: If true, the mount is read-only.
                                   type: boolean
                               required:
                               - claimName
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             photonPersistentDisk:
-                              description: A disk of Photon; deprecated.
+                              description: Photon disks are deprecated.
                               properties:
                                 fsType:
-                                  description: The file system, such as ext4.
+                                  description: This is the file system, such as ext4.
                                   type: string
                                 pdID:
-                                  description: The ID of the disk.
+                                  description: This ID identifies the disk.
                                   type: string
                               required:
                               - pdID
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             portworxVolume:
-                              description: A volume of Portworx.
+                              description: This mounts a Portworx volume.
                               properties:
                                 fsType:
-                                  description: The file system, such as ext4.
+                                  description: This is the file system, such as ext4.
                                   type: string
                                 readOnly:
-                                  description: Mount it without the right to write.
+                                  description: If true, the mount is read-only.
                                   type: boolean
                                 volumeID:
-                                  description: The ID of the volume.
+                                  description: This ID identifies the volume.
                                   type: string
                               required:
                               - volumeID
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             projected:
-                              description: Several sources in one directory.
+                              description: This combines sources in one directory.
                               properties:
                                 defaultMode:
-                                  description: The permission bits of files that say
-                                    no other; 0644 when left out.
+                                  description: Files get these permissions by default
+                                    (0644 if unset).
                                   format: int32
                                   type: integer
                                 defaultUser:
-                                  description: The user ID that owns files that name
-                                    no other.
+                                  description: This UID owns the files by default.
                                   format: int64
                                   type: integer
                                 sources:
-                                  description: What is put together.
+                                  description: These sources are combined.
                                   items:
                                     properties:
                                       clusterTrustBundle:
@@ -9661,25 +9581,25 @@ spec:
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             quobyte:
-                              description: A volume of Quobyte; deprecated.
+                              description: Quobyte volumes are deprecated.
                               properties:
                                 group:
-                                  description: The group to map to.
+                                  description: Access is mapped to this group.
                                   type: string
                                 readOnly:
-                                  description: Mount it without the right to write.
+                                  description: If true, the mount is read-only.
                                   type: boolean
                                 registry:
-                                  description: The addresses of the registry.
+                                  description: This lists the registry addresses.
                                   type: string
                                 tenant:
-                                  description: The tenant that owns the volume.
+                                  description: This tenant owns the volume.
                                   type: string
                                 user:
-                                  description: The user to map to.
+                                  description: Access is mapped to this user.
                                   type: string
                                 volume:
-                                  description: The name of the volume.
+                                  description: This names the volume.
                                   type: string
                               required:
                               - registry
@@ -9687,38 +9607,37 @@ spec:
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             rbd:
-                              description: An image of Ceph.
+                              description: This mounts a Ceph RBD image.
                               properties:
                                 fsType:
-                                  description: The file system, such as ext4.
+                                  description: This is the file system, such as ext4.
                                   type: string
                                 image:
-                                  description: The image.
+                                  description: This names the RBD image.
                                   type: string
                                 keyring:
-                                  description: The key's file on the node.
+                                  description: This file on the node holds the key.
                                   type: string
                                 monitors:
-                                  description: The addresses of the monitors.
+                                  description: This lists the Ceph monitor addresses.
                                   items:
                                     type: string
                                   type: array
                                 pool:
-                                  description: The pool; rbd when left out.
+                                  description: This names the pool (default rbd).
                                   type: string
                                 readOnly:
-                                  description: Mount it without the right to write.
+                                  description: If true, the mount is read-only.
                                   type: boolean
                                 secretRef:
-                                  description: The Secret to authenticate with.
+                                  description: This Secret holds the credentials.
                                   properties:
                                     name:
                                       type: string
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 user:
-                                  description: The user to authenticate as; admin
-                                    when left out.
+                                  description: This is the Ceph user (default admin).
                                   type: string
                               required:
                               - image
@@ -9726,41 +9645,42 @@ spec:
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             scaleIO:
-                              description: A volume of ScaleIO; deprecated.
+                              description: ScaleIO volumes are deprecated.
                               properties:
                                 fsType:
-                                  description: The file system, such as ext4.
+                                  description: This is the file system, such as ext4.
                                   type: string
                                 gateway:
-                                  description: The address of the gateway.
+                                  description: This is the gateway's address.
                                   type: string
                                 protectionDomain:
-                                  description: The protection domain.
+                                  description: This names the protection domain.
                                   type: string
                                 readOnly:
-                                  description: Mount it without the right to write.
+                                  description: If true, the mount is read-only.
                                   type: boolean
                                 secretRef:
-                                  description: The Secret to authenticate with.
+                                  description: This Secret holds the credentials.
                                   properties:
                                     name:
                                       type: string
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 sslEnabled:
-                                  description: Talk TLS to the gateway.
+                                  description: If true, the gateway connection uses
+                                    TLS.
                                   type: boolean
                                 storageMode:
-                                  description: ThickProvisioned or ThinProvisioned.
+                                  description: The mode is ThickProvisioned or ThinProvisioned.
                                   type: string
                                 storagePool:
-                                  description: The pool.
+                                  description: This names the pool.
                                   type: string
                                 system:
-                                  description: The name of the system.
+                                  description: This names the storage system.
                                   type: string
                                 volumeName:
-                                  description: The name of the volume.
+                                  description: This names the volume.
                                   type: string
                               required:
                               - gateway
@@ -9769,21 +9689,20 @@ spec:
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             secret:
-                              description: The keys of a Secret as files.
+                              description: This mounts a Secret's keys as files.
                               properties:
                                 defaultMode:
-                                  description: The permission bits of files that say
-                                    no other; 0644 when left out.
+                                  description: Files get these permissions by default
+                                    (0644 if unset).
                                   format: int32
                                   type: integer
                                 defaultUser:
-                                  description: The user ID that owns files that name
-                                    no other.
+                                  description: This UID owns the files by default.
                                   format: int64
                                   type: integer
                                 items:
-                                  description: Which keys, and as which files; all
-                                    of them when left out.
+                                  description: Items map keys to files. If unset,
+                                    all keys are mounted.
                                   items:
                                     properties:
                                       key:
@@ -9803,51 +9722,51 @@ spec:
                                     x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 optional:
-                                  description: Go on without it if it is not there.
+                                  description: If true, the source may be missing.
                                   type: boolean
                                 secretName:
-                                  description: The Secret.
+                                  description: This names the Secret.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             storageos:
-                              description: A volume of StorageOS; deprecated.
+                              description: StorageOS volumes are deprecated.
                               properties:
                                 fsType:
-                                  description: The file system, such as ext4.
+                                  description: This is the file system, such as ext4.
                                   type: string
                                 readOnly:
-                                  description: Mount it without the right to write.
+                                  description: If true, the mount is read-only.
                                   type: boolean
                                 secretRef:
-                                  description: The Secret to authenticate with.
+                                  description: This Secret holds the credentials.
                                   properties:
                                     name:
                                       type: string
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 volumeName:
-                                  description: The name of the volume.
+                                  description: This names the volume.
                                   type: string
                                 volumeNamespace:
-                                  description: The namespace of the volume.
+                                  description: This is the volume's namespace.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             vsphereVolume:
-                              description: A disk of vSphere.
+                              description: This mounts a vSphere disk.
                               properties:
                                 fsType:
-                                  description: The file system, such as ext4.
+                                  description: This is the file system, such as ext4.
                                   type: string
                                 storagePolicyID:
-                                  description: The ID of the storage policy.
+                                  description: This ID identifies the storage policy.
                                   type: string
                                 storagePolicyName:
-                                  description: The name of the storage policy.
+                                  description: This names the storage policy.
                                   type: string
                                 volumePath:
-                                  description: The path of the disk.
+                                  description: This path locates the disk.
                                   type: string
                               required:
                               - volumePath
@@ -9861,27 +9780,27 @@ spec:
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   serviceAccountName:
-                    description: The ServiceAccount of the pods; default-service-account
-                      of the configuration when left out.
+                    description: ServiceAccountName defaults to the default-service-account
+                      setting.
                     type: string
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               timeouts:
-                description: How long the run and its parts may take.
+                description: Timeouts limits the run and its phases. A value of 0
+                  means no limit.
                 properties:
                   finally:
-                    description: The tasks of finally; what tasks leaves of pipeline
-                      when left out.
+                    description: Finally limits the finally tasks. It defaults to
+                      pipeline minus tasks.
                     pattern: ^\+?(0|(([0-9]+(\.[0-9]*)?|\.[0-9]+)(ns|us|µs|μs|ms|s|m|h))+)$
                     type: string
                   pipeline:
-                    description: The whole run; default-timeout-minutes of the configuration
-                      when left out.
+                    description: Pipeline limits the whole run. It defaults to default-timeout-minutes.
                     pattern: ^\+?(0|(([0-9]+(\.[0-9]*)?|\.[0-9]+)(ns|us|µs|μs|ms|s|m|h))+)$
                     type: string
                   tasks:
-                    description: The graph; what finally leaves of pipeline when left
-                      out.
+                    description: Tasks limits all tasks except finally. It defaults
+                      to pipeline minus finally.
                     pattern: ^\+?(0|(([0-9]+(\.[0-9]*)?|\.[0-9]+)(ns|us|µs|μs|ms|s|m|h))+)$
                     type: string
                 type: object
@@ -9905,42 +9824,40 @@ spec:
                   rule: '!has(self.pipeline) || !has(self.tasks) || !has(self.finally)
                     || duration(self.tasks) + duration(self.finally) <= duration(self.pipeline)'
               workspaces:
-                description: Volumes for the workspaces that the pipeline declares.
+                description: Workspaces binds volumes to the pipeline's workspaces.
                 items:
-                  description: 'WorkspaceBinding gives a declared workspace its volume:
-                    exactly one source.'
+                  description: WorkspaceBinding binds exactly one volume source to
+                    a workspace.
                   properties:
                     configMap:
-                      description: The keys of a ConfigMap as files.
+                      description: ConfigMap mounts a ConfigMap's keys as files.
                       properties:
                         defaultMode:
-                          description: The permission bits of files that say no other;
-                            0644 when left out.
+                          description: Files get these permissions by default (0644
+                            if unset).
                           format: int32
                           type: integer
                         defaultUser:
-                          description: The user ID that owns files that name no other.
+                          description: This UID owns the files by default.
                           format: int64
                           type: integer
                         items:
-                          description: Which keys, and as which files; all of them
-                            when left out.
+                          description: Items map keys to files. If unset, all keys
+                            are mounted.
                           items:
                             properties:
                               key:
-                                description: The key.
+                                description: This selects the key.
                                 type: string
                               mode:
-                                description: The permission bits of the file; defaultMode
-                                  when left out.
+                                description: This overrides defaultMode for the file.
                                 format: int32
                                 type: integer
                               path:
-                                description: The file to write.
+                                description: The value is written to this file.
                                 type: string
                               user:
-                                description: The user ID that owns the file; defaultUser
-                                  when left out.
+                                description: This UID owns the file, overriding defaultUser.
                                 format: int64
                                 type: integer
                             required:
@@ -9950,98 +9867,98 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         name:
-                          description: The name.
+                          description: This names the object.
                           type: string
                         optional:
-                          description: Go on without it if it is not there.
+                          description: If true, the source may be missing.
                           type: boolean
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     csi:
-                      description: A volume that a CSI driver makes for the pod.
+                      description: CSI uses an ephemeral volume from a CSI driver.
                       properties:
                         driver:
-                          description: The driver to use.
+                          description: This names the driver.
                           type: string
                         fsType:
-                          description: The file system, such as ext4.
+                          description: This is the file system, such as ext4.
                           type: string
                         nodePublishSecretRef:
-                          description: The Secret that the driver gets to mount the
-                            volume.
+                          description: The driver uses this Secret to mount the volume.
                           properties:
                             name:
-                              description: The name.
+                              description: This names the object.
                               type: string
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         readOnly:
-                          description: Mount it without the right to write.
+                          description: If true, the mount is read-only.
                           type: boolean
                         volumeAttributes:
                           additionalProperties:
                             type: string
-                          description: What the driver is told, in its own words.
+                          description: These are passed to the driver.
                           type: object
                       required:
                       - driver
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     emptyDir:
-                      description: A directory that lives as long as the pod.
+                      description: EmptyDir uses a directory that is deleted with
+                        the pod.
                       properties:
                         medium:
-                          description: Memory for a file system in memory; the node's
-                            disk when left out.
+                          description: Set this to Memory to use RAM instead of the
+                            node's disk.
                           type: string
                         mode:
-                          description: The permission bits of the directory.
+                          description: This sets the directory's permissions.
                           format: int32
                           type: integer
                         sizeLimit:
                           anyOf:
                           - type: integer
                           - type: string
-                          description: How large it may grow.
+                          description: This limits the volume's size.
                           pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                           x-kubernetes-int-or-string: true
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     name:
-                      description: The declared name.
+                      description: Name matches a declaration.
                       type: string
                     persistentVolumeClaim:
-                      description: A claim that exists in the namespace of the run.
+                      description: PersistentVolumeClaim uses an existing PVC.
                       properties:
                         claimName:
-                          description: The claim.
+                          description: This names the PVC.
                           type: string
                         readOnly:
-                          description: Mount it without the right to write.
+                          description: If true, the mount is read-only.
                           type: boolean
                       required:
                       - claimName
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     projected:
-                      description: Several sources in one directory.
+                      description: Projected combines sources in one directory.
                       properties:
                         defaultMode:
-                          description: The permission bits of files that say no other;
-                            0644 when left out.
+                          description: Files get these permissions by default (0644
+                            if unset).
                           format: int32
                           type: integer
                         defaultUser:
-                          description: The user ID that owns files that name no other.
+                          description: This UID owns the files by default.
                           format: int64
                           type: integer
                         sources:
-                          description: What is put together.
+                          description: These sources are combined.
                           items:
                             properties:
                               clusterTrustBundle:
-                                description: Trusted certificates of the cluster as
-                                  a file.
+                                description: This mounts trusted certificates as a
+                                  file.
                                 properties:
                                   labelSelector:
                                     properties:
@@ -10084,7 +10001,7 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               configMap:
-                                description: The keys of a ConfigMap as files.
+                                description: This mounts a ConfigMap's keys as files.
                                 properties:
                                   items:
                                     items:
@@ -10112,7 +10029,7 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               downwardAPI:
-                                description: Facts about the pod as files.
+                                description: This mounts pod fields as files.
                                 properties:
                                   items:
                                     items:
@@ -10159,8 +10076,8 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               podCertificate:
-                                description: A key and a certificate for the pod,
-                                  made and renewed.
+                                description: This mounts an automatically renewed
+                                  key and certificate.
                                 properties:
                                   certificateChainPath:
                                     type: string
@@ -10188,7 +10105,7 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               secret:
-                                description: The keys of a Secret as files.
+                                description: This mounts a Secret's keys as files.
                                 properties:
                                   items:
                                     items:
@@ -10216,7 +10133,8 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               serviceAccountToken:
-                                description: A token of the ServiceAccount as a file.
+                                description: This mounts a ServiceAccount token as
+                                  a file.
                                 properties:
                                   audience:
                                     type: string
@@ -10238,36 +10156,34 @@ spec:
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     secret:
-                      description: The keys of a Secret as files.
+                      description: Secret mounts a Secret's keys as files.
                       properties:
                         defaultMode:
-                          description: The permission bits of files that say no other;
-                            0644 when left out.
+                          description: Files get these permissions by default (0644
+                            if unset).
                           format: int32
                           type: integer
                         defaultUser:
-                          description: The user ID that owns files that name no other.
+                          description: This UID owns the files by default.
                           format: int64
                           type: integer
                         items:
-                          description: Which keys, and as which files; all of them
-                            when left out.
+                          description: Items map keys to files. If unset, all keys
+                            are mounted.
                           items:
                             properties:
                               key:
-                                description: The key.
+                                description: This selects the key.
                                 type: string
                               mode:
-                                description: The permission bits of the file; defaultMode
-                                  when left out.
+                                description: This overrides defaultMode for the file.
                                 format: int32
                                 type: integer
                               path:
-                                description: The file to write.
+                                description: The value is written to this file.
                                 type: string
                               user:
-                                description: The user ID that owns the file; defaultUser
-                                  when left out.
+                                description: This UID owns the file, overriding defaultUser.
                                 format: int64
                                 type: integer
                             required:
@@ -10277,79 +10193,78 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         optional:
-                          description: Go on without it if it is not there.
+                          description: If true, the source may be missing.
                           type: boolean
                         secretName:
-                          description: The Secret.
+                          description: This names the Secret.
                           type: string
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     subPath:
-                      description: A directory of the volume to mount instead of its
-                        root.
+                      description: SubPath is the subdirectory to mount.
                       type: string
                     volumeClaimTemplate:
-                      description: A claim that is made for this run and deleted with
-                        it.
+                      description: VolumeClaimTemplate creates a PVC that is deleted
+                        with the run.
                       properties:
                         apiVersion:
-                          description: The group and version of the kind.
+                          description: This is the object's API group and version.
                           type: string
                         kind:
-                          description: The kind.
+                          description: This is the object's kind.
                           type: string
                         metadata:
-                          description: Name, labels and annotations of what is made.
+                          description: Metadata is set on the created object.
                           properties:
                             annotations:
                               additionalProperties:
                                 type: string
-                              description: Facts for tools, by name.
+                              description: Annotations hold data for tools.
                               type: object
                             creationTimestamp:
-                              description: 'Nothing: what is made has its own.'
+                              description: This field is ignored.
                               format: date-time
                               nullable: true
                               type: string
                             finalizers:
-                              description: Who must agree before it is removed.
+                              description: Finalizers must all be removed before the
+                                object is deleted.
                               items:
                                 type: string
                               type: array
                             labels:
                               additionalProperties:
                                 type: string
-                              description: What it is found by.
+                              description: Selectors match these labels.
                               type: object
                             name:
-                              description: The name.
+                              description: This names the object.
                               type: string
                             namespace:
-                              description: The namespace.
+                              description: This is the object's namespace.
                               type: string
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         spec:
-                          description: What to make.
+                          description: The spec defines the PVC to create.
                           properties:
                             accessModes:
-                              description: ReadWriteOnce, ReadOnlyMany, ReadWriteMany
+                              description: Each is ReadWriteOnce, ReadOnlyMany, ReadWriteMany
                                 or ReadWriteOncePod.
                               items:
                                 type: string
                               type: array
                             dataSource:
-                              description: 'What to fill the volume from: a snapshot
-                                or a claim.'
+                              description: This snapshot or PVC populates the volume.
                               properties:
                                 apiGroup:
-                                  description: The group of the kind.
+                                  description: This is the object's API group.
                                   type: string
                                 kind:
-                                  description: The kind.
+                                  description: This is the object's kind.
                                   type: string
                                 name:
-                                  description: The name.
+                                  description: This names the object.
                                   type: string
                               required:
                               - kind
@@ -10357,20 +10272,19 @@ spec:
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             dataSourceRef:
-                              description: 'What to fill the volume from: any object
-                                that knows how.'
+                              description: This object populates the volume.
                               properties:
                                 apiGroup:
-                                  description: The group of the kind.
+                                  description: This is the object's API group.
                                   type: string
                                 kind:
-                                  description: The kind.
+                                  description: This is the object's kind.
                                   type: string
                                 name:
-                                  description: The name.
+                                  description: This names the object.
                                   type: string
                                 namespace:
-                                  description: The namespace.
+                                  description: This is the object's namespace.
                                   type: string
                               required:
                               - kind
@@ -10378,7 +10292,7 @@ spec:
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             resources:
-                              description: How much it needs.
+                              description: This sets the required storage.
                               properties:
                                 limits:
                                   additionalProperties:
@@ -10387,7 +10301,7 @@ spec:
                                     - type: string
                                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                     x-kubernetes-int-or-string: true
-                                  description: The most it may get.
+                                  description: Limits cap the volume's size.
                                   type: object
                                 requests:
                                   additionalProperties:
@@ -10396,16 +10310,16 @@ spec:
                                     - type: string
                                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                     x-kubernetes-int-or-string: true
-                                  description: How much it needs; storage is the size.
+                                  description: The storage request sets the volume's
+                                    size.
                                   type: object
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             selector:
-                              description: Which volumes will do, by their labels.
+                              description: This selects eligible volumes by label.
                               properties:
                                 matchExpressions:
-                                  description: Conditions on labels, all of which
-                                    must hold.
+                                  description: Labels must meet all of these requirements.
                                   items:
                                     properties:
                                       key:
@@ -10425,37 +10339,36 @@ spec:
                                 matchLabels:
                                   additionalProperties:
                                     type: string
-                                  description: Labels that must have these values.
+                                  description: Labels must have these values.
                                   type: object
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             storageClassName:
-                              description: The class of storage; the cluster's own
-                                when left out.
+                              description: If unset, the default StorageClass is used.
                               type: string
                             volumeAttributesClassName:
-                              description: The class of what can be changed later.
+                              description: This class holds the mutable attributes.
                               type: string
                             volumeMode:
-                              description: Filesystem (when left out) or Block.
+                              description: The mode is Filesystem (default) or Block.
                               type: string
                             volumeName:
-                              description: The volume to bind to.
+                              description: The PVC binds to this volume.
                               type: string
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         status:
-                          description: Where it stands; for who fills it in.
+                          description: Kubernetes sets the status.
                           properties:
                             accessModes:
-                              description: How the volume can be mounted.
+                              description: The volume supports these modes.
                               items:
                                 type: string
                               type: array
                             allocatedResourceStatuses:
                               additionalProperties:
                                 type: string
-                              description: How changes of size fare.
+                              description: This reports resize progress.
                               type: object
                             allocatedResources:
                               additionalProperties:
@@ -10464,7 +10377,7 @@ spec:
                                 - type: string
                                 pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                 x-kubernetes-int-or-string: true
-                              description: How much was set aside.
+                              description: This much storage is allocated.
                               type: object
                             capacity:
                               additionalProperties:
@@ -10473,10 +10386,10 @@ spec:
                                 - type: string
                                 pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                 x-kubernetes-int-or-string: true
-                              description: How large the volume is.
+                              description: This is the volume's size.
                               type: object
                             conditions:
-                              description: What there is to know of the claim.
+                              description: Conditions describe the PVC's state.
                               items:
                                 properties:
                                   lastProbeTime:
@@ -10500,13 +10413,13 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               type: array
                             currentVolumeAttributesClassName:
-                              description: The class that the volume has.
+                              description: The volume has this class.
                               type: string
                             healthStatus:
-                              description: How the volume is.
+                              description: This reports the volume's health.
                               properties:
                                 healthConditions:
-                                  description: What is known of it.
+                                  description: Conditions describe the volume's health.
                                   items:
                                     properties:
                                       message:
@@ -10529,26 +10442,26 @@ spec:
                                   maxItems: 16
                                   type: array
                                 lastTransitionTime:
-                                  description: When that last changed.
+                                  description: The health last changed at this time.
                                   format: date-time
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             modifyVolumeStatus:
-                              description: How a change of class fares.
+                              description: This reports a class change's progress.
                               properties:
                                 status:
-                                  description: How the change fares.
+                                  description: This reports the modification's progress.
                                   type: string
                                 targetVolumeAttributesClassName:
-                                  description: The class that is being changed to.
+                                  description: The volume is changing to this class.
                                   type: string
                               required:
                               - status
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             phase:
-                              description: Pending, Bound or Lost.
+                              description: The phase is Pending, Bound or Lost.
                               type: string
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
@@ -10587,59 +10500,58 @@ spec:
               rule: has(self.managedBy) == has(oldSelf.managedBy) && (!has(self.managedBy)
                 || self.managedBy == oldSelf.managedBy)
           status:
-            description: What has come of it so far.
+            description: Status reports the run's progress and outcome.
             properties:
               annotations:
                 additionalProperties:
                   type: string
-                description: Further facts about the status, for tools.
+                description: Annotations holds extra status data for tools.
                 type: object
               childReferences:
-                description: The runs that were made for the tasks, in the namespace
-                  of this run.
+                description: ChildReferences lists the child runs, which are in this
+                  namespace.
                 items:
-                  description: ChildStatusReference names one run that was made for
-                    a task.
+                  description: ChildStatusReference identifies a child run.
                   properties:
                     apiVersion:
-                      description: The group and version of the run.
+                      description: APIVersion is the child's group and version.
                       type: string
                     displayName:
-                      description: The task's name for people, with its variables
-                        replaced.
+                      description: DisplayName is the task's display name after substitution.
                       type: string
                     kind:
-                      description: TaskRun, CustomRun or PipelineRun.
+                      description: Kind is TaskRun, CustomRun or PipelineRun.
                       type: string
                     name:
-                      description: Its name.
+                      description: Name identifies the child.
                       type: string
                     pipelineTaskName:
-                      description: The task, as the pipeline names it.
+                      description: PipelineTaskName identifies the pipeline task.
                       type: string
                     whenExpressions:
-                      description: What held when the task began.
+                      description: WhenExpressions lists the guards that were true
+                        when the task started.
                       items:
-                        description: 'WhenExpression is a condition: an input that
-                          is, or is not, one of some values; or an expression in CEL.'
+                        description: WhenExpression is a membership test or a CEL
+                          expression.
                         properties:
                           cel:
-                            description: An expression instead of the other three.
-                              Needs the feature flag enable-cel-in-whenexpression.
+                            description: CEL replaces the other fields. It requires
+                              enable-cel-in-whenexpression.
                             type: string
                           input:
-                            description: The text to look for; may be a variable.
+                            description: Input is the string to test. It may use variables.
                             type: string
                           operator:
-                            description: in or notin.
+                            description: Operator is "in" or "notin".
                             enum:
                             - ""
                             - in
                             - notin
                             type: string
                           values:
-                            description: 'What to look among. An array parameter may
-                              stand for several: $(params.<name>[*]).'
+                            description: Values are compared with input. $(params.NAME[*])
+                              expands an array.
                             items:
                               type: string
                             type: array
@@ -10648,35 +10560,33 @@ spec:
                   type: object
                 type: array
               completionTime:
-                description: When the run ended.
+                description: CompletionTime is when the run completed.
                 format: date-time
                 type: string
               conditions:
-                description: 'Succeeded: Unknown while the run goes on, then True
-                  or False.'
+                description: Conditions includes Succeeded, which is Unknown until
+                  the run completes.
                 items:
-                  description: 'Condition is a fact about a run, in the shape that
-                    Tekton''s clients read: unlike metav1.Condition it has no observedGeneration,
-                    and reason may be empty.'
+                  description: Condition describes one aspect of the object's state.
                   properties:
                     lastTransitionTime:
-                      description: When status last changed.
+                      description: LastTransitionTime is when status last changed.
                       format: date-time
                       type: string
                     message:
-                      description: Why, in a sentence for people.
+                      description: Message explains the cause to users.
                       type: string
                     reason:
-                      description: Why, in one word for programs.
+                      description: Reason is a one-word cause for programs.
                       type: string
                     severity:
-                      description: Error (the empty one), Warning or Info.
+                      description: Severity is Warning or Info. Empty means Error.
                       type: string
                     status:
-                      description: Unknown, True or False.
+                      description: Status is Unknown, True or False.
                       type: string
                     type:
-                      description: Succeeded.
+                      description: Type names the condition, such as Succeeded.
                       type: string
                   required:
                   - status
@@ -10687,52 +10597,53 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               finallyStartTime:
-                description: When the first task of finally began.
+                description: FinallyStartTime is when the first finally task started.
                 format: date-time
                 type: string
               observedGeneration:
-                description: The generation of the spec that this status tells of.
+                description: ObservedGeneration is the generation that this status
+                  reflects.
                 format: int64
                 type: integer
               pipelineSpec:
-                description: The pipeline as it was when the run began, with its parameters
-                  replaced.
+                description: PipelineSpec is the pipeline as of the run's start, with
+                  parameters substituted.
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               provenance:
-                description: Where the pipeline came from, and with which settings
-                  it was run.
+                description: Provenance records the pipeline's source and the feature
+                  flags.
                 properties:
                   featureFlags:
-                    description: The feature flags at the time of the run, by name.
+                    description: FeatureFlags holds the flag values that the run used.
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   refSource:
-                    description: Where a resolver found the definition.
+                    description: RefSource is where a resolver fetched the definition.
                     properties:
                       digest:
                         additionalProperties:
                           type: string
-                        description: Its digests, by algorithm.
+                        description: Digest maps algorithms to hashes.
                         type: object
                       entryPoint:
-                        description: The file or object inside it.
+                        description: EntryPoint is the file or object within the source.
                         type: string
                       uri:
-                        description: The repository, registry or address.
+                        description: URI locates the repository, registry or file.
                         type: string
                     type: object
                 type: object
               results:
-                description: What the run left as results.
+                description: Results lists the values that the run produced.
                 items:
-                  description: PipelineRunResult is a result of the run with its value.
+                  description: PipelineRunResult is an output value.
                   properties:
                     name:
-                      description: The declared name.
+                      description: Name matches a declaration.
                       type: string
                     value:
-                      description: A string, an array of strings or an object of strings.
+                      description: Value is a string, or an array or object of strings.
                       x-kubernetes-preserve-unknown-fields: true
                   required:
                   - name
@@ -10740,39 +10651,39 @@ spec:
                   type: object
                 type: array
               skippedTasks:
-                description: Tasks that will not run, and why.
+                description: SkippedTasks lists the tasks that will not run.
                 items:
                   description: SkippedTask is a task that will not run.
                   properties:
                     name:
-                      description: The task, as the pipeline names it.
+                      description: Name identifies the pipeline task.
                       type: string
                     reason:
-                      description: Why it will not run.
+                      description: Reason explains the skip.
                       type: string
                     whenExpressions:
-                      description: What did not hold, with its variables replaced.
+                      description: WhenExpressions shows the task's guards after substitution.
                       items:
-                        description: 'WhenExpression is a condition: an input that
-                          is, or is not, one of some values; or an expression in CEL.'
+                        description: WhenExpression is a membership test or a CEL
+                          expression.
                         properties:
                           cel:
-                            description: An expression instead of the other three.
-                              Needs the feature flag enable-cel-in-whenexpression.
+                            description: CEL replaces the other fields. It requires
+                              enable-cel-in-whenexpression.
                             type: string
                           input:
-                            description: The text to look for; may be a variable.
+                            description: Input is the string to test. It may use variables.
                             type: string
                           operator:
-                            description: in or notin.
+                            description: Operator is "in" or "notin".
                             enum:
                             - ""
                             - in
                             - notin
                             type: string
                           values:
-                            description: 'What to look among. An array parameter may
-                              stand for several: $(params.<name>[*]).'
+                            description: Values are compared with input. $(params.NAME[*])
+                              expands an array.
                             items:
                               type: string
                             type: array
@@ -10786,10 +10697,10 @@ spec:
               spanContext:
                 additionalProperties:
                   type: string
-                description: The trace that the run belongs to.
+                description: SpanContext identifies the run's trace.
                 type: object
               startTime:
-                description: When the run began.
+                description: StartTime is when the run started.
                 format: date-time
                 type: string
             type: object
@@ -10818,16 +10729,15 @@ spec:
     name: v1beta1
     schema:
       openAPIV3Schema:
-        description: 'PipelineRun executes a Pipeline once: it gives the pipeline
-          its parameters and workspaces, makes a run for each task, and its status
-          tells what came of them. This is v1beta1, which is served for what there
-          is of it; v1 explains the fields.'
+        description: PipelineRun executes a Pipeline once, creating a run for each
+          of its tasks. Version v1beta1 is served for compatibility. See v1 for the
+          field descriptions.
         properties:
           apiVersion:
-            description: The group and version of the kind.
+            description: This is the object's API group and version.
             type: string
           kind:
-            description: The kind.
+            description: This is the object's kind.
             type: string
           metadata:
             type: object

@@ -29,67 +29,63 @@ spec:
   - name: v1
     schema:
       openAPIV3Schema:
-        description: 'Pipeline is a graph of tasks, each run when those it depends
-          on have ended. It does nothing by itself: a PipelineRun executes it.'
+        description: Pipeline defines a graph of tasks that run in dependency order.
+          A PipelineRun executes it.
         properties:
           apiVersion:
-            description: The group and version of the kind.
+            description: This is the object's API group and version.
             type: string
           kind:
-            description: The kind.
+            description: This is the object's kind.
             type: string
           metadata:
             type: object
           spec:
-            description: What the pipeline takes, runs and leaves.
+            description: Spec defines the pipeline's inputs, tasks and results.
             properties:
               description:
-                description: What the pipeline is for, for people.
+                description: Description documents the pipeline.
                 type: string
               displayName:
-                description: A name for people; may hold $(params.<name>).
+                description: DisplayName is shown to users. It may use variables.
                 type: string
               finally:
-                description: Tasks that run when the graph has ended, well or not,
-                  all at once.
+                description: Finally lists tasks that run in parallel after all others,
+                  even after a failure.
                 items:
-                  description: 'PipelineTask is one node of the graph: which task
-                    to run, with what, and when. Exactly one of taskRef, taskSpec,
-                    pipelineRef and pipelineSpec is given.'
+                  description: PipelineTask is a node of the graph. It sets one of
+                    taskRef, taskSpec, pipelineRef and pipelineSpec.
                   properties:
                     description:
-                      description: What the task is for, for people.
+                      description: Description documents the task.
                       type: string
                     displayName:
-                      description: A name for people; may hold variables.
+                      description: DisplayName is shown to users. It may use variables.
                       type: string
                     matrix:
-                      description: Run the task once for each combination of some
-                        parameters.
+                      description: Matrix runs the task once per parameter combination.
                       properties:
                         include:
-                          description: Further combinations, and additions to those
-                            of params that they match.
+                          description: Include adds combinations or extends matching
+                            ones.
                           items:
-                            description: MatrixInclude is one combination, or what
-                              to add to some.
+                            description: MatrixInclude adds or extends combinations.
                             properties:
                               name:
-                                description: What the combination is for, for people.
+                                description: Name labels the entry for users.
                                 type: string
                               params:
-                                description: String parameters. Those that are in
-                                  the matrix too say which combinations the others
-                                  are added to.
+                                description: Params lists strings. Those also in the
+                                  matrix select the combinations to extend.
                                 items:
-                                  description: Param gives a parameter its value.
+                                  description: Param sets a parameter.
                                   properties:
                                     name:
-                                      description: The declared name.
+                                      description: Name matches a declaration.
                                       type: string
                                     value:
-                                      description: A string, an array of strings or
-                                        an object of strings.
+                                      description: Value is a string, or an array
+                                        or object of strings.
                                       x-kubernetes-preserve-unknown-fields: true
                                   required:
                                   - name
@@ -101,16 +97,16 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         params:
-                          description: Array parameters, of which each run takes one
-                            element each.
+                          description: Params lists arrays. Each run gets one element
+                            of each.
                           items:
-                            description: Param gives a parameter its value.
+                            description: Param sets a parameter.
                             properties:
                               name:
-                                description: The declared name.
+                                description: Name matches a declaration.
                                 type: string
                               value:
-                                description: A string, an array of strings or an object
+                                description: Value is a string, or an array or object
                                   of strings.
                                 x-kubernetes-preserve-unknown-fields: true
                             required:
@@ -122,27 +118,25 @@ spec:
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     name:
-                      description: What other tasks of the pipeline call this one;
-                        a DNS label, unique in the pipeline.
+                      description: Name is a DNS label that is unique in the pipeline.
                       maxLength: 63
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                       type: string
                     onError:
-                      description: 'What becomes of the pipeline when the task fails:
-                        stopAndFail (when left out) or continue, or a reference to
-                        a parameter.'
+                      description: OnError is stopAndFail (default), continue or a
+                        parameter reference.
                       pattern: ^(|continue|stopAndFail|\$\(params.*)$
                       type: string
                     params:
-                      description: Values for the parameters of the task.
+                      description: Params supplies the task's parameter values.
                       items:
-                        description: Param gives a parameter its value.
+                        description: Param sets a parameter.
                         properties:
                           name:
-                            description: The declared name.
+                            description: Name matches a declaration.
                             type: string
                           value:
-                            description: A string, an array of strings or an object
+                            description: Value is a string, or an array or object
                               of strings.
                             x-kubernetes-preserve-unknown-fields: true
                         required:
@@ -152,28 +146,25 @@ spec:
                         x-kubernetes-preserve-unknown-fields: true
                       type: array
                     pipelineRef:
-                      description: The Pipeline to run as a task, by name or through
-                        a resolver. Needs the feature flag enable-api-fields=alpha.
+                      description: PipelineRef refers to a nested Pipeline. It requires
+                        enable-api-fields=alpha.
                       properties:
                         apiVersion:
-                          description: The group and version of the kind Pipeline;
-                            tekton.dev/v1 when left out.
+                          description: APIVersion defaults to tekton.dev/v1.
                           type: string
                         name:
-                          description: Name of a Pipeline in the namespace of the
-                            run.
+                          description: Name selects a Pipeline in the run's namespace.
                           type: string
                         params:
-                          description: What the resolver is to fetch; each resolver
-                            names its own parameters.
+                          description: Params is passed to the resolver.
                           items:
-                            description: Param gives a parameter its value.
+                            description: Param sets a parameter.
                             properties:
                               name:
-                                description: The declared name.
+                                description: Name matches a declaration.
                                 type: string
                               value:
-                                description: A string, an array of strings or an object
+                                description: Value is a string, or an array or object
                                   of strings.
                                 x-kubernetes-preserve-unknown-fields: true
                             required:
@@ -183,52 +174,49 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         resolver:
-                          description: 'Who fetches the definition: cluster, git,
-                            http, bundles, hub or one of your own.'
+                          description: Resolver is cluster, git, http, bundles, hub
+                            or a custom resolver.
                           type: string
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     pipelineSpec:
-                      description: The pipeline to run as a task, given here. Needs
-                        the feature flag enable-api-fields=alpha.
+                      description: PipelineSpec embeds a nested pipeline. It requires
+                        enable-api-fields=alpha.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     retries:
-                      description: How often a failed run is tried again; 0 when left
-                        out.
+                      description: Retries is the maximum number of retries (default
+                        0).
                       type: integer
                     runAfter:
-                      description: Tasks that must have ended before this one begins.
+                      description: RunAfter lists tasks that must complete first.
                       items:
                         type: string
                       type: array
                     taskRef:
-                      description: The Task to run, by name or through a resolver;
-                        or, by another kind and apiVersion, what a custom-task controller
-                        is to run.
+                      description: TaskRef refers to a Task or, with another kind
+                        and apiVersion, to a custom task.
                       properties:
                         apiVersion:
-                          description: The group and version of that kind; tekton.dev/v1
-                            when left out.
+                          description: APIVersion defaults to tekton.dev/v1.
                           type: string
                         kind:
-                          description: Task when left out. In a Pipeline, another
-                            kind makes the task a CustomRun.
+                          description: Kind defaults to Task. In a Pipeline, other
+                            kinds create a CustomRun.
                           type: string
                         name:
-                          description: Name of a Task in the namespace of the run.
+                          description: Name selects a Task in the run's namespace.
                           type: string
                         params:
-                          description: What the resolver is to fetch; each resolver
-                            names its own parameters.
+                          description: Params is passed to the resolver.
                           items:
-                            description: Param gives a parameter its value.
+                            description: Param sets a parameter.
                             properties:
                               name:
-                                description: The declared name.
+                                description: Name matches a declaration.
                                 type: string
                               value:
-                                description: A string, an array of strings or an object
+                                description: Value is a string, or an array or object
                                   of strings.
                                 x-kubernetes-preserve-unknown-fields: true
                             required:
@@ -238,8 +226,8 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         resolver:
-                          description: 'Who fetches the definition: cluster, git,
-                            http, bundles, hub or one of your own.'
+                          description: Resolver is cluster, git, http, bundles, hub
+                            or a custom resolver.
                           type: string
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
@@ -251,83 +239,76 @@ spec:
                         rule: '!has(self.name) || self.name == "" || !has(self.resolver)
                           || self.resolver == ""'
                     taskSpec:
-                      description: The task to run, given here.
+                      description: TaskSpec embeds the task to run.
                       properties:
                         apiVersion:
-                          description: The group and version of a custom task; none
-                            for a task of steps.
+                          description: APIVersion is set only for a custom task.
                           type: string
                         description:
-                          description: What the task is for, for people.
+                          description: Description documents the task.
                           type: string
                         displayName:
-                          description: A name for people; may hold $(params.<name>).
+                          description: DisplayName is shown to users. It may use variables.
                           type: string
                         kind:
-                          description: The kind of a custom task; none for a task
-                            of steps.
+                          description: Kind is set only for a custom task.
                           type: string
                         metadata:
-                          description: Labels and annotations for the run that is
-                            made.
+                          description: Metadata is added to the task's run.
                           properties:
                             annotations:
                               additionalProperties:
                                 type: string
-                              description: Annotations, which win over those of the
-                                PipelineRun.
+                              description: Annotations override the PipelineRun's.
                               type: object
                             labels:
                               additionalProperties:
                                 type: string
-                              description: Labels, which win over those of the PipelineRun.
+                              description: Labels override the PipelineRun's.
                               type: object
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         params:
-                          description: What a run may or must set.
+                          description: Params declares the parameters.
                           items:
-                            description: ParamSpec declares one parameter of a Task
-                              or StepAction.
+                            description: ParamSpec declares a parameter.
                             properties:
                               default:
-                                description: 'The value when a run gives none: a string,
-                                  an array of strings or an object of strings. Without
-                                  it the parameter must be given.'
+                                description: Default is the value used if none is
+                                  passed. Without it, the parameter is required.
                                 x-kubernetes-preserve-unknown-fields: true
                               description:
-                                description: What the parameter is for, for people.
+                                description: Description documents the parameter.
                                 type: string
                               enum:
-                                description: The only values that are accepted. Needs
-                                  the feature flag enable-param-enum.
+                                description: Enum lists the allowed values. It requires
+                                  enable-param-enum.
                                 items:
                                   type: string
                                 type: array
                               name:
-                                description: What the parameter is called in $(params.<name>).
-                                  Letters, digits, "_", "-" and ".", beginning with
-                                  a letter or "_"; object parameters without dots.
+                                description: Name has letters, digits, _, - and dots
+                                  (none for objects), and starts with a letter or
+                                  _.
                                 type: string
                               properties:
                                 additionalProperties:
-                                  description: PropertySpec declares one key of an
-                                    object.
+                                  description: PropertySpec declares an object key.
                                   nullable: true
                                   properties:
                                     type:
-                                      description: Always string.
+                                      description: Type must be string.
                                       enum:
                                       - ""
                                       - string
                                       type: string
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
-                                description: The keys of an object parameter.
+                                description: Properties declares an object's keys.
                                 type: object
                               type:
-                                description: string, array or object. Left out, it
-                                  follows from the default, else it is string.
+                                description: Type is string, array or object. If unset,
+                                  it is the default's type, or string.
                                 enum:
                                 - ""
                                 - string
@@ -340,36 +321,34 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         results:
-                          description: What the steps write to $(results.<name>.path).
+                          description: Results are written to $(results.NAME.path).
                           items:
-                            description: TaskResult declares one result of a Task.
+                            description: TaskResult declares a task's output.
                             properties:
                               description:
-                                description: What the result is, for people.
+                                description: Description documents the result.
                                 type: string
                               name:
-                                description: What the result is called in $(results.<name>.path).
+                                description: Name identifies the result.
                                 pattern: ^([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]$
                                 type: string
                               properties:
                                 additionalProperties:
-                                  description: PropertySpec declares one key of an
-                                    object.
+                                  description: PropertySpec declares an object key.
                                   nullable: true
                                   properties:
                                     type:
-                                      description: Always string.
+                                      description: Type must be string.
                                       enum:
                                       - ""
                                       - string
                                       type: string
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
-                                description: The keys of an object result.
+                                description: Properties declares an object's keys.
                                 type: object
                               type:
-                                description: string, array or object; string when
-                                  left out.
+                                description: Type is string (default), array or object.
                                 enum:
                                 - ""
                                 - string
@@ -377,7 +356,7 @@ spec:
                                 - object
                                 type: string
                               value:
-                                description: 'Take the value from a step: $(steps.<step>.results.<name>).'
+                                description: 'Value copies a step result: $(steps.STEP.results.NAME).'
                                 x-kubernetes-preserve-unknown-fields: true
                             required:
                             - name
@@ -385,38 +364,38 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         sidecars:
-                          description: Containers that run beside the steps and are
-                            stopped after the last of them.
+                          description: Sidecars run alongside the steps and stop after
+                            the last step.
                           items:
-                            description: Sidecar is a container that runs beside the
-                              steps.
+                            description: Sidecar is a container that runs alongside
+                              the steps.
                             properties:
                               args:
-                                description: Further arguments.
+                                description: Args are passed to the command.
                                 items:
                                   type: string
                                 type: array
                               command:
-                                description: The program and its first arguments;
-                                  the image's own when left out. Excludes script.
+                                description: Command replaces the image's entrypoint.
+                                  It excludes script.
                                 items:
                                   type: string
                                 type: array
                               computeResources:
-                                description: CPU, memory and other resources that
-                                  the sidecar requests and may use.
+                                description: ComputeResources sets requests and limits.
                                 properties:
                                   claims:
-                                    description: Devices that the pod claims and the
-                                      container uses.
+                                    description: The container uses these resource
+                                      claims.
                                     items:
                                       properties:
                                         name:
-                                          description: One of the claims of the pod.
+                                          description: This names a resource claim
+                                            of the pod.
                                           type: string
                                         request:
-                                          description: One of the requests of that
-                                            claim; all when left out.
+                                          description: 'This selects one request of
+                                            the claim (default: all).'
                                           type: string
                                       required:
                                       - name
@@ -430,7 +409,7 @@ spec:
                                       - type: string
                                       pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                       x-kubernetes-int-or-string: true
-                                    description: The most it may use.
+                                    description: Limits cap resource usage.
                                     type: object
                                   requests:
                                     additionalProperties:
@@ -439,70 +418,73 @@ spec:
                                       - type: string
                                       pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                       x-kubernetes-int-or-string: true
-                                    description: What it is sure to get.
+                                    description: Requests reserve resources.
                                     type: object
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               env:
-                                description: Environment variables.
+                                description: Env sets environment variables.
                                 items:
                                   properties:
                                     name:
-                                      description: What the variable is called.
+                                      description: This names the variable.
                                       type: string
                                     value:
-                                      description: Its value; may hold $(NAME) of
-                                        variables before it.
+                                      description: The value may use earlier variables
+                                        as $(NAME).
                                       type: string
                                     valueFrom:
-                                      description: Where its value comes from.
+                                      description: This selects a source for the value.
                                       properties:
                                         configMapKeyRef:
-                                          description: A key of a ConfigMap.
+                                          description: This selects a ConfigMap key.
                                           properties:
                                             key:
-                                              description: The key.
+                                              description: This selects the key.
                                               type: string
                                             name:
-                                              description: The name.
+                                              description: This names the object.
                                               type: string
                                             optional:
-                                              description: Go on without it if it
-                                                is not there.
+                                              description: If true, the source may
+                                                be missing.
                                               type: boolean
                                           required:
                                           - key
                                           type: object
                                           x-kubernetes-preserve-unknown-fields: true
                                         fieldRef:
-                                          description: A field of the pod.
+                                          description: This selects a pod field.
                                           properties:
                                             apiVersion:
-                                              description: The version that the path
-                                                is of; v1 when left out.
+                                              description: The path uses this version
+                                                (default v1).
                                               type: string
                                             fieldPath:
-                                              description: The field, such as metadata.name.
+                                              description: This selects a field, such
+                                                as metadata.name.
                                               type: string
                                           required:
                                           - fieldPath
                                           type: object
                                           x-kubernetes-preserve-unknown-fields: true
                                         fileKeyRef:
-                                          description: A key of a file in a volume.
+                                          description: This selects a key of a file
+                                            in a volume.
                                           properties:
                                             key:
-                                              description: The key.
+                                              description: This selects the key.
                                               type: string
                                             optional:
-                                              description: Go on without it if it
-                                                is not there.
+                                              description: If true, the source may
+                                                be missing.
                                               type: boolean
                                             path:
-                                              description: The file in the volume.
+                                              description: This locates the file in
+                                                the volume.
                                               type: string
                                             volumeName:
-                                              description: The name of the volume.
+                                              description: This names the volume.
                                               type: string
                                           required:
                                           - key
@@ -511,39 +493,41 @@ spec:
                                           type: object
                                           x-kubernetes-preserve-unknown-fields: true
                                         resourceFieldRef:
-                                          description: What a container requests or
-                                            may use.
+                                          description: This selects a container's
+                                            request or limit.
                                           properties:
                                             containerName:
-                                              description: The container; this one
-                                                when left out.
+                                              description: 'This names the container
+                                                (default: this container).'
                                               type: string
                                             divisor:
                                               anyOf:
                                               - type: integer
                                               - type: string
-                                              description: The unit to count in.
+                                              description: The value is divided by
+                                                this unit.
                                               pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                               x-kubernetes-int-or-string: true
                                             resource:
-                                              description: The resource, such as limits.cpu.
+                                              description: This selects a resource,
+                                                such as limits.cpu.
                                               type: string
                                           required:
                                           - resource
                                           type: object
                                           x-kubernetes-preserve-unknown-fields: true
                                         secretKeyRef:
-                                          description: A key of a Secret.
+                                          description: This selects a Secret key.
                                           properties:
                                             key:
-                                              description: The key.
+                                              description: This selects the key.
                                               type: string
                                             name:
-                                              description: The name.
+                                              description: This names the object.
                                               type: string
                                             optional:
-                                              description: Go on without it if it
-                                                is not there.
+                                              description: If true, the source may
+                                                be missing.
                                               type: boolean
                                           required:
                                           - key
@@ -557,34 +541,34 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               envFrom:
-                                description: ConfigMaps and Secrets whose keys become
-                                  environment variables.
+                                description: EnvFrom imports ConfigMaps and Secrets
+                                  as variables.
                                 items:
                                   properties:
                                     configMapRef:
-                                      description: All keys of a ConfigMap.
+                                      description: This imports all keys of a ConfigMap.
                                       properties:
                                         name:
-                                          description: The name.
+                                          description: This names the object.
                                           type: string
                                         optional:
-                                          description: Go on without it if it is not
-                                            there.
+                                          description: If true, the source may be
+                                            missing.
                                           type: boolean
                                       type: object
                                       x-kubernetes-preserve-unknown-fields: true
                                     prefix:
-                                      description: What to put before each key.
+                                      description: This is prepended to each key.
                                       type: string
                                     secretRef:
-                                      description: All keys of a Secret.
+                                      description: This imports all keys of a Secret.
                                       properties:
                                         name:
-                                          description: The name.
+                                          description: This names the object.
                                           type: string
                                         optional:
-                                          description: Go on without it if it is not
-                                            there.
+                                          description: If true, the source may be
+                                            missing.
                                           type: boolean
                                       type: object
                                       x-kubernetes-preserve-unknown-fields: true
@@ -592,46 +576,47 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               image:
-                                description: The image to run.
+                                description: Image is the container image.
                                 type: string
                               imagePullPolicy:
-                                description: Always, IfNotPresent or Never.
+                                description: ImagePullPolicy is Always, IfNotPresent
+                                  or Never.
                                 type: string
                               lifecycle:
-                                description: What to run after the container starts
-                                  and before it stops.
+                                description: Lifecycle sets post-start and pre-stop
+                                  hooks.
                                 properties:
                                   postStart:
-                                    description: What to do when the container has
-                                      started.
+                                    description: This hook runs after the container
+                                      starts.
                                     properties:
                                       exec:
-                                        description: Run a command in the container.
+                                        description: This runs a command in the container.
                                         properties:
                                           command:
-                                            description: The program and its arguments;
-                                              no shell.
+                                            description: The command runs without
+                                              a shell.
                                             items:
                                               type: string
                                             type: array
                                         type: object
                                         x-kubernetes-preserve-unknown-fields: true
                                       httpGet:
-                                        description: Ask by HTTP.
+                                        description: This sends an HTTP GET request.
                                         properties:
                                           host:
-                                            description: The host to ask; the pod
-                                              when left out.
+                                            description: The host defaults to the
+                                              pod's IP.
                                             type: string
                                           httpHeaders:
-                                            description: Headers to send.
+                                            description: These headers are sent.
                                             items:
                                               properties:
                                                 name:
-                                                  description: The name.
+                                                  description: This names the header.
                                                   type: string
                                                 value:
-                                                  description: The value.
+                                                  description: This sets the value.
                                                   type: string
                                               required:
                                               - name
@@ -640,29 +625,31 @@ spec:
                                               x-kubernetes-preserve-unknown-fields: true
                                             type: array
                                           path:
-                                            description: What to ask for.
+                                            description: This path is requested.
                                             type: string
                                           port:
                                             anyOf:
                                             - type: integer
                                             - type: string
-                                            description: The port, by number or name.
+                                            description: This is a port number or
+                                              name.
                                             x-kubernetes-int-or-string: true
                                           protocol:
-                                            description: The version of HTTP.
+                                            description: This selects the HTTP version.
                                             type: string
                                           scheme:
-                                            description: HTTP (when left out) or HTTPS.
+                                            description: The scheme is HTTP (default)
+                                              or HTTPS.
                                             type: string
                                         required:
                                         - port
                                         type: object
                                         x-kubernetes-preserve-unknown-fields: true
                                       sleep:
-                                        description: Wait.
+                                        description: This waits for a fixed time.
                                         properties:
                                           seconds:
-                                            description: How long.
+                                            description: The hook waits this long.
                                             format: int64
                                             type: integer
                                         required:
@@ -670,17 +657,18 @@ spec:
                                         type: object
                                         x-kubernetes-preserve-unknown-fields: true
                                       tcpSocket:
-                                        description: Open a connection.
+                                        description: This opens a TCP connection.
                                         properties:
                                           host:
-                                            description: The host to connect to; the
-                                              pod when left out.
+                                            description: The host defaults to the
+                                              pod's IP.
                                             type: string
                                           port:
                                             anyOf:
                                             - type: integer
                                             - type: string
-                                            description: The port, by number or name.
+                                            description: This is a port number or
+                                              name.
                                             x-kubernetes-int-or-string: true
                                         required:
                                         - port
@@ -689,35 +677,36 @@ spec:
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   preStop:
-                                    description: What to do before it is stopped.
+                                    description: This hook runs before the container
+                                      is stopped.
                                     properties:
                                       exec:
-                                        description: Run a command in the container.
+                                        description: This runs a command in the container.
                                         properties:
                                           command:
-                                            description: The program and its arguments;
-                                              no shell.
+                                            description: The command runs without
+                                              a shell.
                                             items:
                                               type: string
                                             type: array
                                         type: object
                                         x-kubernetes-preserve-unknown-fields: true
                                       httpGet:
-                                        description: Ask by HTTP.
+                                        description: This sends an HTTP GET request.
                                         properties:
                                           host:
-                                            description: The host to ask; the pod
-                                              when left out.
+                                            description: The host defaults to the
+                                              pod's IP.
                                             type: string
                                           httpHeaders:
-                                            description: Headers to send.
+                                            description: These headers are sent.
                                             items:
                                               properties:
                                                 name:
-                                                  description: The name.
+                                                  description: This names the header.
                                                   type: string
                                                 value:
-                                                  description: The value.
+                                                  description: This sets the value.
                                                   type: string
                                               required:
                                               - name
@@ -726,29 +715,31 @@ spec:
                                               x-kubernetes-preserve-unknown-fields: true
                                             type: array
                                           path:
-                                            description: What to ask for.
+                                            description: This path is requested.
                                             type: string
                                           port:
                                             anyOf:
                                             - type: integer
                                             - type: string
-                                            description: The port, by number or name.
+                                            description: This is a port number or
+                                              name.
                                             x-kubernetes-int-or-string: true
                                           protocol:
-                                            description: The version of HTTP.
+                                            description: This selects the HTTP version.
                                             type: string
                                           scheme:
-                                            description: HTTP (when left out) or HTTPS.
+                                            description: The scheme is HTTP (default)
+                                              or HTTPS.
                                             type: string
                                         required:
                                         - port
                                         type: object
                                         x-kubernetes-preserve-unknown-fields: true
                                       sleep:
-                                        description: Wait.
+                                        description: This waits for a fixed time.
                                         properties:
                                           seconds:
-                                            description: How long.
+                                            description: The hook waits this long.
                                             format: int64
                                             type: integer
                                         required:
@@ -756,17 +747,18 @@ spec:
                                         type: object
                                         x-kubernetes-preserve-unknown-fields: true
                                       tcpSocket:
-                                        description: Open a connection.
+                                        description: This opens a TCP connection.
                                         properties:
                                           host:
-                                            description: The host to connect to; the
-                                              pod when left out.
+                                            description: The host defaults to the
+                                              pod's IP.
                                             type: string
                                           port:
                                             anyOf:
                                             - type: integer
                                             - type: string
-                                            description: The port, by number or name.
+                                            description: This is a port number or
+                                              name.
                                             x-kubernetes-int-or-string: true
                                         required:
                                         - port
@@ -775,62 +767,63 @@ spec:
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   stopSignal:
-                                    description: The signal to stop it with.
+                                    description: This signal stops the container.
                                     type: string
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               livenessProbe:
-                                description: How to tell that the sidecar is alive;
-                                  it is restarted when not.
+                                description: LivenessProbe restarts the sidecar if
+                                  it fails.
                                 properties:
                                   exec:
-                                    description: Run a command in the container.
+                                    description: This runs a command in the container.
                                     properties:
                                       command:
-                                        description: The program and its arguments;
-                                          no shell.
+                                        description: The command runs without a shell.
                                         items:
                                           type: string
                                         type: array
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   failureThreshold:
-                                    description: How many failures in a row count.
+                                    description: The probe fails after this many consecutive
+                                      failures.
                                     format: int32
                                     type: integer
                                   grpc:
-                                    description: Ask by gRPC.
+                                    description: This sends a gRPC health check.
                                     properties:
                                       mode:
-                                        description: TLS or Plaintext (when left out).
+                                        description: The mode is TLS or Plaintext
+                                          (default).
                                         type: string
                                       port:
-                                        description: The number of the port.
+                                        description: This is the port number.
                                         format: int32
                                         type: integer
                                       service:
-                                        description: The service to ask about.
+                                        description: The probe checks this service.
                                         type: string
                                     required:
                                     - port
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   httpGet:
-                                    description: Ask by HTTP.
+                                    description: This sends an HTTP GET request.
                                     properties:
                                       host:
-                                        description: The host to ask; the pod when
-                                          left out.
+                                        description: The host defaults to the pod's
+                                          IP.
                                         type: string
                                       httpHeaders:
-                                        description: Headers to send.
+                                        description: These headers are sent.
                                         items:
                                           properties:
                                             name:
-                                              description: The name.
+                                              description: This names the header.
                                               type: string
                                             value:
-                                              description: The value.
+                                              description: This sets the value.
                                               type: string
                                           required:
                                           - name
@@ -839,90 +832,92 @@ spec:
                                           x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       path:
-                                        description: What to ask for.
+                                        description: This path is requested.
                                         type: string
                                       port:
                                         anyOf:
                                         - type: integer
                                         - type: string
-                                        description: The port, by number or name.
+                                        description: This is a port number or name.
                                         x-kubernetes-int-or-string: true
                                       protocol:
-                                        description: The version of HTTP.
+                                        description: This selects the HTTP version.
                                         type: string
                                       scheme:
-                                        description: HTTP (when left out) or HTTPS.
+                                        description: The scheme is HTTP (default)
+                                          or HTTPS.
                                         type: string
                                     required:
                                     - port
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   initialDelaySeconds:
-                                    description: How long after its start to begin.
+                                    description: Probing starts after this delay.
                                     format: int32
                                     type: integer
                                   periodSeconds:
-                                    description: How often to look.
+                                    description: The probe repeats at this interval.
                                     format: int32
                                     type: integer
                                   successThreshold:
-                                    description: How many successes in a row count.
+                                    description: The probe passes after this many
+                                      consecutive successes.
                                     format: int32
                                     type: integer
                                   tcpSocket:
-                                    description: Open a connection.
+                                    description: This opens a TCP connection.
                                     properties:
                                       host:
-                                        description: The host to connect to; the pod
-                                          when left out.
+                                        description: The host defaults to the pod's
+                                          IP.
                                         type: string
                                       port:
                                         anyOf:
                                         - type: integer
                                         - type: string
-                                        description: The port, by number or name.
+                                        description: This is a port number or name.
                                         x-kubernetes-int-or-string: true
                                     required:
                                     - port
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   terminationGracePeriodSeconds:
-                                    description: How long it has to end when it is
-                                      found dead.
+                                    description: The container has this long to exit
+                                      after the probe fails.
                                     format: int64
                                     type: integer
                                   timeoutSeconds:
-                                    description: How long an answer may take.
+                                    description: Each attempt may take this long.
                                     format: int32
                                     type: integer
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               name:
-                                description: Names the container sidecar-<name>; a
-                                  DNS label, unique in the task.
+                                description: Name is a unique DNS label. The container
+                                  is named sidecar-NAME.
                                 type: string
                               ports:
-                                description: Ports that the sidecar listens on.
+                                description: Ports lists the listening ports.
                                 items:
                                   properties:
                                     containerPort:
-                                      description: The number of the port.
+                                      description: This is the port number in the
+                                        container.
                                       format: int32
                                       type: integer
                                     hostIP:
-                                      description: The address of the node to bind
-                                        to.
+                                      description: The host port binds to this address.
                                       type: string
                                     hostPort:
-                                      description: The port of the node that leads
-                                        here.
+                                      description: This node port forwards to the
+                                        container.
                                       format: int32
                                       type: integer
                                     name:
-                                      description: The name.
+                                      description: This names the object.
                                       type: string
                                     protocol:
-                                      description: TCP, UDP or SCTP.
+                                      description: The protocol is TCP, UDP or SCTP.
                                       type: string
                                   required:
                                   - containerPort
@@ -930,57 +925,58 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               readinessProbe:
-                                description: How to tell that the sidecar is ready;
-                                  the first step waits for it.
+                                description: ReadinessProbe must pass before the first
+                                  step starts.
                                 properties:
                                   exec:
-                                    description: Run a command in the container.
+                                    description: This runs a command in the container.
                                     properties:
                                       command:
-                                        description: The program and its arguments;
-                                          no shell.
+                                        description: The command runs without a shell.
                                         items:
                                           type: string
                                         type: array
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   failureThreshold:
-                                    description: How many failures in a row count.
+                                    description: The probe fails after this many consecutive
+                                      failures.
                                     format: int32
                                     type: integer
                                   grpc:
-                                    description: Ask by gRPC.
+                                    description: This sends a gRPC health check.
                                     properties:
                                       mode:
-                                        description: TLS or Plaintext (when left out).
+                                        description: The mode is TLS or Plaintext
+                                          (default).
                                         type: string
                                       port:
-                                        description: The number of the port.
+                                        description: This is the port number.
                                         format: int32
                                         type: integer
                                       service:
-                                        description: The service to ask about.
+                                        description: The probe checks this service.
                                         type: string
                                     required:
                                     - port
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   httpGet:
-                                    description: Ask by HTTP.
+                                    description: This sends an HTTP GET request.
                                     properties:
                                       host:
-                                        description: The host to ask; the pod when
-                                          left out.
+                                        description: The host defaults to the pod's
+                                          IP.
                                         type: string
                                       httpHeaders:
-                                        description: Headers to send.
+                                        description: These headers are sent.
                                         items:
                                           properties:
                                             name:
-                                              description: The name.
+                                              description: This names the header.
                                               type: string
                                             value:
-                                              description: The value.
+                                              description: This sets the value.
                                               type: string
                                           required:
                                           - name
@@ -989,238 +985,242 @@ spec:
                                           x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       path:
-                                        description: What to ask for.
+                                        description: This path is requested.
                                         type: string
                                       port:
                                         anyOf:
                                         - type: integer
                                         - type: string
-                                        description: The port, by number or name.
+                                        description: This is a port number or name.
                                         x-kubernetes-int-or-string: true
                                       protocol:
-                                        description: The version of HTTP.
+                                        description: This selects the HTTP version.
                                         type: string
                                       scheme:
-                                        description: HTTP (when left out) or HTTPS.
+                                        description: The scheme is HTTP (default)
+                                          or HTTPS.
                                         type: string
                                     required:
                                     - port
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   initialDelaySeconds:
-                                    description: How long after its start to begin.
+                                    description: Probing starts after this delay.
                                     format: int32
                                     type: integer
                                   periodSeconds:
-                                    description: How often to look.
+                                    description: The probe repeats at this interval.
                                     format: int32
                                     type: integer
                                   successThreshold:
-                                    description: How many successes in a row count.
+                                    description: The probe passes after this many
+                                      consecutive successes.
                                     format: int32
                                     type: integer
                                   tcpSocket:
-                                    description: Open a connection.
+                                    description: This opens a TCP connection.
                                     properties:
                                       host:
-                                        description: The host to connect to; the pod
-                                          when left out.
+                                        description: The host defaults to the pod's
+                                          IP.
                                         type: string
                                       port:
                                         anyOf:
                                         - type: integer
                                         - type: string
-                                        description: The port, by number or name.
+                                        description: This is a port number or name.
                                         x-kubernetes-int-or-string: true
                                     required:
                                     - port
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   terminationGracePeriodSeconds:
-                                    description: How long it has to end when it is
-                                      found dead.
+                                    description: The container has this long to exit
+                                      after the probe fails.
                                     format: int64
                                     type: integer
                                   timeoutSeconds:
-                                    description: How long an answer may take.
+                                    description: Each attempt may take this long.
                                     format: int32
                                     type: integer
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               restartPolicy:
-                                description: Always, or unset. It has no effect without
-                                  enable-kubernetes-sidecar.
+                                description: RestartPolicy is Always or unset. It
+                                  needs enable-kubernetes-sidecar to take effect.
                                 type: string
                               script:
-                                description: A text to run instead of a command; its
-                                  first line may name the interpreter (#!), else it
-                                  is /bin/sh with "set -e".
+                                description: 'Script runs instead of command. Without
+                                  a #! line, it uses /bin/sh with set -e.'
                                 type: string
                               securityContext:
-                                description: User, privileges and the like of this
-                                  container.
+                                description: SecurityContext sets the user and privileges.
                                 properties:
                                   allowPrivilegeEscalation:
-                                    description: Whether a process may gain more rights
-                                      than its parent has.
+                                    description: If true, a process can gain more
+                                      privileges than its parent.
                                     type: boolean
                                   appArmorProfile:
-                                    description: The AppArmor profile.
+                                    description: This sets the AppArmor profile.
                                     properties:
                                       localhostProfile:
-                                        description: The profile's file on the node,
+                                        description: This names the node's profile
                                           for type Localhost.
                                         type: string
                                       type:
-                                        description: Localhost, RuntimeDefault or
-                                          Unconfined.
+                                        description: The type is Localhost, RuntimeDefault
+                                          or Unconfined.
                                         type: string
                                     required:
                                     - type
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   capabilities:
-                                    description: Rights to give or take away, one
-                                      by one.
+                                    description: This adds or drops Linux capabilities.
                                     properties:
                                       add:
-                                        description: Capabilities to give.
+                                        description: These capabilities are granted.
                                         items:
                                           type: string
                                         type: array
                                       drop:
-                                        description: Capabilities to take away; ALL
-                                          for every one.
+                                        description: These capabilities are removed.
+                                          ALL removes every one.
                                         items:
                                           type: string
                                         type: array
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   privileged:
-                                    description: Run with all rights on the node.
+                                    description: If true, the container has full access
+                                      to the node.
                                     type: boolean
                                   procMount:
-                                    description: 'How /proc is mounted: Default or
-                                      Unmasked.'
+                                    description: The /proc mount type is Default or
+                                      Unmasked.
                                     type: string
                                   readOnlyRootFilesystem:
-                                    description: Run without the right to write to
-                                      the image's files.
+                                    description: If true, the root file system is
+                                      read-only.
                                     type: boolean
                                   runAsGroup:
-                                    description: The group ID to run as.
+                                    description: Processes run with this GID.
                                     format: int64
                                     type: integer
                                   runAsNonRoot:
-                                    description: Refuse to run as root.
+                                    description: If true, running as root is rejected.
                                     type: boolean
                                   runAsUser:
-                                    description: The user ID to run as.
+                                    description: Processes run with this UID.
                                     format: int64
                                     type: integer
                                   seLinuxOptions:
-                                    description: The SELinux labels.
+                                    description: This sets the SELinux labels.
                                     properties:
                                       level:
-                                        description: The level.
+                                        description: This is the SELinux level.
                                         type: string
                                       role:
-                                        description: The role.
+                                        description: This is the SELinux role.
                                         type: string
                                       type:
-                                        description: The type.
+                                        description: This is the SELinux type.
                                         type: string
                                       user:
-                                        description: The user.
+                                        description: This is the SELinux user.
                                         type: string
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   seccompProfile:
-                                    description: The seccomp profile.
+                                    description: This sets the seccomp profile.
                                     properties:
                                       localhostProfile:
-                                        description: The profile's file on the node,
+                                        description: This names the node's profile
                                           for type Localhost.
                                         type: string
                                       type:
-                                        description: Localhost, RuntimeDefault or
-                                          Unconfined.
+                                        description: The type is Localhost, RuntimeDefault
+                                          or Unconfined.
                                         type: string
                                     required:
                                     - type
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   windowsOptions:
-                                    description: What holds on Windows.
+                                    description: These apply only on Windows.
                                     properties:
                                       gmsaCredentialSpec:
-                                        description: The credential itself.
+                                        description: This embeds the GMSA credential
+                                          spec.
                                         type: string
                                       gmsaCredentialSpecName:
-                                        description: The name of the credential.
+                                        description: This names the GMSA credential
+                                          spec.
                                         type: string
                                       hostProcess:
-                                        description: Run as a process of the node.
+                                        description: If true, the container runs as
+                                          a host process.
                                         type: boolean
                                       runAsUserName:
-                                        description: The user to run as.
+                                        description: Processes run as this user.
                                         type: string
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               startupProbe:
-                                description: How to tell that the sidecar has started;
-                                  the other probes wait for it.
+                                description: StartupProbe must pass before the other
+                                  probes start.
                                 properties:
                                   exec:
-                                    description: Run a command in the container.
+                                    description: This runs a command in the container.
                                     properties:
                                       command:
-                                        description: The program and its arguments;
-                                          no shell.
+                                        description: The command runs without a shell.
                                         items:
                                           type: string
                                         type: array
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   failureThreshold:
-                                    description: How many failures in a row count.
+                                    description: The probe fails after this many consecutive
+                                      failures.
                                     format: int32
                                     type: integer
                                   grpc:
-                                    description: Ask by gRPC.
+                                    description: This sends a gRPC health check.
                                     properties:
                                       mode:
-                                        description: TLS or Plaintext (when left out).
+                                        description: The mode is TLS or Plaintext
+                                          (default).
                                         type: string
                                       port:
-                                        description: The number of the port.
+                                        description: This is the port number.
                                         format: int32
                                         type: integer
                                       service:
-                                        description: The service to ask about.
+                                        description: The probe checks this service.
                                         type: string
                                     required:
                                     - port
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   httpGet:
-                                    description: Ask by HTTP.
+                                    description: This sends an HTTP GET request.
                                     properties:
                                       host:
-                                        description: The host to ask; the pod when
-                                          left out.
+                                        description: The host defaults to the pod's
+                                          IP.
                                         type: string
                                       httpHeaders:
-                                        description: Headers to send.
+                                        description: These headers are sent.
                                         items:
                                           properties:
                                             name:
-                                              description: The name.
+                                              description: This names the header.
                                               type: string
                                             value:
-                                              description: The value.
+                                              description: This sets the value.
                                               type: string
                                           required:
                                           - name
@@ -1229,92 +1229,94 @@ spec:
                                           x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       path:
-                                        description: What to ask for.
+                                        description: This path is requested.
                                         type: string
                                       port:
                                         anyOf:
                                         - type: integer
                                         - type: string
-                                        description: The port, by number or name.
+                                        description: This is a port number or name.
                                         x-kubernetes-int-or-string: true
                                       protocol:
-                                        description: The version of HTTP.
+                                        description: This selects the HTTP version.
                                         type: string
                                       scheme:
-                                        description: HTTP (when left out) or HTTPS.
+                                        description: The scheme is HTTP (default)
+                                          or HTTPS.
                                         type: string
                                     required:
                                     - port
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   initialDelaySeconds:
-                                    description: How long after its start to begin.
+                                    description: Probing starts after this delay.
                                     format: int32
                                     type: integer
                                   periodSeconds:
-                                    description: How often to look.
+                                    description: The probe repeats at this interval.
                                     format: int32
                                     type: integer
                                   successThreshold:
-                                    description: How many successes in a row count.
+                                    description: The probe passes after this many
+                                      consecutive successes.
                                     format: int32
                                     type: integer
                                   tcpSocket:
-                                    description: Open a connection.
+                                    description: This opens a TCP connection.
                                     properties:
                                       host:
-                                        description: The host to connect to; the pod
-                                          when left out.
+                                        description: The host defaults to the pod's
+                                          IP.
                                         type: string
                                       port:
                                         anyOf:
                                         - type: integer
                                         - type: string
-                                        description: The port, by number or name.
+                                        description: This is a port number or name.
                                         x-kubernetes-int-or-string: true
                                     required:
                                     - port
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   terminationGracePeriodSeconds:
-                                    description: How long it has to end when it is
-                                      found dead.
+                                    description: The container has this long to exit
+                                      after the probe fails.
                                     format: int64
                                     type: integer
                                   timeoutSeconds:
-                                    description: How long an answer may take.
+                                    description: Each attempt may take this long.
                                     format: int32
                                     type: integer
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               stdin:
-                                description: Keep standard input open.
+                                description: Stdin keeps standard input open.
                                 type: boolean
                               stdinOnce:
-                                description: Close standard input after the first
-                                  client has gone.
+                                description: StdinOnce closes stdin after the first
+                                  client detaches.
                                 type: boolean
                               terminationMessagePath:
-                                description: The file that the container may leave
-                                  its last words in.
+                                description: TerminationMessagePath is the file for
+                                  the exit message.
                                 type: string
                               terminationMessagePolicy:
-                                description: 'Whether the end of the log may stand
-                                  in for that file: File or FallbackToLogsOnError.'
+                                description: TerminationMessagePolicy is File or FallbackToLogsOnError.
                                 type: string
                               tty:
-                                description: Give the container a terminal; needs
+                                description: TTY allocates a terminal. It requires
                                   stdin.
                                 type: boolean
                               volumeDevices:
-                                description: Block devices that the sidecar sees.
+                                description: VolumeDevices lists the block devices
+                                  to attach.
                                 items:
                                   properties:
                                     devicePath:
-                                      description: Where the container sees the device.
+                                      description: The device appears at this path.
                                       type: string
                                     name:
-                                      description: The volume, by its name.
+                                      description: This names the volume.
                                       type: string
                                   required:
                                   - devicePath
@@ -1323,41 +1325,39 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               volumeMounts:
-                                description: Where the sidecar sees volumes of the
-                                  pod.
+                                description: VolumeMounts lists the volumes to mount.
                                 items:
                                   properties:
                                     bindMountOptions:
-                                      description: 'Further options: noexec, nodev,
-                                        nosuid.'
+                                      description: Each option is noexec, nodev or
+                                        nosuid.
                                       items:
                                         type: string
                                       type: array
                                     mountPath:
-                                      description: Where the container sees the volume.
+                                      description: The volume is mounted at this path.
                                       type: string
                                     mountPropagation:
-                                      description: 'How later mounts pass between
-                                        node and container: None, HostToContainer
-                                        or Bidirectional.'
+                                      description: The mode is None, HostToContainer
+                                        or Bidirectional.
                                       type: string
                                     name:
-                                      description: The volume, by its name.
+                                      description: This names the volume.
                                       type: string
                                     readOnly:
-                                      description: Mount it without the right to write.
+                                      description: If true, the mount is read-only.
                                       type: boolean
                                     recursiveReadOnly:
-                                      description: 'Whether mounts inside are read-only
-                                        too: Disabled, IfPossible or Enabled.'
+                                      description: This makes submounts read-only.
+                                        It is Disabled, IfPossible or Enabled.
                                       type: string
                                     subPath:
-                                      description: A file or directory of the volume
-                                        instead of its root.
+                                      description: This path is mounted instead of
+                                        the volume's root.
                                       type: string
                                     subPathExpr:
-                                      description: As subPath; may hold $(NAME) of
-                                        environment variables.
+                                      description: This is like subPath, but expands
+                                        $(NAME) variables.
                                       type: string
                                   required:
                                   - mountPath
@@ -1366,23 +1366,21 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               workingDir:
-                                description: The directory to start in.
+                                description: WorkingDir is the initial directory.
                                 type: string
                               workspaces:
-                                description: Workspaces that only the steps and sidecars
-                                  that name them can see.
+                                description: Workspaces listed here are hidden from
+                                  containers that do not list them.
                                 items:
-                                  description: |-
-                                    WorkspaceUsage keeps a workspace to the steps and sidecars that name it.
-
-                                    Its schema lets other fields pass, for the sake of mountpath: see UnmarshalJSON.
+                                  description: WorkspaceUsage restricts a workspace
+                                    to the containers that list it.
                                   properties:
                                     mountPath:
-                                      description: Where this step or sidecar sees
-                                        it; as declared when left out.
+                                      description: MountPath overrides the declared
+                                        path.
                                       type: string
                                     name:
-                                      description: The declared name.
+                                      description: Name matches a declaration.
                                       type: string
                                   required:
                                   - name
@@ -1394,39 +1392,38 @@ spec:
                           maxItems: 10000
                           type: array
                         spec:
-                          description: The spec of a custom task, in that controller's
-                            own words.
+                          description: Spec is passed to the custom task's controller.
                           nullable: true
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         stepTemplate:
-                          description: Values that each step starts from and may override.
+                          description: StepTemplate sets defaults for all steps.
                           properties:
                             args:
-                              description: The arguments of steps that give none.
+                              description: Args are the default arguments.
                               items:
                                 type: string
                               type: array
                             command:
-                              description: The command of steps that give none.
+                              description: Command is the default command.
                               items:
                                 type: string
                               type: array
                             computeResources:
-                              description: CPU, memory and other resources of steps
-                                that say nothing else.
+                              description: ComputeResources sets default requests
+                                and limits.
                               properties:
                                 claims:
-                                  description: Devices that the pod claims and the
-                                    container uses.
+                                  description: The container uses these resource claims.
                                   items:
                                     properties:
                                       name:
-                                        description: One of the claims of the pod.
+                                        description: This names a resource claim of
+                                          the pod.
                                         type: string
                                       request:
-                                        description: One of the requests of that claim;
-                                          all when left out.
+                                        description: 'This selects one request of
+                                          the claim (default: all).'
                                         type: string
                                     required:
                                     - name
@@ -1440,7 +1437,7 @@ spec:
                                     - type: string
                                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                     x-kubernetes-int-or-string: true
-                                  description: The most it may use.
+                                  description: Limits cap resource usage.
                                   type: object
                                 requests:
                                   additionalProperties:
@@ -1449,71 +1446,74 @@ spec:
                                     - type: string
                                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                     x-kubernetes-int-or-string: true
-                                  description: What it is sure to get.
+                                  description: Requests reserve resources.
                                   type: object
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             env:
-                              description: Environment variables; a step's own of
-                                the same name wins.
+                              description: Env sets variables that a step can override
+                                by name.
                               items:
                                 properties:
                                   name:
-                                    description: What the variable is called.
+                                    description: This names the variable.
                                     type: string
                                   value:
-                                    description: Its value; may hold $(NAME) of variables
-                                      before it.
+                                    description: The value may use earlier variables
+                                      as $(NAME).
                                     type: string
                                   valueFrom:
-                                    description: Where its value comes from.
+                                    description: This selects a source for the value.
                                     properties:
                                       configMapKeyRef:
-                                        description: A key of a ConfigMap.
+                                        description: This selects a ConfigMap key.
                                         properties:
                                           key:
-                                            description: The key.
+                                            description: This selects the key.
                                             type: string
                                           name:
-                                            description: The name.
+                                            description: This names the object.
                                             type: string
                                           optional:
-                                            description: Go on without it if it is
-                                              not there.
+                                            description: If true, the source may be
+                                              missing.
                                             type: boolean
                                         required:
                                         - key
                                         type: object
                                         x-kubernetes-preserve-unknown-fields: true
                                       fieldRef:
-                                        description: A field of the pod.
+                                        description: This selects a pod field.
                                         properties:
                                           apiVersion:
-                                            description: The version that the path
-                                              is of; v1 when left out.
+                                            description: The path uses this version
+                                              (default v1).
                                             type: string
                                           fieldPath:
-                                            description: The field, such as metadata.name.
+                                            description: This selects a field, such
+                                              as metadata.name.
                                             type: string
                                         required:
                                         - fieldPath
                                         type: object
                                         x-kubernetes-preserve-unknown-fields: true
                                       fileKeyRef:
-                                        description: A key of a file in a volume.
+                                        description: This selects a key of a file
+                                          in a volume.
                                         properties:
                                           key:
-                                            description: The key.
+                                            description: This selects the key.
                                             type: string
                                           optional:
-                                            description: Go on without it if it is
-                                              not there.
+                                            description: If true, the source may be
+                                              missing.
                                             type: boolean
                                           path:
-                                            description: The file in the volume.
+                                            description: This locates the file in
+                                              the volume.
                                             type: string
                                           volumeName:
-                                            description: The name of the volume.
+                                            description: This names the volume.
                                             type: string
                                         required:
                                         - key
@@ -1522,39 +1522,41 @@ spec:
                                         type: object
                                         x-kubernetes-preserve-unknown-fields: true
                                       resourceFieldRef:
-                                        description: What a container requests or
-                                          may use.
+                                        description: This selects a container's request
+                                          or limit.
                                         properties:
                                           containerName:
-                                            description: The container; this one when
-                                              left out.
+                                            description: 'This names the container
+                                              (default: this container).'
                                             type: string
                                           divisor:
                                             anyOf:
                                             - type: integer
                                             - type: string
-                                            description: The unit to count in.
+                                            description: The value is divided by this
+                                              unit.
                                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                             x-kubernetes-int-or-string: true
                                           resource:
-                                            description: The resource, such as limits.cpu.
+                                            description: This selects a resource,
+                                              such as limits.cpu.
                                             type: string
                                         required:
                                         - resource
                                         type: object
                                         x-kubernetes-preserve-unknown-fields: true
                                       secretKeyRef:
-                                        description: A key of a Secret.
+                                        description: This selects a Secret key.
                                         properties:
                                           key:
-                                            description: The key.
+                                            description: This selects the key.
                                             type: string
                                           name:
-                                            description: The name.
+                                            description: This names the object.
                                             type: string
                                           optional:
-                                            description: Go on without it if it is
-                                              not there.
+                                            description: If true, the source may be
+                                              missing.
                                             type: boolean
                                         required:
                                         - key
@@ -1568,34 +1570,32 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               type: array
                             envFrom:
-                              description: ConfigMaps and Secrets whose keys become
-                                environment variables.
+                              description: EnvFrom imports ConfigMaps and Secrets
+                                as variables.
                               items:
                                 properties:
                                   configMapRef:
-                                    description: All keys of a ConfigMap.
+                                    description: This imports all keys of a ConfigMap.
                                     properties:
                                       name:
-                                        description: The name.
+                                        description: This names the object.
                                         type: string
                                       optional:
-                                        description: Go on without it if it is not
-                                          there.
+                                        description: If true, the source may be missing.
                                         type: boolean
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   prefix:
-                                    description: What to put before each key.
+                                    description: This is prepended to each key.
                                     type: string
                                   secretRef:
-                                    description: All keys of a Secret.
+                                    description: This imports all keys of a Secret.
                                     properties:
                                       name:
-                                        description: The name.
+                                        description: This names the object.
                                         type: string
                                       optional:
-                                        description: Go on without it if it is not
-                                          there.
+                                        description: If true, the source may be missing.
                                         type: boolean
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
@@ -1603,130 +1603,136 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               type: array
                             image:
-                              description: The image of steps that name none.
+                              description: Image is the default image.
                               type: string
                             imagePullPolicy:
-                              description: Always, IfNotPresent or Never.
+                              description: ImagePullPolicy is Always, IfNotPresent
+                                or Never.
                               type: string
                             securityContext:
-                              description: User, privileges and the like; a step's
-                                own fields win one by one.
+                              description: SecurityContext sets defaults that a step
+                                overrides per field.
                               properties:
                                 allowPrivilegeEscalation:
-                                  description: Whether a process may gain more rights
-                                    than its parent has.
+                                  description: If true, a process can gain more privileges
+                                    than its parent.
                                   type: boolean
                                 appArmorProfile:
-                                  description: The AppArmor profile.
+                                  description: This sets the AppArmor profile.
                                   properties:
                                     localhostProfile:
-                                      description: The profile's file on the node,
-                                        for type Localhost.
+                                      description: This names the node's profile for
+                                        type Localhost.
                                       type: string
                                     type:
-                                      description: Localhost, RuntimeDefault or Unconfined.
+                                      description: The type is Localhost, RuntimeDefault
+                                        or Unconfined.
                                       type: string
                                   required:
                                   - type
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 capabilities:
-                                  description: Rights to give or take away, one by
-                                    one.
+                                  description: This adds or drops Linux capabilities.
                                   properties:
                                     add:
-                                      description: Capabilities to give.
+                                      description: These capabilities are granted.
                                       items:
                                         type: string
                                       type: array
                                     drop:
-                                      description: Capabilities to take away; ALL
-                                        for every one.
+                                      description: These capabilities are removed.
+                                        ALL removes every one.
                                       items:
                                         type: string
                                       type: array
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 privileged:
-                                  description: Run with all rights on the node.
+                                  description: If true, the container has full access
+                                    to the node.
                                   type: boolean
                                 procMount:
-                                  description: 'How /proc is mounted: Default or Unmasked.'
+                                  description: The /proc mount type is Default or
+                                    Unmasked.
                                   type: string
                                 readOnlyRootFilesystem:
-                                  description: Run without the right to write to the
-                                    image's files.
+                                  description: If true, the root file system is read-only.
                                   type: boolean
                                 runAsGroup:
-                                  description: The group ID to run as.
+                                  description: Processes run with this GID.
                                   format: int64
                                   type: integer
                                 runAsNonRoot:
-                                  description: Refuse to run as root.
+                                  description: If true, running as root is rejected.
                                   type: boolean
                                 runAsUser:
-                                  description: The user ID to run as.
+                                  description: Processes run with this UID.
                                   format: int64
                                   type: integer
                                 seLinuxOptions:
-                                  description: The SELinux labels.
+                                  description: This sets the SELinux labels.
                                   properties:
                                     level:
-                                      description: The level.
+                                      description: This is the SELinux level.
                                       type: string
                                     role:
-                                      description: The role.
+                                      description: This is the SELinux role.
                                       type: string
                                     type:
-                                      description: The type.
+                                      description: This is the SELinux type.
                                       type: string
                                     user:
-                                      description: The user.
+                                      description: This is the SELinux user.
                                       type: string
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 seccompProfile:
-                                  description: The seccomp profile.
+                                  description: This sets the seccomp profile.
                                   properties:
                                     localhostProfile:
-                                      description: The profile's file on the node,
-                                        for type Localhost.
+                                      description: This names the node's profile for
+                                        type Localhost.
                                       type: string
                                     type:
-                                      description: Localhost, RuntimeDefault or Unconfined.
+                                      description: The type is Localhost, RuntimeDefault
+                                        or Unconfined.
                                       type: string
                                   required:
                                   - type
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 windowsOptions:
-                                  description: What holds on Windows.
+                                  description: These apply only on Windows.
                                   properties:
                                     gmsaCredentialSpec:
-                                      description: The credential itself.
+                                      description: This embeds the GMSA credential
+                                        spec.
                                       type: string
                                     gmsaCredentialSpecName:
-                                      description: The name of the credential.
+                                      description: This names the GMSA credential
+                                        spec.
                                       type: string
                                     hostProcess:
-                                      description: Run as a process of the node.
+                                      description: If true, the container runs as
+                                        a host process.
                                       type: boolean
                                     runAsUserName:
-                                      description: The user to run as.
+                                      description: Processes run as this user.
                                       type: string
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             volumeDevices:
-                              description: Block devices that each step sees.
+                              description: VolumeDevices are added to every step.
                               items:
                                 properties:
                                   devicePath:
-                                    description: Where the container sees the device.
+                                    description: The device appears at this path.
                                     type: string
                                   name:
-                                    description: The volume, by its name.
+                                    description: This names the volume.
                                     type: string
                                 required:
                                 - devicePath
@@ -1735,39 +1741,38 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               type: array
                             volumeMounts:
-                              description: Where each step sees volumes of the pod.
+                              description: VolumeMounts are added to every step.
                               items:
                                 properties:
                                   bindMountOptions:
-                                    description: 'Further options: noexec, nodev,
-                                      nosuid.'
+                                    description: Each option is noexec, nodev or nosuid.
                                     items:
                                       type: string
                                     type: array
                                   mountPath:
-                                    description: Where the container sees the volume.
+                                    description: The volume is mounted at this path.
                                     type: string
                                   mountPropagation:
-                                    description: 'How later mounts pass between node
-                                      and container: None, HostToContainer or Bidirectional.'
+                                    description: The mode is None, HostToContainer
+                                      or Bidirectional.
                                     type: string
                                   name:
-                                    description: The volume, by its name.
+                                    description: This names the volume.
                                     type: string
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                   recursiveReadOnly:
-                                    description: 'Whether mounts inside are read-only
-                                      too: Disabled, IfPossible or Enabled.'
+                                    description: This makes submounts read-only. It
+                                      is Disabled, IfPossible or Enabled.
                                     type: string
                                   subPath:
-                                    description: A file or directory of the volume
-                                      instead of its root.
+                                    description: This path is mounted instead of the
+                                      volume's root.
                                     type: string
                                   subPathExpr:
-                                    description: As subPath; may hold $(NAME) of environment
-                                      variables.
+                                    description: This is like subPath, but expands
+                                      $(NAME) variables.
                                     type: string
                                 required:
                                 - mountPath
@@ -1776,45 +1781,44 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               type: array
                             workingDir:
-                              description: The directory that steps start in if they
-                                name none.
+                              description: WorkingDir is the default directory.
                               type: string
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         steps:
-                          description: The containers to run, in this order, each
-                            after the one before has ended well.
+                          description: Steps run in order, each after the previous
+                            step succeeds.
                           items:
-                            description: Step is one container of a Task. It starts
-                              when the step before has ended.
+                            description: Step is a container that starts after the
+                              previous step completes.
                             properties:
                               args:
-                                description: 'Further arguments. An array parameter
-                                  may stand for several: $(params.<name>[*]).'
+                                description: Args are passed to the command. $(params.NAME[*])
+                                  expands an array.
                                 items:
                                   type: string
                                 type: array
                               command:
-                                description: The program and its first arguments;
-                                  the image's own when left out. Excludes script.
+                                description: Command replaces the image's entrypoint.
+                                  It excludes script.
                                 items:
                                   type: string
                                 type: array
                               computeResources:
-                                description: CPU, memory and other resources that
-                                  the step requests and may use.
+                                description: ComputeResources sets requests and limits.
                                 properties:
                                   claims:
-                                    description: Devices that the pod claims and the
-                                      container uses.
+                                    description: The container uses these resource
+                                      claims.
                                     items:
                                       properties:
                                         name:
-                                          description: One of the claims of the pod.
+                                          description: This names a resource claim
+                                            of the pod.
                                           type: string
                                         request:
-                                          description: One of the requests of that
-                                            claim; all when left out.
+                                          description: 'This selects one request of
+                                            the claim (default: all).'
                                           type: string
                                       required:
                                       - name
@@ -1828,7 +1832,7 @@ spec:
                                       - type: string
                                       pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                       x-kubernetes-int-or-string: true
-                                    description: The most it may use.
+                                    description: Limits cap resource usage.
                                     type: object
                                   requests:
                                     additionalProperties:
@@ -1837,73 +1841,76 @@ spec:
                                       - type: string
                                       pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                       x-kubernetes-int-or-string: true
-                                    description: What it is sure to get.
+                                    description: Requests reserve resources.
                                     type: object
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               displayName:
-                                description: A name for people.
+                                description: DisplayName is shown to users.
                                 type: string
                               env:
-                                description: Environment variables.
+                                description: Env sets environment variables.
                                 items:
                                   properties:
                                     name:
-                                      description: What the variable is called.
+                                      description: This names the variable.
                                       type: string
                                     value:
-                                      description: Its value; may hold $(NAME) of
-                                        variables before it.
+                                      description: The value may use earlier variables
+                                        as $(NAME).
                                       type: string
                                     valueFrom:
-                                      description: Where its value comes from.
+                                      description: This selects a source for the value.
                                       properties:
                                         configMapKeyRef:
-                                          description: A key of a ConfigMap.
+                                          description: This selects a ConfigMap key.
                                           properties:
                                             key:
-                                              description: The key.
+                                              description: This selects the key.
                                               type: string
                                             name:
-                                              description: The name.
+                                              description: This names the object.
                                               type: string
                                             optional:
-                                              description: Go on without it if it
-                                                is not there.
+                                              description: If true, the source may
+                                                be missing.
                                               type: boolean
                                           required:
                                           - key
                                           type: object
                                           x-kubernetes-preserve-unknown-fields: true
                                         fieldRef:
-                                          description: A field of the pod.
+                                          description: This selects a pod field.
                                           properties:
                                             apiVersion:
-                                              description: The version that the path
-                                                is of; v1 when left out.
+                                              description: The path uses this version
+                                                (default v1).
                                               type: string
                                             fieldPath:
-                                              description: The field, such as metadata.name.
+                                              description: This selects a field, such
+                                                as metadata.name.
                                               type: string
                                           required:
                                           - fieldPath
                                           type: object
                                           x-kubernetes-preserve-unknown-fields: true
                                         fileKeyRef:
-                                          description: A key of a file in a volume.
+                                          description: This selects a key of a file
+                                            in a volume.
                                           properties:
                                             key:
-                                              description: The key.
+                                              description: This selects the key.
                                               type: string
                                             optional:
-                                              description: Go on without it if it
-                                                is not there.
+                                              description: If true, the source may
+                                                be missing.
                                               type: boolean
                                             path:
-                                              description: The file in the volume.
+                                              description: This locates the file in
+                                                the volume.
                                               type: string
                                             volumeName:
-                                              description: The name of the volume.
+                                              description: This names the volume.
                                               type: string
                                           required:
                                           - key
@@ -1912,39 +1919,41 @@ spec:
                                           type: object
                                           x-kubernetes-preserve-unknown-fields: true
                                         resourceFieldRef:
-                                          description: What a container requests or
-                                            may use.
+                                          description: This selects a container's
+                                            request or limit.
                                           properties:
                                             containerName:
-                                              description: The container; this one
-                                                when left out.
+                                              description: 'This names the container
+                                                (default: this container).'
                                               type: string
                                             divisor:
                                               anyOf:
                                               - type: integer
                                               - type: string
-                                              description: The unit to count in.
+                                              description: The value is divided by
+                                                this unit.
                                               pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                               x-kubernetes-int-or-string: true
                                             resource:
-                                              description: The resource, such as limits.cpu.
+                                              description: This selects a resource,
+                                                such as limits.cpu.
                                               type: string
                                           required:
                                           - resource
                                           type: object
                                           x-kubernetes-preserve-unknown-fields: true
                                         secretKeyRef:
-                                          description: A key of a Secret.
+                                          description: This selects a Secret key.
                                           properties:
                                             key:
-                                              description: The key.
+                                              description: This selects the key.
                                               type: string
                                             name:
-                                              description: The name.
+                                              description: This names the object.
                                               type: string
                                             optional:
-                                              description: Go on without it if it
-                                                is not there.
+                                              description: If true, the source may
+                                                be missing.
                                               type: boolean
                                           required:
                                           - key
@@ -1958,34 +1967,34 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               envFrom:
-                                description: ConfigMaps and Secrets whose keys become
-                                  environment variables.
+                                description: EnvFrom imports ConfigMaps and Secrets
+                                  as variables.
                                 items:
                                   properties:
                                     configMapRef:
-                                      description: All keys of a ConfigMap.
+                                      description: This imports all keys of a ConfigMap.
                                       properties:
                                         name:
-                                          description: The name.
+                                          description: This names the object.
                                           type: string
                                         optional:
-                                          description: Go on without it if it is not
-                                            there.
+                                          description: If true, the source may be
+                                            missing.
                                           type: boolean
                                       type: object
                                       x-kubernetes-preserve-unknown-fields: true
                                     prefix:
-                                      description: What to put before each key.
+                                      description: This is prepended to each key.
                                       type: string
                                     secretRef:
-                                      description: All keys of a Secret.
+                                      description: This imports all keys of a Secret.
                                       properties:
                                         name:
-                                          description: The name.
+                                          description: This names the object.
                                           type: string
                                         optional:
-                                          description: Go on without it if it is not
-                                            there.
+                                          description: If true, the source may be
+                                            missing.
                                           type: boolean
                                       type: object
                                       x-kubernetes-preserve-unknown-fields: true
@@ -1993,33 +2002,34 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               image:
-                                description: The image to run.
+                                description: Image is the container image.
                                 type: string
                               imagePullPolicy:
-                                description: Always, IfNotPresent or Never.
+                                description: ImagePullPolicy is Always, IfNotPresent
+                                  or Never.
                                 type: string
                               name:
-                                description: Names the container step-<name>; a DNS
-                                  label, unique in the task.
+                                description: Name is a unique DNS label. The container
+                                  is named step-NAME.
                                 maxLength: 63
                                 pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?)?$
                                 type: string
                               onError:
-                                description: stopAndFail (when left out) or continue,
-                                  or a reference to a parameter.
+                                description: OnError is stopAndFail (default), continue
+                                  or a parameter reference.
                                 pattern: ^(|continue|stopAndFail|\$\(params.*)$
                                 type: string
                               params:
-                                description: Values for the parameters of that StepAction.
+                                description: Params is passed to the StepAction.
                                 items:
-                                  description: Param gives a parameter its value.
+                                  description: Param sets a parameter.
                                   properties:
                                     name:
-                                      description: The declared name.
+                                      description: Name matches a declaration.
                                       type: string
                                     value:
-                                      description: A string, an array of strings or
-                                        an object of strings.
+                                      description: Value is a string, or an array
+                                        or object of strings.
                                       x-kubernetes-preserve-unknown-fields: true
                                   required:
                                   - name
@@ -2028,25 +2038,24 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               ref:
-                                description: The StepAction to run instead of an image
-                                  given here.
+                                description: Ref selects a StepAction to run instead
+                                  of image.
                                 properties:
                                   name:
-                                    description: Name of a StepAction in the namespace
-                                      of the run.
+                                    description: Name selects a StepAction in the
+                                      run's namespace.
                                     type: string
                                   params:
-                                    description: What the resolver is to fetch; each
-                                      resolver names its own parameters.
+                                    description: Params is passed to the resolver.
                                     items:
-                                      description: Param gives a parameter its value.
+                                      description: Param sets a parameter.
                                       properties:
                                         name:
-                                          description: The declared name.
+                                          description: Name matches a declaration.
                                           type: string
                                         value:
-                                          description: A string, an array of strings
-                                            or an object of strings.
+                                          description: Value is a string, or an array
+                                            or object of strings.
                                           x-kubernetes-preserve-unknown-fields: true
                                       required:
                                       - name
@@ -2055,42 +2064,42 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   resolver:
-                                    description: 'Who fetches the definition: cluster,
-                                      git, http, bundles, hub or one of your own.'
+                                    description: Resolver is cluster, git, http, bundles,
+                                      hub or a custom resolver.
                                     type: string
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               results:
-                                description: What the step writes to $(step.results.<name>.path).
+                                description: Results are written to $(step.results.NAME.path).
                                 items:
-                                  description: StepResult declares one result of a
-                                    step.
+                                  description: StepResult declares a step's output.
                                   properties:
                                     description:
-                                      description: What the result is, for people.
+                                      description: Description documents the result.
                                       type: string
                                     name:
-                                      description: What the result is called in $(step.results.<name>.path).
+                                      description: Name identifies the result.
                                       type: string
                                     properties:
                                       additionalProperties:
-                                        description: PropertySpec declares one key
-                                          of an object.
+                                        description: PropertySpec declares an object
+                                          key.
                                         nullable: true
                                         properties:
                                           type:
-                                            description: Always string.
+                                            description: Type must be string.
                                             enum:
                                             - ""
                                             - string
                                             type: string
                                         type: object
                                         x-kubernetes-preserve-unknown-fields: true
-                                      description: The keys of an object result.
+                                      description: Properties declares an object's
+                                        keys.
                                       type: object
                                     type:
-                                      description: string, array or object; string
-                                        when left out.
+                                      description: Type is string (default), array
+                                        or object.
                                       enum:
                                       - ""
                                       - string
@@ -2103,157 +2112,159 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               script:
-                                description: A text to run instead of a command; its
-                                  first line may name the interpreter (#!), else it
-                                  is /bin/sh with "set -e".
+                                description: 'Script runs instead of command. Without
+                                  a #! line, it uses /bin/sh with set -e.'
                                 type: string
                               securityContext:
-                                description: User, privileges and the like of this
-                                  container.
+                                description: SecurityContext sets the user and privileges.
                                 properties:
                                   allowPrivilegeEscalation:
-                                    description: Whether a process may gain more rights
-                                      than its parent has.
+                                    description: If true, a process can gain more
+                                      privileges than its parent.
                                     type: boolean
                                   appArmorProfile:
-                                    description: The AppArmor profile.
+                                    description: This sets the AppArmor profile.
                                     properties:
                                       localhostProfile:
-                                        description: The profile's file on the node,
+                                        description: This names the node's profile
                                           for type Localhost.
                                         type: string
                                       type:
-                                        description: Localhost, RuntimeDefault or
-                                          Unconfined.
+                                        description: The type is Localhost, RuntimeDefault
+                                          or Unconfined.
                                         type: string
                                     required:
                                     - type
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   capabilities:
-                                    description: Rights to give or take away, one
-                                      by one.
+                                    description: This adds or drops Linux capabilities.
                                     properties:
                                       add:
-                                        description: Capabilities to give.
+                                        description: These capabilities are granted.
                                         items:
                                           type: string
                                         type: array
                                       drop:
-                                        description: Capabilities to take away; ALL
-                                          for every one.
+                                        description: These capabilities are removed.
+                                          ALL removes every one.
                                         items:
                                           type: string
                                         type: array
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   privileged:
-                                    description: Run with all rights on the node.
+                                    description: If true, the container has full access
+                                      to the node.
                                     type: boolean
                                   procMount:
-                                    description: 'How /proc is mounted: Default or
-                                      Unmasked.'
+                                    description: The /proc mount type is Default or
+                                      Unmasked.
                                     type: string
                                   readOnlyRootFilesystem:
-                                    description: Run without the right to write to
-                                      the image's files.
+                                    description: If true, the root file system is
+                                      read-only.
                                     type: boolean
                                   runAsGroup:
-                                    description: The group ID to run as.
+                                    description: Processes run with this GID.
                                     format: int64
                                     type: integer
                                   runAsNonRoot:
-                                    description: Refuse to run as root.
+                                    description: If true, running as root is rejected.
                                     type: boolean
                                   runAsUser:
-                                    description: The user ID to run as.
+                                    description: Processes run with this UID.
                                     format: int64
                                     type: integer
                                   seLinuxOptions:
-                                    description: The SELinux labels.
+                                    description: This sets the SELinux labels.
                                     properties:
                                       level:
-                                        description: The level.
+                                        description: This is the SELinux level.
                                         type: string
                                       role:
-                                        description: The role.
+                                        description: This is the SELinux role.
                                         type: string
                                       type:
-                                        description: The type.
+                                        description: This is the SELinux type.
                                         type: string
                                       user:
-                                        description: The user.
+                                        description: This is the SELinux user.
                                         type: string
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   seccompProfile:
-                                    description: The seccomp profile.
+                                    description: This sets the seccomp profile.
                                     properties:
                                       localhostProfile:
-                                        description: The profile's file on the node,
+                                        description: This names the node's profile
                                           for type Localhost.
                                         type: string
                                       type:
-                                        description: Localhost, RuntimeDefault or
-                                          Unconfined.
+                                        description: The type is Localhost, RuntimeDefault
+                                          or Unconfined.
                                         type: string
                                     required:
                                     - type
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   windowsOptions:
-                                    description: What holds on Windows.
+                                    description: These apply only on Windows.
                                     properties:
                                       gmsaCredentialSpec:
-                                        description: The credential itself.
+                                        description: This embeds the GMSA credential
+                                          spec.
                                         type: string
                                       gmsaCredentialSpecName:
-                                        description: The name of the credential.
+                                        description: This names the GMSA credential
+                                          spec.
                                         type: string
                                       hostProcess:
-                                        description: Run as a process of the node.
+                                        description: If true, the container runs as
+                                          a host process.
                                         type: boolean
                                       runAsUserName:
-                                        description: The user to run as.
+                                        description: Processes run as this user.
                                         type: string
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               stderrConfig:
-                                description: Where to copy what the step writes to
-                                  standard error.
+                                description: StderrConfig copies standard error to
+                                  a file.
                                 properties:
                                   path:
-                                    description: The file to write; a relative one
-                                      is relative to the working directory.
+                                    description: Path is the file to write, relative
+                                      to workingDir unless absolute.
                                     type: string
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               stdoutConfig:
-                                description: Where to copy what the step writes to
-                                  standard output.
+                                description: StdoutConfig copies standard output to
+                                  a file.
                                 properties:
                                   path:
-                                    description: The file to write; a relative one
-                                      is relative to the working directory.
+                                    description: Path is the file to write, relative
+                                      to workingDir unless absolute.
                                     type: string
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               timeout:
-                                description: How long the step may take, such as 90s
-                                  or 1h30m; no limit when left out.
+                                description: Timeout limits the step, such as 90s.
+                                  The default is no limit.
                                 pattern: ^\+?(0|(([0-9]+(\.[0-9]*)?|\.[0-9]+)(ns|us|µs|μs|ms|s|m|h))+)$
                                 type: string
                               volumeDevices:
-                                description: Block devices that the step sees.
+                                description: VolumeDevices lists the block devices
+                                  to attach.
                                 items:
                                   properties:
                                     devicePath:
-                                      description: Where the container sees the device.
+                                      description: The device appears at this path.
                                       type: string
                                     name:
-                                      description: The volume, by its name.
+                                      description: This names the volume.
                                       type: string
                                   required:
                                   - devicePath
@@ -2262,40 +2273,39 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               volumeMounts:
-                                description: Where the step sees volumes of the pod.
+                                description: VolumeMounts lists the volumes to mount.
                                 items:
                                   properties:
                                     bindMountOptions:
-                                      description: 'Further options: noexec, nodev,
-                                        nosuid.'
+                                      description: Each option is noexec, nodev or
+                                        nosuid.
                                       items:
                                         type: string
                                       type: array
                                     mountPath:
-                                      description: Where the container sees the volume.
+                                      description: The volume is mounted at this path.
                                       type: string
                                     mountPropagation:
-                                      description: 'How later mounts pass between
-                                        node and container: None, HostToContainer
-                                        or Bidirectional.'
+                                      description: The mode is None, HostToContainer
+                                        or Bidirectional.
                                       type: string
                                     name:
-                                      description: The volume, by its name.
+                                      description: This names the volume.
                                       type: string
                                     readOnly:
-                                      description: Mount it without the right to write.
+                                      description: If true, the mount is read-only.
                                       type: boolean
                                     recursiveReadOnly:
-                                      description: 'Whether mounts inside are read-only
-                                        too: Disabled, IfPossible or Enabled.'
+                                      description: This makes submounts read-only.
+                                        It is Disabled, IfPossible or Enabled.
                                       type: string
                                     subPath:
-                                      description: A file or directory of the volume
-                                        instead of its root.
+                                      description: This path is mounted instead of
+                                        the volume's root.
                                       type: string
                                     subPathExpr:
-                                      description: As subPath; may hold $(NAME) of
-                                        environment variables.
+                                      description: This is like subPath, but expands
+                                        $(NAME) variables.
                                       type: string
                                   required:
                                   - mountPath
@@ -2304,31 +2314,30 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               when:
-                                description: Run the step only if all of these hold;
-                                  else it is skipped and the next one runs.
+                                description: The step is skipped unless all of these
+                                  expressions are true.
                                 items:
-                                  description: 'WhenExpression is a condition: an
-                                    input that is, or is not, one of some values;
-                                    or an expression in CEL.'
+                                  description: WhenExpression is a membership test
+                                    or a CEL expression.
                                   properties:
                                     cel:
-                                      description: An expression instead of the other
-                                        three. Needs the feature flag enable-cel-in-whenexpression.
+                                      description: CEL replaces the other fields.
+                                        It requires enable-cel-in-whenexpression.
                                       type: string
                                     input:
-                                      description: The text to look for; may be a
-                                        variable.
+                                      description: Input is the string to test. It
+                                        may use variables.
                                       type: string
                                     operator:
-                                      description: in or notin.
+                                      description: Operator is "in" or "notin".
                                       enum:
                                       - ""
                                       - in
                                       - notin
                                       type: string
                                     values:
-                                      description: 'What to look among. An array parameter
-                                        may stand for several: $(params.<name>[*]).'
+                                      description: Values are compared with input.
+                                        $(params.NAME[*]) expands an array.
                                       items:
                                         type: string
                                       type: array
@@ -2336,23 +2345,21 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               workingDir:
-                                description: The directory to start in.
+                                description: WorkingDir is the initial directory.
                                 type: string
                               workspaces:
-                                description: Workspaces that only the steps and sidecars
-                                  that name them can see.
+                                description: Workspaces listed here are hidden from
+                                  containers that do not list them.
                                 items:
-                                  description: |-
-                                    WorkspaceUsage keeps a workspace to the steps and sidecars that name it.
-
-                                    Its schema lets other fields pass, for the sake of mountpath: see UnmarshalJSON.
+                                  description: WorkspaceUsage restricts a workspace
+                                    to the containers that list it.
                                   properties:
                                     mountPath:
-                                      description: Where this step or sidecar sees
-                                        it; as declared when left out.
+                                      description: MountPath overrides the declared
+                                        path.
                                       type: string
                                     name:
-                                      description: The declared name.
+                                      description: Name matches a declaration.
                                       type: string
                                   required:
                                   - name
@@ -2364,51 +2371,53 @@ spec:
                           maxItems: 10000
                           type: array
                         volumes:
-                          description: Volumes of the pod that steps and sidecars
-                            may mount.
+                          description: Volumes can be mounted by steps and sidecars.
                           items:
                             properties:
                               awsElasticBlockStore:
-                                description: A disk of AWS.
+                                description: This mounts an AWS EBS disk.
                                 properties:
                                   fsType:
-                                    description: The file system, such as ext4.
+                                    description: This is the file system, such as
+                                      ext4.
                                     type: string
                                   partition:
-                                    description: The partition; the whole disk when
-                                      left out.
+                                    description: This selects a partition instead
+                                      of the whole disk.
                                     format: int32
                                     type: integer
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                   volumeID:
-                                    description: The ID of the volume.
+                                    description: This ID identifies the volume.
                                     type: string
                                 required:
                                 - volumeID
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               azureDisk:
-                                description: A disk of Azure.
+                                description: This mounts an Azure disk.
                                 properties:
                                   cachingMode:
-                                    description: None, ReadOnly or ReadWrite.
+                                    description: The mode is None, ReadOnly or ReadWrite.
                                     type: string
                                   diskName:
-                                    description: The name of the disk.
+                                    description: This names the disk.
                                     type: string
                                   diskURI:
-                                    description: The address of the disk.
+                                    description: This URI locates the disk.
                                     type: string
                                   fsType:
-                                    description: The file system, such as ext4.
+                                    description: This is the file system, such as
+                                      ext4.
                                     type: string
                                   kind:
-                                    description: Shared, Dedicated or Managed.
+                                    description: The kind is Shared, Dedicated or
+                                      Managed.
                                     type: string
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                 required:
                                 - diskName
@@ -2416,16 +2425,17 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               azureFile:
-                                description: A share of Azure.
+                                description: This mounts an Azure share.
                                 properties:
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                   secretName:
-                                    description: The Secret with account and key.
+                                    description: This Secret holds the account and
+                                      key.
                                     type: string
                                   shareName:
-                                    description: The name of the share.
+                                    description: This names the share.
                                     type: string
                                 required:
                                 - secretName
@@ -2433,95 +2443,95 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               cephfs:
-                                description: A CephFS.
+                                description: This mounts CephFS.
                                 properties:
                                   monitors:
-                                    description: The addresses of the monitors.
+                                    description: This lists the Ceph monitor addresses.
                                     items:
                                       type: string
                                     type: array
                                   path:
-                                    description: The directory to mount; the root
-                                      when left out.
+                                    description: This directory is mounted (default
+                                      /).
                                     type: string
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                   secretFile:
-                                    description: The key's file on the node.
+                                    description: This file on the node holds the key.
                                     type: string
                                   secretRef:
-                                    description: The Secret to authenticate with.
+                                    description: This Secret holds the credentials.
                                     properties:
                                       name:
-                                        description: The name.
+                                        description: This names the object.
                                         type: string
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   user:
-                                    description: The user to authenticate as; admin
-                                      when left out.
+                                    description: This is the Ceph user (default admin).
                                     type: string
                                 required:
                                 - monitors
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               cinder:
-                                description: A volume of OpenStack.
+                                description: This mounts a Cinder volume.
                                 properties:
                                   fsType:
-                                    description: The file system, such as ext4.
+                                    description: This is the file system, such as
+                                      ext4.
                                     type: string
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                   secretRef:
-                                    description: The Secret to authenticate with.
+                                    description: This Secret holds the credentials.
                                     properties:
                                       name:
-                                        description: The name.
+                                        description: This names the object.
                                         type: string
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   volumeID:
-                                    description: The ID of the volume.
+                                    description: This ID identifies the volume.
                                     type: string
                                 required:
                                 - volumeID
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               configMap:
-                                description: The keys of a ConfigMap as files.
+                                description: This mounts a ConfigMap's keys as files.
                                 properties:
                                   defaultMode:
-                                    description: The permission bits of files that
-                                      say no other; 0644 when left out.
+                                    description: Files get these permissions by default
+                                      (0644 if unset).
                                     format: int32
                                     type: integer
                                   defaultUser:
-                                    description: The user ID that owns files that
-                                      name no other.
+                                    description: This UID owns the files by default.
                                     format: int64
                                     type: integer
                                   items:
-                                    description: Which keys, and as which files; all
-                                      of them when left out.
+                                    description: Items map keys to files. If unset,
+                                      all keys are mounted.
                                     items:
                                       properties:
                                         key:
-                                          description: The key.
+                                          description: This selects the key.
                                           type: string
                                         mode:
-                                          description: The permission bits of the
-                                            file; defaultMode when left out.
+                                          description: This overrides defaultMode
+                                            for the file.
                                           format: int32
                                           type: integer
                                         path:
-                                          description: The file to write.
+                                          description: The value is written to this
+                                            file.
                                           type: string
                                         user:
-                                          description: The user ID that owns the file;
-                                            defaultUser when left out.
+                                          description: This UID owns the file, overriding
+                                            defaultUser.
                                           format: int64
                                           type: integer
                                       required:
@@ -2531,109 +2541,111 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   name:
-                                    description: The name.
+                                    description: This names the object.
                                     type: string
                                   optional:
-                                    description: Go on without it if it is not there.
+                                    description: If true, the source may be missing.
                                     type: boolean
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               csi:
-                                description: A volume that a CSI driver makes for
-                                  the pod.
+                                description: This mounts an ephemeral CSI volume.
                                 properties:
                                   driver:
-                                    description: The driver to use.
+                                    description: This names the driver.
                                     type: string
                                   fsType:
-                                    description: The file system, such as ext4.
+                                    description: This is the file system, such as
+                                      ext4.
                                     type: string
                                   nodePublishSecretRef:
-                                    description: The Secret that the driver gets to
-                                      mount the volume.
+                                    description: The driver uses this Secret to mount
+                                      the volume.
                                     properties:
                                       name:
-                                        description: The name.
+                                        description: This names the object.
                                         type: string
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                   volumeAttributes:
                                     additionalProperties:
                                       type: string
-                                    description: What the driver is told, in its own
-                                      words.
+                                    description: These are passed to the driver.
                                     type: object
                                 required:
                                 - driver
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               downwardAPI:
-                                description: Facts about the pod as files.
+                                description: This mounts pod fields as files.
                                 properties:
                                   defaultMode:
-                                    description: The permission bits of files that
-                                      say no other; 0644 when left out.
+                                    description: Files get these permissions by default
+                                      (0644 if unset).
                                     format: int32
                                     type: integer
                                   defaultUser:
-                                    description: The user ID that owns files that
-                                      name no other.
+                                    description: This UID owns the files by default.
                                     format: int64
                                     type: integer
                                   items:
-                                    description: Which facts, and as which files.
+                                    description: Items map pod fields to files.
                                     items:
                                       properties:
                                         fieldRef:
-                                          description: A field of the pod.
+                                          description: This selects a pod field.
                                           properties:
                                             apiVersion:
-                                              description: The version that the path
-                                                is of; v1 when left out.
+                                              description: The path uses this version
+                                                (default v1).
                                               type: string
                                             fieldPath:
-                                              description: The field, such as metadata.name.
+                                              description: This selects a field, such
+                                                as metadata.name.
                                               type: string
                                           required:
                                           - fieldPath
                                           type: object
                                           x-kubernetes-preserve-unknown-fields: true
                                         mode:
-                                          description: The permission bits of the
-                                            file; defaultMode when left out.
+                                          description: This overrides defaultMode
+                                            for the file.
                                           format: int32
                                           type: integer
                                         path:
-                                          description: The file to write.
+                                          description: The value is written to this
+                                            file.
                                           type: string
                                         resourceFieldRef:
-                                          description: What a container requests or
-                                            may use.
+                                          description: This selects a container's
+                                            request or limit.
                                           properties:
                                             containerName:
-                                              description: The container; this one
-                                                when left out.
+                                              description: 'This names the container
+                                                (default: this container).'
                                               type: string
                                             divisor:
                                               anyOf:
                                               - type: integer
                                               - type: string
-                                              description: The unit to count in.
+                                              description: The value is divided by
+                                                this unit.
                                               pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                               x-kubernetes-int-or-string: true
                                             resource:
-                                              description: The resource, such as limits.cpu.
+                                              description: This selects a resource,
+                                                such as limits.cpu.
                                               type: string
                                           required:
                                           - resource
                                           type: object
                                           x-kubernetes-preserve-unknown-fields: true
                                         user:
-                                          description: The user ID that owns the file;
-                                            defaultUser when left out.
+                                          description: This UID owns the file, overriding
+                                            defaultUser.
                                           format: int64
                                           type: integer
                                       required:
@@ -2644,88 +2656,89 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               emptyDir:
-                                description: A directory that lives as long as the
-                                  pod.
+                                description: This directory is deleted with the pod.
                                 properties:
                                   medium:
-                                    description: Memory for a file system in memory;
-                                      the node's disk when left out.
+                                    description: Set this to Memory to use RAM instead
+                                      of the node's disk.
                                     type: string
                                   mode:
-                                    description: The permission bits of the directory.
+                                    description: This sets the directory's permissions.
                                     format: int32
                                     type: integer
                                   sizeLimit:
                                     anyOf:
                                     - type: integer
                                     - type: string
-                                    description: How large it may grow.
+                                    description: This limits the volume's size.
                                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                     x-kubernetes-int-or-string: true
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               ephemeral:
-                                description: A claim that is made for the pod and
-                                  deleted with it.
+                                description: This PVC is created and deleted with
+                                  the pod.
                                 properties:
                                   volumeClaimTemplate:
-                                    description: The claim to make.
+                                    description: This defines the PVC to create.
                                     properties:
                                       metadata:
-                                        description: Name, labels and annotations
-                                          of what is made.
+                                        description: Metadata is set on the created
+                                          object.
                                         properties:
                                           annotations:
                                             additionalProperties:
                                               type: string
-                                            description: Facts for tools, by name.
+                                            description: Annotations hold data for
+                                              tools.
                                             type: object
                                           creationTimestamp:
-                                            description: 'Nothing: what is made has
-                                              its own.'
+                                            description: This field is ignored.
                                             format: date-time
                                             nullable: true
                                             type: string
                                           finalizers:
-                                            description: Who must agree before it
-                                              is removed.
+                                            description: Finalizers must all be removed
+                                              before the object is deleted.
                                             items:
                                               type: string
                                             type: array
                                           labels:
                                             additionalProperties:
                                               type: string
-                                            description: What it is found by.
+                                            description: Selectors match these labels.
                                             type: object
                                           name:
-                                            description: The name.
+                                            description: This names the object.
                                             type: string
                                           namespace:
-                                            description: The namespace.
+                                            description: This is the object's namespace.
                                             type: string
                                         type: object
                                         x-kubernetes-preserve-unknown-fields: true
                                       spec:
-                                        description: What to make.
+                                        description: The spec defines the PVC to create.
                                         properties:
                                           accessModes:
-                                            description: ReadWriteOnce, ReadOnlyMany,
+                                            description: Each is ReadWriteOnce, ReadOnlyMany,
                                               ReadWriteMany or ReadWriteOncePod.
                                             items:
                                               type: string
                                             type: array
                                           dataSource:
-                                            description: 'What to fill the volume
-                                              from: a snapshot or a claim.'
+                                            description: This snapshot or PVC populates
+                                              the volume.
                                             properties:
                                               apiGroup:
-                                                description: The group of the kind.
+                                                description: This is the object's
+                                                  API group.
                                                 type: string
                                               kind:
-                                                description: The kind.
+                                                description: This is the object's
+                                                  kind.
                                                 type: string
                                               name:
-                                                description: The name.
+                                                description: This names the object.
                                                 type: string
                                             required:
                                             - kind
@@ -2733,20 +2746,23 @@ spec:
                                             type: object
                                             x-kubernetes-preserve-unknown-fields: true
                                           dataSourceRef:
-                                            description: 'What to fill the volume
-                                              from: any object that knows how.'
+                                            description: This object populates the
+                                              volume.
                                             properties:
                                               apiGroup:
-                                                description: The group of the kind.
+                                                description: This is the object's
+                                                  API group.
                                                 type: string
                                               kind:
-                                                description: The kind.
+                                                description: This is the object's
+                                                  kind.
                                                 type: string
                                               name:
-                                                description: The name.
+                                                description: This names the object.
                                                 type: string
                                               namespace:
-                                                description: The namespace.
+                                                description: This is the object's
+                                                  namespace.
                                                 type: string
                                             required:
                                             - kind
@@ -2754,7 +2770,7 @@ spec:
                                             type: object
                                             x-kubernetes-preserve-unknown-fields: true
                                           resources:
-                                            description: How much it needs.
+                                            description: This sets the required storage.
                                             properties:
                                               limits:
                                                 additionalProperties:
@@ -2763,7 +2779,8 @@ spec:
                                                   - type: string
                                                   pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                                   x-kubernetes-int-or-string: true
-                                                description: The most it may get.
+                                                description: Limits cap the volume's
+                                                  size.
                                                 type: object
                                               requests:
                                                 additionalProperties:
@@ -2772,29 +2789,31 @@ spec:
                                                   - type: string
                                                   pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                                   x-kubernetes-int-or-string: true
-                                                description: How much it needs; storage
-                                                  is the size.
+                                                description: The storage request sets
+                                                  the volume's size.
                                                 type: object
                                             type: object
                                             x-kubernetes-preserve-unknown-fields: true
                                           selector:
-                                            description: Which volumes will do, by
-                                              their labels.
+                                            description: This selects eligible volumes
+                                              by label.
                                             properties:
                                               matchExpressions:
-                                                description: Conditions on labels,
-                                                  all of which must hold.
+                                                description: Labels must meet all
+                                                  of these requirements.
                                                 items:
                                                   properties:
                                                     key:
-                                                      description: The label.
+                                                      description: This names the
+                                                        label.
                                                       type: string
                                                     operator:
-                                                      description: In, NotIn, Exists
-                                                        or DoesNotExist.
+                                                      description: The operator is
+                                                        In, NotIn, Exists or DoesNotExist.
                                                       type: string
                                                     values:
-                                                      description: The values.
+                                                      description: The operator compares
+                                                        with these values.
                                                       items:
                                                         type: string
                                                       type: array
@@ -2807,25 +2826,25 @@ spec:
                                               matchLabels:
                                                 additionalProperties:
                                                   type: string
-                                                description: Labels that must have
-                                                  these values.
+                                                description: Labels must have these
+                                                  values.
                                                 type: object
                                             type: object
                                             x-kubernetes-preserve-unknown-fields: true
                                           storageClassName:
-                                            description: The class of storage; the
-                                              cluster's own when left out.
+                                            description: If unset, the default StorageClass
+                                              is used.
                                             type: string
                                           volumeAttributesClassName:
-                                            description: The class of what can be
-                                              changed later.
+                                            description: This class holds the mutable
+                                              attributes.
                                             type: string
                                           volumeMode:
-                                            description: Filesystem (when left out)
+                                            description: The mode is Filesystem (default)
                                               or Block.
                                             type: string
                                           volumeName:
-                                            description: The volume to bind to.
+                                            description: The PVC binds to this volume.
                                             type: string
                                         type: object
                                         x-kubernetes-preserve-unknown-fields: true
@@ -2836,54 +2855,55 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               fc:
-                                description: A unit on Fibre Channel.
+                                description: This mounts a Fibre Channel unit.
                                 properties:
                                   fsType:
-                                    description: The file system, such as ext4.
+                                    description: This is the file system, such as
+                                      ext4.
                                     type: string
                                   lun:
-                                    description: The number of the unit.
+                                    description: This is the logical unit number.
                                     format: int32
                                     type: integer
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                   targetWWNs:
-                                    description: The names of the targets.
+                                    description: These WWNs identify the targets.
                                     items:
                                       type: string
                                     type: array
                                   wwids:
-                                    description: The names of the volume; excludes
-                                      targetWWNs and lun.
+                                    description: These IDs identify the volume instead
+                                      of targetWWNs and lun.
                                     items:
                                       type: string
                                     type: array
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               flexVolume:
-                                description: A volume of a FlexVolume driver; deprecated.
+                                description: FlexVolume drivers are deprecated.
                                 properties:
                                   driver:
-                                    description: The driver to use.
+                                    description: This names the driver.
                                     type: string
                                   fsType:
-                                    description: The file system, such as ext4.
+                                    description: This is the file system, such as
+                                      ext4.
                                     type: string
                                   options:
                                     additionalProperties:
                                       type: string
-                                    description: What the driver is told, in its own
-                                      words.
+                                    description: These are passed to the driver.
                                     type: object
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                   secretRef:
-                                    description: The Secret to authenticate with.
+                                    description: This Secret holds the credentials.
                                     properties:
                                       name:
-                                        description: The name.
+                                        description: This names the object.
                                         type: string
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
@@ -2892,64 +2912,66 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               flocker:
-                                description: A volume of Flocker; deprecated.
+                                description: Flocker volumes are deprecated.
                                 properties:
                                   datasetName:
-                                    description: The name of the dataset.
+                                    description: This names the dataset.
                                     type: string
                                   datasetUUID:
-                                    description: The ID of the dataset.
+                                    description: This ID identifies the dataset.
                                     type: string
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               gcePersistentDisk:
-                                description: A disk of Google Cloud.
+                                description: This mounts a Google Cloud disk.
                                 properties:
                                   fsType:
-                                    description: The file system, such as ext4.
+                                    description: This is the file system, such as
+                                      ext4.
                                     type: string
                                   partition:
-                                    description: The partition; the whole disk when
-                                      left out.
+                                    description: This selects a partition instead
+                                      of the whole disk.
                                     format: int32
                                     type: integer
                                   pdName:
-                                    description: The name of the disk.
+                                    description: This names the disk.
                                     type: string
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                 required:
                                 - pdName
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               gitRepo:
-                                description: A clone of a repository; deprecated.
+                                description: This clones a repository (deprecated).
                                 properties:
                                   directory:
-                                    description: The directory to clone into.
+                                    description: The repository is cloned into this
+                                      directory.
                                     type: string
                                   repository:
-                                    description: The address of the repository.
+                                    description: This URL locates the repository.
                                     type: string
                                   revision:
-                                    description: The commit to check out.
+                                    description: This commit is checked out.
                                     type: string
                                 required:
                                 - repository
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               glusterfs:
-                                description: A volume of Gluster; deprecated.
+                                description: Gluster volumes are deprecated.
                                 properties:
                                   endpoints:
-                                    description: The Endpoints that name the servers.
+                                    description: This Endpoints object lists the servers.
                                     type: string
                                   path:
-                                    description: The name of the volume.
+                                    description: This names the volume.
                                     type: string
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                 required:
                                 - endpoints
@@ -2957,73 +2979,76 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               hostPath:
-                                description: A file or directory of the node.
+                                description: This mounts a path of the node.
                                 properties:
                                   path:
-                                    description: The file or directory on the node.
+                                    description: This is a file or directory on the
+                                      node.
                                     type: string
                                   type:
-                                    description: What must be there, or may be made;
-                                      not looked at when left out.
+                                    description: This sets the kind of file to require
+                                      or create. If unset, nothing is checked.
                                     type: string
                                 required:
                                 - path
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               image:
-                                description: The files of an image.
+                                description: This mounts an image's files.
                                 properties:
                                   pullPolicy:
-                                    description: Always, IfNotPresent or Never.
+                                    description: The policy is Always, IfNotPresent
+                                      or Never.
                                     type: string
                                   reference:
-                                    description: The image.
+                                    description: This names the image.
                                     type: string
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               iscsi:
-                                description: A unit on iSCSI.
+                                description: This mounts an iSCSI unit.
                                 properties:
                                   chapAuthDiscovery:
-                                    description: Authenticate discovery by CHAP.
+                                    description: If true, discovery uses CHAP.
                                     type: boolean
                                   chapAuthSession:
-                                    description: Authenticate the session by CHAP.
+                                    description: If true, the session uses CHAP.
                                     type: boolean
                                   fsType:
-                                    description: The file system, such as ext4.
+                                    description: This is the file system, such as
+                                      ext4.
                                     type: string
                                   initiatorName:
-                                    description: The name to go by.
+                                    description: This names the initiator.
                                     type: string
                                   iqn:
-                                    description: The name of the target.
+                                    description: This IQN identifies the target.
                                     type: string
                                   iscsiInterface:
-                                    description: The interface to use.
+                                    description: This names the iSCSI interface.
                                     type: string
                                   lun:
-                                    description: The number of the unit.
+                                    description: This is the logical unit number.
                                     format: int32
                                     type: integer
                                   portals:
-                                    description: Further addresses of the target.
+                                    description: These are additional target addresses.
                                     items:
                                       type: string
                                     type: array
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                   secretRef:
-                                    description: The Secret to authenticate with.
+                                    description: This Secret holds the credentials.
                                     properties:
                                       name:
-                                        description: The name.
+                                        description: This names the object.
                                         type: string
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   targetPortal:
-                                    description: The address of the target.
+                                    description: This is the target's address.
                                     type: string
                                 required:
                                 - iqn
@@ -3032,19 +3057,19 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               name:
-                                description: What mounts call the volume.
+                                description: Mounts use this name.
                                 type: string
                               nfs:
-                                description: A directory of an NFS server.
+                                description: This mounts an NFS export.
                                 properties:
                                   path:
-                                    description: The directory that the server exports.
+                                    description: The server exports this directory.
                                     type: string
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                   server:
-                                    description: The name or address of the server.
+                                    description: This is the server's name or address.
                                     type: string
                                 required:
                                 - path
@@ -3052,86 +3077,90 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               persistentVolumeClaim:
-                                description: A claim that exists in the namespace.
+                                description: This mounts an existing PVC.
                                 properties:
                                   claimName:
-                                    description: The claim.
+                                    description: This names the PVC.
                                     type: string
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                 required:
                                 - claimName
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               photonPersistentDisk:
-                                description: A disk of Photon; deprecated.
+                                description: Photon disks are deprecated.
                                 properties:
                                   fsType:
-                                    description: The file system, such as ext4.
+                                    description: This is the file system, such as
+                                      ext4.
                                     type: string
                                   pdID:
-                                    description: The ID of the disk.
+                                    description: This ID identifies the disk.
                                     type: string
                                 required:
                                 - pdID
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               portworxVolume:
-                                description: A volume of Portworx.
+                                description: This mounts a Portworx volume.
                                 properties:
                                   fsType:
-                                    description: The file system, such as ext4.
+                                    description: This is the file system, such as
+                                      ext4.
                                     type: string
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                   volumeID:
-                                    description: The ID of the volume.
+                                    description: This ID identifies the volume.
                                     type: string
                                 required:
                                 - volumeID
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               projected:
-                                description: Several sources in one directory.
+                                description: This combines sources in one directory.
                                 properties:
                                   defaultMode:
-                                    description: The permission bits of files that
-                                      say no other; 0644 when left out.
+                                    description: Files get these permissions by default
+                                      (0644 if unset).
                                     format: int32
                                     type: integer
                                   defaultUser:
-                                    description: The user ID that owns files that
-                                      name no other.
+                                    description: This UID owns the files by default.
                                     format: int64
                                     type: integer
                                   sources:
-                                    description: What is put together.
+                                    description: These sources are combined.
                                     items:
                                       properties:
                                         clusterTrustBundle:
-                                          description: Trusted certificates of the
-                                            cluster as a file.
+                                          description: This mounts trusted certificates
+                                            as a file.
                                           properties:
                                             labelSelector:
-                                              description: Which bundles of the signer;
-                                                with signerName.
+                                              description: This filters the bundles
+                                                of signerName.
                                               properties:
                                                 matchExpressions:
-                                                  description: Conditions on labels,
-                                                    all of which must hold.
+                                                  description: Labels must meet all
+                                                    of these requirements.
                                                   items:
                                                     properties:
                                                       key:
-                                                        description: The label.
+                                                        description: This names the
+                                                          label.
                                                         type: string
                                                       operator:
-                                                        description: In, NotIn, Exists
-                                                          or DoesNotExist.
+                                                        description: The operator
+                                                          is In, NotIn, Exists or
+                                                          DoesNotExist.
                                                         type: string
                                                       values:
-                                                        description: The values.
+                                                        description: The operator
+                                                          compares with these values.
                                                         items:
                                                           type: string
                                                         type: array
@@ -3144,27 +3173,29 @@ spec:
                                                 matchLabels:
                                                   additionalProperties:
                                                     type: string
-                                                  description: Labels that must have
-                                                    these values.
+                                                  description: Labels must have these
+                                                    values.
                                                   type: object
                                               type: object
                                               x-kubernetes-preserve-unknown-fields: true
                                             name:
-                                              description: One bundle, by its name.
+                                              description: This selects one bundle.
                                               type: string
                                             optional:
-                                              description: Go on without it if it
-                                                is not there.
+                                              description: If true, the source may
+                                                be missing.
                                               type: boolean
                                             path:
-                                              description: The file to write.
+                                              description: The bundle is written to
+                                                this file.
                                               type: string
                                             signerName:
-                                              description: All bundles of a signer.
+                                              description: This selects the bundles
+                                                of a signer.
                                               type: string
                                             user:
-                                              description: The user ID that owns the
-                                                file; defaultUser when left out.
+                                              description: This UID owns the file,
+                                                overriding defaultUser.
                                               format: int64
                                               type: integer
                                           required:
@@ -3172,30 +3203,30 @@ spec:
                                           type: object
                                           x-kubernetes-preserve-unknown-fields: true
                                         configMap:
-                                          description: The keys of a ConfigMap as
-                                            files.
+                                          description: This mounts a ConfigMap's keys
+                                            as files.
                                           properties:
                                             items:
-                                              description: Which keys, and as which
-                                                files; all of them when left out.
+                                              description: Items map keys to files.
+                                                If unset, all keys are mounted.
                                               items:
                                                 properties:
                                                   key:
-                                                    description: The key.
+                                                    description: This selects the
+                                                      key.
                                                     type: string
                                                   mode:
-                                                    description: The permission bits
-                                                      of the file; defaultMode when
-                                                      left out.
+                                                    description: This overrides defaultMode
+                                                      for the file.
                                                     format: int32
                                                     type: integer
                                                   path:
-                                                    description: The file to write.
+                                                    description: The value is written
+                                                      to this file.
                                                     type: string
                                                   user:
-                                                    description: The user ID that
-                                                      owns the file; defaultUser when
-                                                      left out.
+                                                    description: This UID owns the
+                                                      file, overriding defaultUser.
                                                     format: int64
                                                     type: integer
                                                 required:
@@ -3205,75 +3236,75 @@ spec:
                                                 x-kubernetes-preserve-unknown-fields: true
                                               type: array
                                             name:
-                                              description: The name.
+                                              description: This names the object.
                                               type: string
                                             optional:
-                                              description: Go on without it if it
-                                                is not there.
+                                              description: If true, the source may
+                                                be missing.
                                               type: boolean
                                           type: object
                                           x-kubernetes-preserve-unknown-fields: true
                                         downwardAPI:
-                                          description: Facts about the pod as files.
+                                          description: This mounts pod fields as files.
                                           properties:
                                             items:
-                                              description: Which facts, and as which
+                                              description: Items map pod fields to
                                                 files.
                                               items:
                                                 properties:
                                                   fieldRef:
-                                                    description: A field of the pod.
+                                                    description: This selects a pod
+                                                      field.
                                                     properties:
                                                       apiVersion:
-                                                        description: The version that
-                                                          the path is of; v1 when
-                                                          left out.
+                                                        description: The path uses
+                                                          this version (default v1).
                                                         type: string
                                                       fieldPath:
-                                                        description: The field, such
-                                                          as metadata.name.
+                                                        description: This selects
+                                                          a field, such as metadata.name.
                                                         type: string
                                                     required:
                                                     - fieldPath
                                                     type: object
                                                     x-kubernetes-preserve-unknown-fields: true
                                                   mode:
-                                                    description: The permission bits
-                                                      of the file; defaultMode when
-                                                      left out.
+                                                    description: This overrides defaultMode
+                                                      for the file.
                                                     format: int32
                                                     type: integer
                                                   path:
-                                                    description: The file to write.
+                                                    description: The value is written
+                                                      to this file.
                                                     type: string
                                                   resourceFieldRef:
-                                                    description: What a container
-                                                      requests or may use.
+                                                    description: This selects a container's
+                                                      request or limit.
                                                     properties:
                                                       containerName:
-                                                        description: The container;
-                                                          this one when left out.
+                                                        description: 'This names the
+                                                          container (default: this
+                                                          container).'
                                                         type: string
                                                       divisor:
                                                         anyOf:
                                                         - type: integer
                                                         - type: string
-                                                        description: The unit to count
-                                                          in.
+                                                        description: The value is
+                                                          divided by this unit.
                                                         pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                                         x-kubernetes-int-or-string: true
                                                       resource:
-                                                        description: The resource,
-                                                          such as limits.cpu.
+                                                        description: This selects
+                                                          a resource, such as limits.cpu.
                                                         type: string
                                                     required:
                                                     - resource
                                                     type: object
                                                     x-kubernetes-preserve-unknown-fields: true
                                                   user:
-                                                    description: The user ID that
-                                                      owns the file; defaultUser when
-                                                      left out.
+                                                    description: This UID owns the
+                                                      file, overriding defaultUser.
                                                     format: int64
                                                     type: integer
                                                 required:
@@ -3284,42 +3315,44 @@ spec:
                                           type: object
                                           x-kubernetes-preserve-unknown-fields: true
                                         podCertificate:
-                                          description: A key and a certificate for
-                                            the pod, made and renewed.
+                                          description: This mounts an automatically
+                                            renewed key and certificate.
                                           properties:
                                             certificateChainPath:
-                                              description: The file for the certificates
-                                                alone.
+                                              description: This file receives the
+                                                certificates.
                                               type: string
                                             credentialBundlePath:
-                                              description: The file for key and certificates
-                                                together.
+                                              description: This file receives the
+                                                key and certificates.
                                               type: string
                                             keyPath:
-                                              description: The file for the key alone.
+                                              description: This file receives the
+                                                key.
                                               type: string
                                             keyType:
-                                              description: The kind of key, such as
-                                                ECDSAP256.
+                                              description: This selects the key type,
+                                                such as ECDSAP256.
                                               type: string
                                             maxExpirationSeconds:
-                                              description: How long the certificate
-                                                may hold.
+                                              description: This limits the certificate's
+                                                lifetime.
                                               format: int32
                                               type: integer
                                             signerName:
-                                              description: Who is to sign.
+                                              description: This signer issues the
+                                                certificate.
                                               type: string
                                             user:
-                                              description: The user ID that owns the
-                                                file; defaultUser when left out.
+                                              description: This UID owns the file,
+                                                overriding defaultUser.
                                               format: int64
                                               type: integer
                                             userAnnotations:
                                               additionalProperties:
                                                 type: string
-                                              description: What the signer is told,
-                                                in its own words.
+                                              description: These are passed to the
+                                                signer.
                                               type: object
                                           required:
                                           - keyType
@@ -3327,29 +3360,30 @@ spec:
                                           type: object
                                           x-kubernetes-preserve-unknown-fields: true
                                         secret:
-                                          description: The keys of a Secret as files.
+                                          description: This mounts a Secret's keys
+                                            as files.
                                           properties:
                                             items:
-                                              description: Which keys, and as which
-                                                files; all of them when left out.
+                                              description: Items map keys to files.
+                                                If unset, all keys are mounted.
                                               items:
                                                 properties:
                                                   key:
-                                                    description: The key.
+                                                    description: This selects the
+                                                      key.
                                                     type: string
                                                   mode:
-                                                    description: The permission bits
-                                                      of the file; defaultMode when
-                                                      left out.
+                                                    description: This overrides defaultMode
+                                                      for the file.
                                                     format: int32
                                                     type: integer
                                                   path:
-                                                    description: The file to write.
+                                                    description: The value is written
+                                                      to this file.
                                                     type: string
                                                   user:
-                                                    description: The user ID that
-                                                      owns the file; defaultUser when
-                                                      left out.
+                                                    description: This UID owns the
+                                                      file, overriding defaultUser.
                                                     format: int64
                                                     type: integer
                                                 required:
@@ -3359,33 +3393,34 @@ spec:
                                                 x-kubernetes-preserve-unknown-fields: true
                                               type: array
                                             name:
-                                              description: The name.
+                                              description: This names the object.
                                               type: string
                                             optional:
-                                              description: Go on without it if it
-                                                is not there.
+                                              description: If true, the source may
+                                                be missing.
                                               type: boolean
                                           type: object
                                           x-kubernetes-preserve-unknown-fields: true
                                         serviceAccountToken:
-                                          description: A token of the ServiceAccount
-                                            as a file.
+                                          description: This mounts a ServiceAccount
+                                            token as a file.
                                           properties:
                                             audience:
-                                              description: Who is to accept the token;
-                                                the API server when left out.
+                                              description: 'The token is for this
+                                                audience (default: the API server).'
                                               type: string
                                             expirationSeconds:
-                                              description: How long the token holds;
-                                                an hour when left out.
+                                              description: 'The token is valid for
+                                                this long (default: one hour).'
                                               format: int64
                                               type: integer
                                             path:
-                                              description: The file to write.
+                                              description: The token is written to
+                                                this file.
                                               type: string
                                             user:
-                                              description: The user ID that owns the
-                                                file; defaultUser when left out.
+                                              description: This UID owns the file,
+                                                overriding defaultUser.
                                               format: int64
                                               type: integer
                                           required:
@@ -3398,25 +3433,25 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               quobyte:
-                                description: A volume of Quobyte; deprecated.
+                                description: Quobyte volumes are deprecated.
                                 properties:
                                   group:
-                                    description: The group to map to.
+                                    description: Access is mapped to this group.
                                     type: string
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                   registry:
-                                    description: The addresses of the registry.
+                                    description: This lists the registry addresses.
                                     type: string
                                   tenant:
-                                    description: The tenant that owns the volume.
+                                    description: This tenant owns the volume.
                                     type: string
                                   user:
-                                    description: The user to map to.
+                                    description: Access is mapped to this user.
                                     type: string
                                   volume:
-                                    description: The name of the volume.
+                                    description: This names the volume.
                                     type: string
                                 required:
                                 - registry
@@ -3424,39 +3459,39 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               rbd:
-                                description: An image of Ceph.
+                                description: This mounts a Ceph RBD image.
                                 properties:
                                   fsType:
-                                    description: The file system, such as ext4.
+                                    description: This is the file system, such as
+                                      ext4.
                                     type: string
                                   image:
-                                    description: The image.
+                                    description: This names the RBD image.
                                     type: string
                                   keyring:
-                                    description: The key's file on the node.
+                                    description: This file on the node holds the key.
                                     type: string
                                   monitors:
-                                    description: The addresses of the monitors.
+                                    description: This lists the Ceph monitor addresses.
                                     items:
                                       type: string
                                     type: array
                                   pool:
-                                    description: The pool; rbd when left out.
+                                    description: This names the pool (default rbd).
                                     type: string
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                   secretRef:
-                                    description: The Secret to authenticate with.
+                                    description: This Secret holds the credentials.
                                     properties:
                                       name:
-                                        description: The name.
+                                        description: This names the object.
                                         type: string
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   user:
-                                    description: The user to authenticate as; admin
-                                      when left out.
+                                    description: This is the Ceph user (default admin).
                                     type: string
                                 required:
                                 - image
@@ -3464,42 +3499,44 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               scaleIO:
-                                description: A volume of ScaleIO; deprecated.
+                                description: ScaleIO volumes are deprecated.
                                 properties:
                                   fsType:
-                                    description: The file system, such as ext4.
+                                    description: This is the file system, such as
+                                      ext4.
                                     type: string
                                   gateway:
-                                    description: The address of the gateway.
+                                    description: This is the gateway's address.
                                     type: string
                                   protectionDomain:
-                                    description: The protection domain.
+                                    description: This names the protection domain.
                                     type: string
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                   secretRef:
-                                    description: The Secret to authenticate with.
+                                    description: This Secret holds the credentials.
                                     properties:
                                       name:
-                                        description: The name.
+                                        description: This names the object.
                                         type: string
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   sslEnabled:
-                                    description: Talk TLS to the gateway.
+                                    description: If true, the gateway connection uses
+                                      TLS.
                                     type: boolean
                                   storageMode:
-                                    description: ThickProvisioned or ThinProvisioned.
+                                    description: The mode is ThickProvisioned or ThinProvisioned.
                                     type: string
                                   storagePool:
-                                    description: The pool.
+                                    description: This names the pool.
                                     type: string
                                   system:
-                                    description: The name of the system.
+                                    description: This names the storage system.
                                     type: string
                                   volumeName:
-                                    description: The name of the volume.
+                                    description: This names the volume.
                                     type: string
                                 required:
                                 - gateway
@@ -3508,37 +3545,37 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               secret:
-                                description: The keys of a Secret as files.
+                                description: This mounts a Secret's keys as files.
                                 properties:
                                   defaultMode:
-                                    description: The permission bits of files that
-                                      say no other; 0644 when left out.
+                                    description: Files get these permissions by default
+                                      (0644 if unset).
                                     format: int32
                                     type: integer
                                   defaultUser:
-                                    description: The user ID that owns files that
-                                      name no other.
+                                    description: This UID owns the files by default.
                                     format: int64
                                     type: integer
                                   items:
-                                    description: Which keys, and as which files; all
-                                      of them when left out.
+                                    description: Items map keys to files. If unset,
+                                      all keys are mounted.
                                     items:
                                       properties:
                                         key:
-                                          description: The key.
+                                          description: This selects the key.
                                           type: string
                                         mode:
-                                          description: The permission bits of the
-                                            file; defaultMode when left out.
+                                          description: This overrides defaultMode
+                                            for the file.
                                           format: int32
                                           type: integer
                                         path:
-                                          description: The file to write.
+                                          description: The value is written to this
+                                            file.
                                           type: string
                                         user:
-                                          description: The user ID that owns the file;
-                                            defaultUser when left out.
+                                          description: This UID owns the file, overriding
+                                            defaultUser.
                                           format: int64
                                           type: integer
                                       required:
@@ -3548,52 +3585,54 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   optional:
-                                    description: Go on without it if it is not there.
+                                    description: If true, the source may be missing.
                                     type: boolean
                                   secretName:
-                                    description: The Secret.
+                                    description: This names the Secret.
                                     type: string
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               storageos:
-                                description: A volume of StorageOS; deprecated.
+                                description: StorageOS volumes are deprecated.
                                 properties:
                                   fsType:
-                                    description: The file system, such as ext4.
+                                    description: This is the file system, such as
+                                      ext4.
                                     type: string
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                   secretRef:
-                                    description: The Secret to authenticate with.
+                                    description: This Secret holds the credentials.
                                     properties:
                                       name:
-                                        description: The name.
+                                        description: This names the object.
                                         type: string
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   volumeName:
-                                    description: The name of the volume.
+                                    description: This names the volume.
                                     type: string
                                   volumeNamespace:
-                                    description: The namespace of the volume.
+                                    description: This is the volume's namespace.
                                     type: string
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               vsphereVolume:
-                                description: A disk of vSphere.
+                                description: This mounts a vSphere disk.
                                 properties:
                                   fsType:
-                                    description: The file system, such as ext4.
+                                    description: This is the file system, such as
+                                      ext4.
                                     type: string
                                   storagePolicyID:
-                                    description: The ID of the storage policy.
+                                    description: This ID identifies the storage policy.
                                     type: string
                                   storagePolicyName:
-                                    description: The name of the storage policy.
+                                    description: This names the storage policy.
                                     type: string
                                   volumePath:
-                                    description: The path of the disk.
+                                    description: This path locates the disk.
                                     type: string
                                 required:
                                 - volumePath
@@ -3605,28 +3644,26 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         workspaces:
-                          description: Directories that a run must or may provide.
+                          description: Workspaces declares the volumes that a run
+                            binds.
                           items:
-                            description: WorkspaceDeclaration is a directory that
-                              a Task asks of whoever runs it.
+                            description: WorkspaceDeclaration declares a workspace.
                             properties:
                               description:
-                                description: What the task expects to find there,
-                                  or leaves there.
+                                description: Description documents the workspace.
                                 type: string
                               mountPath:
-                                description: Where the steps see it; /workspace/<name>
-                                  when left out.
+                                description: MountPath defaults to /workspace/NAME.
                                 type: string
                               name:
-                                description: What the workspace is called in $(workspaces.<name>.path).
+                                description: Name identifies the workspace.
                                 type: string
                               optional:
-                                description: A run may leave this workspace out; $(workspaces.<name>.bound)
-                                  tells.
+                                description: Optional lets a run leave the workspace
+                                  unbound.
                                 type: boolean
                               readOnly:
-                                description: Mount it without the right to write.
+                                description: ReadOnly prevents writes.
                                 type: boolean
                             required:
                             - name
@@ -3642,32 +3679,32 @@ spec:
                         rule: '!has(self.apiVersion) || self.apiVersion == "" || has(self.kind)
                           && self.kind != ""'
                     timeout:
-                      description: How long one attempt may take, such as 90s or 1h30m.
+                      description: Timeout limits each attempt, such as 90s or 1h30m.
                       type: string
                     when:
-                      description: Run the task only if all of these hold; else it
-                        is skipped.
+                      description: The task is skipped unless all of these expressions
+                        are true.
                       items:
-                        description: 'WhenExpression is a condition: an input that
-                          is, or is not, one of some values; or an expression in CEL.'
+                        description: WhenExpression is a membership test or a CEL
+                          expression.
                         properties:
                           cel:
-                            description: An expression instead of the other three.
-                              Needs the feature flag enable-cel-in-whenexpression.
+                            description: CEL replaces the other fields. It requires
+                              enable-cel-in-whenexpression.
                             type: string
                           input:
-                            description: The text to look for; may be a variable.
+                            description: Input is the string to test. It may use variables.
                             type: string
                           operator:
-                            description: in or notin.
+                            description: Operator is "in" or "notin".
                             enum:
                             - ""
                             - in
                             - notin
                             type: string
                           values:
-                            description: 'What to look among. An array parameter may
-                              stand for several: $(params.<name>[*]).'
+                            description: Values are compared with input. $(params.NAME[*])
+                              expands an array.
                             items:
                               type: string
                             type: array
@@ -3675,22 +3712,21 @@ spec:
                         x-kubernetes-preserve-unknown-fields: true
                       type: array
                     workspaces:
-                      description: Which workspaces of the pipeline the task sees,
-                        and under which names.
+                      description: Workspaces maps pipeline workspaces to the task's.
                       items:
-                        description: WorkspacePipelineTaskBinding shows a task a workspace
-                          of its pipeline.
+                        description: WorkspacePipelineTaskBinding passes a workspace
+                          to a task.
                         properties:
                           name:
-                            description: What the task calls the workspace.
+                            description: Name is the task's workspace.
                             type: string
                           subPath:
-                            description: A directory of the volume to mount instead
-                              of its root; may hold variables.
+                            description: SubPath is the subdirectory to mount. It
+                              may use variables.
                             type: string
                           workspace:
-                            description: What the pipeline calls it; the same when
-                              left out.
+                            description: Workspace is the pipeline's workspace. It
+                              defaults to name.
                             type: string
                         required:
                         - name
@@ -3718,47 +3754,44 @@ spec:
                     runAfter'
                   rule: self.all(t, !has(t.runAfter) || size(t.runAfter) == 0)
               params:
-                description: What a run may or must set.
+                description: Params declares the parameters.
                 items:
-                  description: ParamSpec declares one parameter of a Task or StepAction.
+                  description: ParamSpec declares a parameter.
                   properties:
                     default:
-                      description: 'The value when a run gives none: a string, an
-                        array of strings or an object of strings. Without it the parameter
-                        must be given.'
+                      description: Default is the value used if none is passed. Without
+                        it, the parameter is required.
                       x-kubernetes-preserve-unknown-fields: true
                     description:
-                      description: What the parameter is for, for people.
+                      description: Description documents the parameter.
                       type: string
                     enum:
-                      description: The only values that are accepted. Needs the feature
-                        flag enable-param-enum.
+                      description: Enum lists the allowed values. It requires enable-param-enum.
                       items:
                         type: string
                       type: array
                     name:
-                      description: What the parameter is called in $(params.<name>).
-                        Letters, digits, "_", "-" and ".", beginning with a letter
-                        or "_"; object parameters without dots.
+                      description: Name has letters, digits, _, - and dots (none for
+                        objects), and starts with a letter or _.
                       type: string
                     properties:
                       additionalProperties:
-                        description: PropertySpec declares one key of an object.
+                        description: PropertySpec declares an object key.
                         nullable: true
                         properties:
                           type:
-                            description: Always string.
+                            description: Type must be string.
                             enum:
                             - ""
                             - string
                             type: string
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
-                      description: The keys of an object parameter.
+                      description: Properties declares an object's keys.
                       type: object
                     type:
-                      description: string, array or object. Left out, it follows from
-                        the default, else it is string.
+                      description: Type is string, array or object. If unset, it is
+                        the default's type, or string.
                       enum:
                       - ""
                       - string
@@ -3771,18 +3804,18 @@ spec:
                   x-kubernetes-preserve-unknown-fields: true
                 type: array
               results:
-                description: What the run leaves, out of the results of its tasks.
+                description: Results declares outputs built from task results.
                 items:
-                  description: PipelineResult declares one result of a Pipeline.
+                  description: PipelineResult declares a result of a Pipeline.
                   properties:
                     description:
-                      description: What the result is, for people.
+                      description: Description documents the result.
                       type: string
                     name:
-                      description: What the result is called in the status of a run.
+                      description: Name identifies the result.
                       type: string
                     type:
-                      description: string, array or object; string when left out.
+                      description: Type is string (default), array or object.
                       enum:
                       - ""
                       - string
@@ -3790,8 +3823,7 @@ spec:
                       - object
                       type: string
                     value:
-                      description: 'Where the value comes from: text with $(tasks.<task>.results.<name>)
-                        in it, or an array or object of such texts.'
+                      description: Value is a string, array or object that uses $(tasks.TASK.results.NAME).
                       x-kubernetes-preserve-unknown-fields: true
                   required:
                   - name
@@ -3800,46 +3832,42 @@ spec:
                   x-kubernetes-preserve-unknown-fields: true
                 type: array
               tasks:
-                description: The graph. A task runs after those that it names in runAfter
-                  and those whose results it refers to.
+                description: Tasks lists the tasks. Each waits for its runAfter tasks
+                  and for the results that it uses.
                 items:
-                  description: 'PipelineTask is one node of the graph: which task
-                    to run, with what, and when. Exactly one of taskRef, taskSpec,
-                    pipelineRef and pipelineSpec is given.'
+                  description: PipelineTask is a node of the graph. It sets one of
+                    taskRef, taskSpec, pipelineRef and pipelineSpec.
                   properties:
                     description:
-                      description: What the task is for, for people.
+                      description: Description documents the task.
                       type: string
                     displayName:
-                      description: A name for people; may hold variables.
+                      description: DisplayName is shown to users. It may use variables.
                       type: string
                     matrix:
-                      description: Run the task once for each combination of some
-                        parameters.
+                      description: Matrix runs the task once per parameter combination.
                       properties:
                         include:
-                          description: Further combinations, and additions to those
-                            of params that they match.
+                          description: Include adds combinations or extends matching
+                            ones.
                           items:
-                            description: MatrixInclude is one combination, or what
-                              to add to some.
+                            description: MatrixInclude adds or extends combinations.
                             properties:
                               name:
-                                description: What the combination is for, for people.
+                                description: Name labels the entry for users.
                                 type: string
                               params:
-                                description: String parameters. Those that are in
-                                  the matrix too say which combinations the others
-                                  are added to.
+                                description: Params lists strings. Those also in the
+                                  matrix select the combinations to extend.
                                 items:
-                                  description: Param gives a parameter its value.
+                                  description: Param sets a parameter.
                                   properties:
                                     name:
-                                      description: The declared name.
+                                      description: Name matches a declaration.
                                       type: string
                                     value:
-                                      description: A string, an array of strings or
-                                        an object of strings.
+                                      description: Value is a string, or an array
+                                        or object of strings.
                                       x-kubernetes-preserve-unknown-fields: true
                                   required:
                                   - name
@@ -3851,16 +3879,16 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         params:
-                          description: Array parameters, of which each run takes one
-                            element each.
+                          description: Params lists arrays. Each run gets one element
+                            of each.
                           items:
-                            description: Param gives a parameter its value.
+                            description: Param sets a parameter.
                             properties:
                               name:
-                                description: The declared name.
+                                description: Name matches a declaration.
                                 type: string
                               value:
-                                description: A string, an array of strings or an object
+                                description: Value is a string, or an array or object
                                   of strings.
                                 x-kubernetes-preserve-unknown-fields: true
                             required:
@@ -3872,27 +3900,25 @@ spec:
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     name:
-                      description: What other tasks of the pipeline call this one;
-                        a DNS label, unique in the pipeline.
+                      description: Name is a DNS label that is unique in the pipeline.
                       maxLength: 63
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                       type: string
                     onError:
-                      description: 'What becomes of the pipeline when the task fails:
-                        stopAndFail (when left out) or continue, or a reference to
-                        a parameter.'
+                      description: OnError is stopAndFail (default), continue or a
+                        parameter reference.
                       pattern: ^(|continue|stopAndFail|\$\(params.*)$
                       type: string
                     params:
-                      description: Values for the parameters of the task.
+                      description: Params supplies the task's parameter values.
                       items:
-                        description: Param gives a parameter its value.
+                        description: Param sets a parameter.
                         properties:
                           name:
-                            description: The declared name.
+                            description: Name matches a declaration.
                             type: string
                           value:
-                            description: A string, an array of strings or an object
+                            description: Value is a string, or an array or object
                               of strings.
                             x-kubernetes-preserve-unknown-fields: true
                         required:
@@ -3902,28 +3928,25 @@ spec:
                         x-kubernetes-preserve-unknown-fields: true
                       type: array
                     pipelineRef:
-                      description: The Pipeline to run as a task, by name or through
-                        a resolver. Needs the feature flag enable-api-fields=alpha.
+                      description: PipelineRef refers to a nested Pipeline. It requires
+                        enable-api-fields=alpha.
                       properties:
                         apiVersion:
-                          description: The group and version of the kind Pipeline;
-                            tekton.dev/v1 when left out.
+                          description: APIVersion defaults to tekton.dev/v1.
                           type: string
                         name:
-                          description: Name of a Pipeline in the namespace of the
-                            run.
+                          description: Name selects a Pipeline in the run's namespace.
                           type: string
                         params:
-                          description: What the resolver is to fetch; each resolver
-                            names its own parameters.
+                          description: Params is passed to the resolver.
                           items:
-                            description: Param gives a parameter its value.
+                            description: Param sets a parameter.
                             properties:
                               name:
-                                description: The declared name.
+                                description: Name matches a declaration.
                                 type: string
                               value:
-                                description: A string, an array of strings or an object
+                                description: Value is a string, or an array or object
                                   of strings.
                                 x-kubernetes-preserve-unknown-fields: true
                             required:
@@ -3933,52 +3956,49 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         resolver:
-                          description: 'Who fetches the definition: cluster, git,
-                            http, bundles, hub or one of your own.'
+                          description: Resolver is cluster, git, http, bundles, hub
+                            or a custom resolver.
                           type: string
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     pipelineSpec:
-                      description: The pipeline to run as a task, given here. Needs
-                        the feature flag enable-api-fields=alpha.
+                      description: PipelineSpec embeds a nested pipeline. It requires
+                        enable-api-fields=alpha.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     retries:
-                      description: How often a failed run is tried again; 0 when left
-                        out.
+                      description: Retries is the maximum number of retries (default
+                        0).
                       type: integer
                     runAfter:
-                      description: Tasks that must have ended before this one begins.
+                      description: RunAfter lists tasks that must complete first.
                       items:
                         type: string
                       type: array
                     taskRef:
-                      description: The Task to run, by name or through a resolver;
-                        or, by another kind and apiVersion, what a custom-task controller
-                        is to run.
+                      description: TaskRef refers to a Task or, with another kind
+                        and apiVersion, to a custom task.
                       properties:
                         apiVersion:
-                          description: The group and version of that kind; tekton.dev/v1
-                            when left out.
+                          description: APIVersion defaults to tekton.dev/v1.
                           type: string
                         kind:
-                          description: Task when left out. In a Pipeline, another
-                            kind makes the task a CustomRun.
+                          description: Kind defaults to Task. In a Pipeline, other
+                            kinds create a CustomRun.
                           type: string
                         name:
-                          description: Name of a Task in the namespace of the run.
+                          description: Name selects a Task in the run's namespace.
                           type: string
                         params:
-                          description: What the resolver is to fetch; each resolver
-                            names its own parameters.
+                          description: Params is passed to the resolver.
                           items:
-                            description: Param gives a parameter its value.
+                            description: Param sets a parameter.
                             properties:
                               name:
-                                description: The declared name.
+                                description: Name matches a declaration.
                                 type: string
                               value:
-                                description: A string, an array of strings or an object
+                                description: Value is a string, or an array or object
                                   of strings.
                                 x-kubernetes-preserve-unknown-fields: true
                             required:
@@ -3988,8 +4008,8 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         resolver:
-                          description: 'Who fetches the definition: cluster, git,
-                            http, bundles, hub or one of your own.'
+                          description: Resolver is cluster, git, http, bundles, hub
+                            or a custom resolver.
                           type: string
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
@@ -4001,83 +4021,76 @@ spec:
                         rule: '!has(self.name) || self.name == "" || !has(self.resolver)
                           || self.resolver == ""'
                     taskSpec:
-                      description: The task to run, given here.
+                      description: TaskSpec embeds the task to run.
                       properties:
                         apiVersion:
-                          description: The group and version of a custom task; none
-                            for a task of steps.
+                          description: APIVersion is set only for a custom task.
                           type: string
                         description:
-                          description: What the task is for, for people.
+                          description: Description documents the task.
                           type: string
                         displayName:
-                          description: A name for people; may hold $(params.<name>).
+                          description: DisplayName is shown to users. It may use variables.
                           type: string
                         kind:
-                          description: The kind of a custom task; none for a task
-                            of steps.
+                          description: Kind is set only for a custom task.
                           type: string
                         metadata:
-                          description: Labels and annotations for the run that is
-                            made.
+                          description: Metadata is added to the task's run.
                           properties:
                             annotations:
                               additionalProperties:
                                 type: string
-                              description: Annotations, which win over those of the
-                                PipelineRun.
+                              description: Annotations override the PipelineRun's.
                               type: object
                             labels:
                               additionalProperties:
                                 type: string
-                              description: Labels, which win over those of the PipelineRun.
+                              description: Labels override the PipelineRun's.
                               type: object
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         params:
-                          description: What a run may or must set.
+                          description: Params declares the parameters.
                           items:
-                            description: ParamSpec declares one parameter of a Task
-                              or StepAction.
+                            description: ParamSpec declares a parameter.
                             properties:
                               default:
-                                description: 'The value when a run gives none: a string,
-                                  an array of strings or an object of strings. Without
-                                  it the parameter must be given.'
+                                description: Default is the value used if none is
+                                  passed. Without it, the parameter is required.
                                 x-kubernetes-preserve-unknown-fields: true
                               description:
-                                description: What the parameter is for, for people.
+                                description: Description documents the parameter.
                                 type: string
                               enum:
-                                description: The only values that are accepted. Needs
-                                  the feature flag enable-param-enum.
+                                description: Enum lists the allowed values. It requires
+                                  enable-param-enum.
                                 items:
                                   type: string
                                 type: array
                               name:
-                                description: What the parameter is called in $(params.<name>).
-                                  Letters, digits, "_", "-" and ".", beginning with
-                                  a letter or "_"; object parameters without dots.
+                                description: Name has letters, digits, _, - and dots
+                                  (none for objects), and starts with a letter or
+                                  _.
                                 type: string
                               properties:
                                 additionalProperties:
-                                  description: PropertySpec declares one key of an
-                                    object.
+                                  description: PropertySpec declares an object key.
                                   nullable: true
                                   properties:
                                     type:
-                                      description: Always string.
+                                      description: Type must be string.
                                       enum:
                                       - ""
                                       - string
                                       type: string
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
-                                description: The keys of an object parameter.
+                                description: Properties declares an object's keys.
                                 type: object
                               type:
-                                description: string, array or object. Left out, it
-                                  follows from the default, else it is string.
+                                description: Type is string, array or object. If unset,
+                                  it is the default's type, or string.
                                 enum:
                                 - ""
                                 - string
@@ -4090,36 +4103,34 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         results:
-                          description: What the steps write to $(results.<name>.path).
+                          description: Results are written to $(results.NAME.path).
                           items:
-                            description: TaskResult declares one result of a Task.
+                            description: TaskResult declares a task's output.
                             properties:
                               description:
-                                description: What the result is, for people.
+                                description: Description documents the result.
                                 type: string
                               name:
-                                description: What the result is called in $(results.<name>.path).
+                                description: Name identifies the result.
                                 pattern: ^([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]$
                                 type: string
                               properties:
                                 additionalProperties:
-                                  description: PropertySpec declares one key of an
-                                    object.
+                                  description: PropertySpec declares an object key.
                                   nullable: true
                                   properties:
                                     type:
-                                      description: Always string.
+                                      description: Type must be string.
                                       enum:
                                       - ""
                                       - string
                                       type: string
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
-                                description: The keys of an object result.
+                                description: Properties declares an object's keys.
                                 type: object
                               type:
-                                description: string, array or object; string when
-                                  left out.
+                                description: Type is string (default), array or object.
                                 enum:
                                 - ""
                                 - string
@@ -4127,7 +4138,7 @@ spec:
                                 - object
                                 type: string
                               value:
-                                description: 'Take the value from a step: $(steps.<step>.results.<name>).'
+                                description: 'Value copies a step result: $(steps.STEP.results.NAME).'
                                 x-kubernetes-preserve-unknown-fields: true
                             required:
                             - name
@@ -4135,38 +4146,38 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         sidecars:
-                          description: Containers that run beside the steps and are
-                            stopped after the last of them.
+                          description: Sidecars run alongside the steps and stop after
+                            the last step.
                           items:
-                            description: Sidecar is a container that runs beside the
-                              steps.
+                            description: Sidecar is a container that runs alongside
+                              the steps.
                             properties:
                               args:
-                                description: Further arguments.
+                                description: Args are passed to the command.
                                 items:
                                   type: string
                                 type: array
                               command:
-                                description: The program and its first arguments;
-                                  the image's own when left out. Excludes script.
+                                description: Command replaces the image's entrypoint.
+                                  It excludes script.
                                 items:
                                   type: string
                                 type: array
                               computeResources:
-                                description: CPU, memory and other resources that
-                                  the sidecar requests and may use.
+                                description: ComputeResources sets requests and limits.
                                 properties:
                                   claims:
-                                    description: Devices that the pod claims and the
-                                      container uses.
+                                    description: The container uses these resource
+                                      claims.
                                     items:
                                       properties:
                                         name:
-                                          description: One of the claims of the pod.
+                                          description: This names a resource claim
+                                            of the pod.
                                           type: string
                                         request:
-                                          description: One of the requests of that
-                                            claim; all when left out.
+                                          description: 'This selects one request of
+                                            the claim (default: all).'
                                           type: string
                                       required:
                                       - name
@@ -4180,7 +4191,7 @@ spec:
                                       - type: string
                                       pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                       x-kubernetes-int-or-string: true
-                                    description: The most it may use.
+                                    description: Limits cap resource usage.
                                     type: object
                                   requests:
                                     additionalProperties:
@@ -4189,70 +4200,73 @@ spec:
                                       - type: string
                                       pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                       x-kubernetes-int-or-string: true
-                                    description: What it is sure to get.
+                                    description: Requests reserve resources.
                                     type: object
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               env:
-                                description: Environment variables.
+                                description: Env sets environment variables.
                                 items:
                                   properties:
                                     name:
-                                      description: What the variable is called.
+                                      description: This names the variable.
                                       type: string
                                     value:
-                                      description: Its value; may hold $(NAME) of
-                                        variables before it.
+                                      description: The value may use earlier variables
+                                        as $(NAME).
                                       type: string
                                     valueFrom:
-                                      description: Where its value comes from.
+                                      description: This selects a source for the value.
                                       properties:
                                         configMapKeyRef:
-                                          description: A key of a ConfigMap.
+                                          description: This selects a ConfigMap key.
                                           properties:
                                             key:
-                                              description: The key.
+                                              description: This selects the key.
                                               type: string
                                             name:
-                                              description: The name.
+                                              description: This names the object.
                                               type: string
                                             optional:
-                                              description: Go on without it if it
-                                                is not there.
+                                              description: If true, the source may
+                                                be missing.
                                               type: boolean
                                           required:
                                           - key
                                           type: object
                                           x-kubernetes-preserve-unknown-fields: true
                                         fieldRef:
-                                          description: A field of the pod.
+                                          description: This selects a pod field.
                                           properties:
                                             apiVersion:
-                                              description: The version that the path
-                                                is of; v1 when left out.
+                                              description: The path uses this version
+                                                (default v1).
                                               type: string
                                             fieldPath:
-                                              description: The field, such as metadata.name.
+                                              description: This selects a field, such
+                                                as metadata.name.
                                               type: string
                                           required:
                                           - fieldPath
                                           type: object
                                           x-kubernetes-preserve-unknown-fields: true
                                         fileKeyRef:
-                                          description: A key of a file in a volume.
+                                          description: This selects a key of a file
+                                            in a volume.
                                           properties:
                                             key:
-                                              description: The key.
+                                              description: This selects the key.
                                               type: string
                                             optional:
-                                              description: Go on without it if it
-                                                is not there.
+                                              description: If true, the source may
+                                                be missing.
                                               type: boolean
                                             path:
-                                              description: The file in the volume.
+                                              description: This locates the file in
+                                                the volume.
                                               type: string
                                             volumeName:
-                                              description: The name of the volume.
+                                              description: This names the volume.
                                               type: string
                                           required:
                                           - key
@@ -4261,39 +4275,41 @@ spec:
                                           type: object
                                           x-kubernetes-preserve-unknown-fields: true
                                         resourceFieldRef:
-                                          description: What a container requests or
-                                            may use.
+                                          description: This selects a container's
+                                            request or limit.
                                           properties:
                                             containerName:
-                                              description: The container; this one
-                                                when left out.
+                                              description: 'This names the container
+                                                (default: this container).'
                                               type: string
                                             divisor:
                                               anyOf:
                                               - type: integer
                                               - type: string
-                                              description: The unit to count in.
+                                              description: The value is divided by
+                                                this unit.
                                               pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                               x-kubernetes-int-or-string: true
                                             resource:
-                                              description: The resource, such as limits.cpu.
+                                              description: This selects a resource,
+                                                such as limits.cpu.
                                               type: string
                                           required:
                                           - resource
                                           type: object
                                           x-kubernetes-preserve-unknown-fields: true
                                         secretKeyRef:
-                                          description: A key of a Secret.
+                                          description: This selects a Secret key.
                                           properties:
                                             key:
-                                              description: The key.
+                                              description: This selects the key.
                                               type: string
                                             name:
-                                              description: The name.
+                                              description: This names the object.
                                               type: string
                                             optional:
-                                              description: Go on without it if it
-                                                is not there.
+                                              description: If true, the source may
+                                                be missing.
                                               type: boolean
                                           required:
                                           - key
@@ -4307,34 +4323,34 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               envFrom:
-                                description: ConfigMaps and Secrets whose keys become
-                                  environment variables.
+                                description: EnvFrom imports ConfigMaps and Secrets
+                                  as variables.
                                 items:
                                   properties:
                                     configMapRef:
-                                      description: All keys of a ConfigMap.
+                                      description: This imports all keys of a ConfigMap.
                                       properties:
                                         name:
-                                          description: The name.
+                                          description: This names the object.
                                           type: string
                                         optional:
-                                          description: Go on without it if it is not
-                                            there.
+                                          description: If true, the source may be
+                                            missing.
                                           type: boolean
                                       type: object
                                       x-kubernetes-preserve-unknown-fields: true
                                     prefix:
-                                      description: What to put before each key.
+                                      description: This is prepended to each key.
                                       type: string
                                     secretRef:
-                                      description: All keys of a Secret.
+                                      description: This imports all keys of a Secret.
                                       properties:
                                         name:
-                                          description: The name.
+                                          description: This names the object.
                                           type: string
                                         optional:
-                                          description: Go on without it if it is not
-                                            there.
+                                          description: If true, the source may be
+                                            missing.
                                           type: boolean
                                       type: object
                                       x-kubernetes-preserve-unknown-fields: true
@@ -4342,46 +4358,47 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               image:
-                                description: The image to run.
+                                description: Image is the container image.
                                 type: string
                               imagePullPolicy:
-                                description: Always, IfNotPresent or Never.
+                                description: ImagePullPolicy is Always, IfNotPresent
+                                  or Never.
                                 type: string
                               lifecycle:
-                                description: What to run after the container starts
-                                  and before it stops.
+                                description: Lifecycle sets post-start and pre-stop
+                                  hooks.
                                 properties:
                                   postStart:
-                                    description: What to do when the container has
-                                      started.
+                                    description: This hook runs after the container
+                                      starts.
                                     properties:
                                       exec:
-                                        description: Run a command in the container.
+                                        description: This runs a command in the container.
                                         properties:
                                           command:
-                                            description: The program and its arguments;
-                                              no shell.
+                                            description: The command runs without
+                                              a shell.
                                             items:
                                               type: string
                                             type: array
                                         type: object
                                         x-kubernetes-preserve-unknown-fields: true
                                       httpGet:
-                                        description: Ask by HTTP.
+                                        description: This sends an HTTP GET request.
                                         properties:
                                           host:
-                                            description: The host to ask; the pod
-                                              when left out.
+                                            description: The host defaults to the
+                                              pod's IP.
                                             type: string
                                           httpHeaders:
-                                            description: Headers to send.
+                                            description: These headers are sent.
                                             items:
                                               properties:
                                                 name:
-                                                  description: The name.
+                                                  description: This names the header.
                                                   type: string
                                                 value:
-                                                  description: The value.
+                                                  description: This sets the value.
                                                   type: string
                                               required:
                                               - name
@@ -4390,29 +4407,31 @@ spec:
                                               x-kubernetes-preserve-unknown-fields: true
                                             type: array
                                           path:
-                                            description: What to ask for.
+                                            description: This path is requested.
                                             type: string
                                           port:
                                             anyOf:
                                             - type: integer
                                             - type: string
-                                            description: The port, by number or name.
+                                            description: This is a port number or
+                                              name.
                                             x-kubernetes-int-or-string: true
                                           protocol:
-                                            description: The version of HTTP.
+                                            description: This selects the HTTP version.
                                             type: string
                                           scheme:
-                                            description: HTTP (when left out) or HTTPS.
+                                            description: The scheme is HTTP (default)
+                                              or HTTPS.
                                             type: string
                                         required:
                                         - port
                                         type: object
                                         x-kubernetes-preserve-unknown-fields: true
                                       sleep:
-                                        description: Wait.
+                                        description: This waits for a fixed time.
                                         properties:
                                           seconds:
-                                            description: How long.
+                                            description: The hook waits this long.
                                             format: int64
                                             type: integer
                                         required:
@@ -4420,17 +4439,18 @@ spec:
                                         type: object
                                         x-kubernetes-preserve-unknown-fields: true
                                       tcpSocket:
-                                        description: Open a connection.
+                                        description: This opens a TCP connection.
                                         properties:
                                           host:
-                                            description: The host to connect to; the
-                                              pod when left out.
+                                            description: The host defaults to the
+                                              pod's IP.
                                             type: string
                                           port:
                                             anyOf:
                                             - type: integer
                                             - type: string
-                                            description: The port, by number or name.
+                                            description: This is a port number or
+                                              name.
                                             x-kubernetes-int-or-string: true
                                         required:
                                         - port
@@ -4439,35 +4459,36 @@ spec:
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   preStop:
-                                    description: What to do before it is stopped.
+                                    description: This hook runs before the container
+                                      is stopped.
                                     properties:
                                       exec:
-                                        description: Run a command in the container.
+                                        description: This runs a command in the container.
                                         properties:
                                           command:
-                                            description: The program and its arguments;
-                                              no shell.
+                                            description: The command runs without
+                                              a shell.
                                             items:
                                               type: string
                                             type: array
                                         type: object
                                         x-kubernetes-preserve-unknown-fields: true
                                       httpGet:
-                                        description: Ask by HTTP.
+                                        description: This sends an HTTP GET request.
                                         properties:
                                           host:
-                                            description: The host to ask; the pod
-                                              when left out.
+                                            description: The host defaults to the
+                                              pod's IP.
                                             type: string
                                           httpHeaders:
-                                            description: Headers to send.
+                                            description: These headers are sent.
                                             items:
                                               properties:
                                                 name:
-                                                  description: The name.
+                                                  description: This names the header.
                                                   type: string
                                                 value:
-                                                  description: The value.
+                                                  description: This sets the value.
                                                   type: string
                                               required:
                                               - name
@@ -4476,29 +4497,31 @@ spec:
                                               x-kubernetes-preserve-unknown-fields: true
                                             type: array
                                           path:
-                                            description: What to ask for.
+                                            description: This path is requested.
                                             type: string
                                           port:
                                             anyOf:
                                             - type: integer
                                             - type: string
-                                            description: The port, by number or name.
+                                            description: This is a port number or
+                                              name.
                                             x-kubernetes-int-or-string: true
                                           protocol:
-                                            description: The version of HTTP.
+                                            description: This selects the HTTP version.
                                             type: string
                                           scheme:
-                                            description: HTTP (when left out) or HTTPS.
+                                            description: The scheme is HTTP (default)
+                                              or HTTPS.
                                             type: string
                                         required:
                                         - port
                                         type: object
                                         x-kubernetes-preserve-unknown-fields: true
                                       sleep:
-                                        description: Wait.
+                                        description: This waits for a fixed time.
                                         properties:
                                           seconds:
-                                            description: How long.
+                                            description: The hook waits this long.
                                             format: int64
                                             type: integer
                                         required:
@@ -4506,17 +4529,18 @@ spec:
                                         type: object
                                         x-kubernetes-preserve-unknown-fields: true
                                       tcpSocket:
-                                        description: Open a connection.
+                                        description: This opens a TCP connection.
                                         properties:
                                           host:
-                                            description: The host to connect to; the
-                                              pod when left out.
+                                            description: The host defaults to the
+                                              pod's IP.
                                             type: string
                                           port:
                                             anyOf:
                                             - type: integer
                                             - type: string
-                                            description: The port, by number or name.
+                                            description: This is a port number or
+                                              name.
                                             x-kubernetes-int-or-string: true
                                         required:
                                         - port
@@ -4525,62 +4549,63 @@ spec:
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   stopSignal:
-                                    description: The signal to stop it with.
+                                    description: This signal stops the container.
                                     type: string
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               livenessProbe:
-                                description: How to tell that the sidecar is alive;
-                                  it is restarted when not.
+                                description: LivenessProbe restarts the sidecar if
+                                  it fails.
                                 properties:
                                   exec:
-                                    description: Run a command in the container.
+                                    description: This runs a command in the container.
                                     properties:
                                       command:
-                                        description: The program and its arguments;
-                                          no shell.
+                                        description: The command runs without a shell.
                                         items:
                                           type: string
                                         type: array
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   failureThreshold:
-                                    description: How many failures in a row count.
+                                    description: The probe fails after this many consecutive
+                                      failures.
                                     format: int32
                                     type: integer
                                   grpc:
-                                    description: Ask by gRPC.
+                                    description: This sends a gRPC health check.
                                     properties:
                                       mode:
-                                        description: TLS or Plaintext (when left out).
+                                        description: The mode is TLS or Plaintext
+                                          (default).
                                         type: string
                                       port:
-                                        description: The number of the port.
+                                        description: This is the port number.
                                         format: int32
                                         type: integer
                                       service:
-                                        description: The service to ask about.
+                                        description: The probe checks this service.
                                         type: string
                                     required:
                                     - port
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   httpGet:
-                                    description: Ask by HTTP.
+                                    description: This sends an HTTP GET request.
                                     properties:
                                       host:
-                                        description: The host to ask; the pod when
-                                          left out.
+                                        description: The host defaults to the pod's
+                                          IP.
                                         type: string
                                       httpHeaders:
-                                        description: Headers to send.
+                                        description: These headers are sent.
                                         items:
                                           properties:
                                             name:
-                                              description: The name.
+                                              description: This names the header.
                                               type: string
                                             value:
-                                              description: The value.
+                                              description: This sets the value.
                                               type: string
                                           required:
                                           - name
@@ -4589,90 +4614,92 @@ spec:
                                           x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       path:
-                                        description: What to ask for.
+                                        description: This path is requested.
                                         type: string
                                       port:
                                         anyOf:
                                         - type: integer
                                         - type: string
-                                        description: The port, by number or name.
+                                        description: This is a port number or name.
                                         x-kubernetes-int-or-string: true
                                       protocol:
-                                        description: The version of HTTP.
+                                        description: This selects the HTTP version.
                                         type: string
                                       scheme:
-                                        description: HTTP (when left out) or HTTPS.
+                                        description: The scheme is HTTP (default)
+                                          or HTTPS.
                                         type: string
                                     required:
                                     - port
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   initialDelaySeconds:
-                                    description: How long after its start to begin.
+                                    description: Probing starts after this delay.
                                     format: int32
                                     type: integer
                                   periodSeconds:
-                                    description: How often to look.
+                                    description: The probe repeats at this interval.
                                     format: int32
                                     type: integer
                                   successThreshold:
-                                    description: How many successes in a row count.
+                                    description: The probe passes after this many
+                                      consecutive successes.
                                     format: int32
                                     type: integer
                                   tcpSocket:
-                                    description: Open a connection.
+                                    description: This opens a TCP connection.
                                     properties:
                                       host:
-                                        description: The host to connect to; the pod
-                                          when left out.
+                                        description: The host defaults to the pod's
+                                          IP.
                                         type: string
                                       port:
                                         anyOf:
                                         - type: integer
                                         - type: string
-                                        description: The port, by number or name.
+                                        description: This is a port number or name.
                                         x-kubernetes-int-or-string: true
                                     required:
                                     - port
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   terminationGracePeriodSeconds:
-                                    description: How long it has to end when it is
-                                      found dead.
+                                    description: The container has this long to exit
+                                      after the probe fails.
                                     format: int64
                                     type: integer
                                   timeoutSeconds:
-                                    description: How long an answer may take.
+                                    description: Each attempt may take this long.
                                     format: int32
                                     type: integer
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               name:
-                                description: Names the container sidecar-<name>; a
-                                  DNS label, unique in the task.
+                                description: Name is a unique DNS label. The container
+                                  is named sidecar-NAME.
                                 type: string
                               ports:
-                                description: Ports that the sidecar listens on.
+                                description: Ports lists the listening ports.
                                 items:
                                   properties:
                                     containerPort:
-                                      description: The number of the port.
+                                      description: This is the port number in the
+                                        container.
                                       format: int32
                                       type: integer
                                     hostIP:
-                                      description: The address of the node to bind
-                                        to.
+                                      description: The host port binds to this address.
                                       type: string
                                     hostPort:
-                                      description: The port of the node that leads
-                                        here.
+                                      description: This node port forwards to the
+                                        container.
                                       format: int32
                                       type: integer
                                     name:
-                                      description: The name.
+                                      description: This names the object.
                                       type: string
                                     protocol:
-                                      description: TCP, UDP or SCTP.
+                                      description: The protocol is TCP, UDP or SCTP.
                                       type: string
                                   required:
                                   - containerPort
@@ -4680,57 +4707,58 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               readinessProbe:
-                                description: How to tell that the sidecar is ready;
-                                  the first step waits for it.
+                                description: ReadinessProbe must pass before the first
+                                  step starts.
                                 properties:
                                   exec:
-                                    description: Run a command in the container.
+                                    description: This runs a command in the container.
                                     properties:
                                       command:
-                                        description: The program and its arguments;
-                                          no shell.
+                                        description: The command runs without a shell.
                                         items:
                                           type: string
                                         type: array
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   failureThreshold:
-                                    description: How many failures in a row count.
+                                    description: The probe fails after this many consecutive
+                                      failures.
                                     format: int32
                                     type: integer
                                   grpc:
-                                    description: Ask by gRPC.
+                                    description: This sends a gRPC health check.
                                     properties:
                                       mode:
-                                        description: TLS or Plaintext (when left out).
+                                        description: The mode is TLS or Plaintext
+                                          (default).
                                         type: string
                                       port:
-                                        description: The number of the port.
+                                        description: This is the port number.
                                         format: int32
                                         type: integer
                                       service:
-                                        description: The service to ask about.
+                                        description: The probe checks this service.
                                         type: string
                                     required:
                                     - port
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   httpGet:
-                                    description: Ask by HTTP.
+                                    description: This sends an HTTP GET request.
                                     properties:
                                       host:
-                                        description: The host to ask; the pod when
-                                          left out.
+                                        description: The host defaults to the pod's
+                                          IP.
                                         type: string
                                       httpHeaders:
-                                        description: Headers to send.
+                                        description: These headers are sent.
                                         items:
                                           properties:
                                             name:
-                                              description: The name.
+                                              description: This names the header.
                                               type: string
                                             value:
-                                              description: The value.
+                                              description: This sets the value.
                                               type: string
                                           required:
                                           - name
@@ -4739,238 +4767,242 @@ spec:
                                           x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       path:
-                                        description: What to ask for.
+                                        description: This path is requested.
                                         type: string
                                       port:
                                         anyOf:
                                         - type: integer
                                         - type: string
-                                        description: The port, by number or name.
+                                        description: This is a port number or name.
                                         x-kubernetes-int-or-string: true
                                       protocol:
-                                        description: The version of HTTP.
+                                        description: This selects the HTTP version.
                                         type: string
                                       scheme:
-                                        description: HTTP (when left out) or HTTPS.
+                                        description: The scheme is HTTP (default)
+                                          or HTTPS.
                                         type: string
                                     required:
                                     - port
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   initialDelaySeconds:
-                                    description: How long after its start to begin.
+                                    description: Probing starts after this delay.
                                     format: int32
                                     type: integer
                                   periodSeconds:
-                                    description: How often to look.
+                                    description: The probe repeats at this interval.
                                     format: int32
                                     type: integer
                                   successThreshold:
-                                    description: How many successes in a row count.
+                                    description: The probe passes after this many
+                                      consecutive successes.
                                     format: int32
                                     type: integer
                                   tcpSocket:
-                                    description: Open a connection.
+                                    description: This opens a TCP connection.
                                     properties:
                                       host:
-                                        description: The host to connect to; the pod
-                                          when left out.
+                                        description: The host defaults to the pod's
+                                          IP.
                                         type: string
                                       port:
                                         anyOf:
                                         - type: integer
                                         - type: string
-                                        description: The port, by number or name.
+                                        description: This is a port number or name.
                                         x-kubernetes-int-or-string: true
                                     required:
                                     - port
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   terminationGracePeriodSeconds:
-                                    description: How long it has to end when it is
-                                      found dead.
+                                    description: The container has this long to exit
+                                      after the probe fails.
                                     format: int64
                                     type: integer
                                   timeoutSeconds:
-                                    description: How long an answer may take.
+                                    description: Each attempt may take this long.
                                     format: int32
                                     type: integer
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               restartPolicy:
-                                description: Always, or unset. It has no effect without
-                                  enable-kubernetes-sidecar.
+                                description: RestartPolicy is Always or unset. It
+                                  needs enable-kubernetes-sidecar to take effect.
                                 type: string
                               script:
-                                description: A text to run instead of a command; its
-                                  first line may name the interpreter (#!), else it
-                                  is /bin/sh with "set -e".
+                                description: 'Script runs instead of command. Without
+                                  a #! line, it uses /bin/sh with set -e.'
                                 type: string
                               securityContext:
-                                description: User, privileges and the like of this
-                                  container.
+                                description: SecurityContext sets the user and privileges.
                                 properties:
                                   allowPrivilegeEscalation:
-                                    description: Whether a process may gain more rights
-                                      than its parent has.
+                                    description: If true, a process can gain more
+                                      privileges than its parent.
                                     type: boolean
                                   appArmorProfile:
-                                    description: The AppArmor profile.
+                                    description: This sets the AppArmor profile.
                                     properties:
                                       localhostProfile:
-                                        description: The profile's file on the node,
+                                        description: This names the node's profile
                                           for type Localhost.
                                         type: string
                                       type:
-                                        description: Localhost, RuntimeDefault or
-                                          Unconfined.
+                                        description: The type is Localhost, RuntimeDefault
+                                          or Unconfined.
                                         type: string
                                     required:
                                     - type
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   capabilities:
-                                    description: Rights to give or take away, one
-                                      by one.
+                                    description: This adds or drops Linux capabilities.
                                     properties:
                                       add:
-                                        description: Capabilities to give.
+                                        description: These capabilities are granted.
                                         items:
                                           type: string
                                         type: array
                                       drop:
-                                        description: Capabilities to take away; ALL
-                                          for every one.
+                                        description: These capabilities are removed.
+                                          ALL removes every one.
                                         items:
                                           type: string
                                         type: array
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   privileged:
-                                    description: Run with all rights on the node.
+                                    description: If true, the container has full access
+                                      to the node.
                                     type: boolean
                                   procMount:
-                                    description: 'How /proc is mounted: Default or
-                                      Unmasked.'
+                                    description: The /proc mount type is Default or
+                                      Unmasked.
                                     type: string
                                   readOnlyRootFilesystem:
-                                    description: Run without the right to write to
-                                      the image's files.
+                                    description: If true, the root file system is
+                                      read-only.
                                     type: boolean
                                   runAsGroup:
-                                    description: The group ID to run as.
+                                    description: Processes run with this GID.
                                     format: int64
                                     type: integer
                                   runAsNonRoot:
-                                    description: Refuse to run as root.
+                                    description: If true, running as root is rejected.
                                     type: boolean
                                   runAsUser:
-                                    description: The user ID to run as.
+                                    description: Processes run with this UID.
                                     format: int64
                                     type: integer
                                   seLinuxOptions:
-                                    description: The SELinux labels.
+                                    description: This sets the SELinux labels.
                                     properties:
                                       level:
-                                        description: The level.
+                                        description: This is the SELinux level.
                                         type: string
                                       role:
-                                        description: The role.
+                                        description: This is the SELinux role.
                                         type: string
                                       type:
-                                        description: The type.
+                                        description: This is the SELinux type.
                                         type: string
                                       user:
-                                        description: The user.
+                                        description: This is the SELinux user.
                                         type: string
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   seccompProfile:
-                                    description: The seccomp profile.
+                                    description: This sets the seccomp profile.
                                     properties:
                                       localhostProfile:
-                                        description: The profile's file on the node,
+                                        description: This names the node's profile
                                           for type Localhost.
                                         type: string
                                       type:
-                                        description: Localhost, RuntimeDefault or
-                                          Unconfined.
+                                        description: The type is Localhost, RuntimeDefault
+                                          or Unconfined.
                                         type: string
                                     required:
                                     - type
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   windowsOptions:
-                                    description: What holds on Windows.
+                                    description: These apply only on Windows.
                                     properties:
                                       gmsaCredentialSpec:
-                                        description: The credential itself.
+                                        description: This embeds the GMSA credential
+                                          spec.
                                         type: string
                                       gmsaCredentialSpecName:
-                                        description: The name of the credential.
+                                        description: This names the GMSA credential
+                                          spec.
                                         type: string
                                       hostProcess:
-                                        description: Run as a process of the node.
+                                        description: If true, the container runs as
+                                          a host process.
                                         type: boolean
                                       runAsUserName:
-                                        description: The user to run as.
+                                        description: Processes run as this user.
                                         type: string
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               startupProbe:
-                                description: How to tell that the sidecar has started;
-                                  the other probes wait for it.
+                                description: StartupProbe must pass before the other
+                                  probes start.
                                 properties:
                                   exec:
-                                    description: Run a command in the container.
+                                    description: This runs a command in the container.
                                     properties:
                                       command:
-                                        description: The program and its arguments;
-                                          no shell.
+                                        description: The command runs without a shell.
                                         items:
                                           type: string
                                         type: array
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   failureThreshold:
-                                    description: How many failures in a row count.
+                                    description: The probe fails after this many consecutive
+                                      failures.
                                     format: int32
                                     type: integer
                                   grpc:
-                                    description: Ask by gRPC.
+                                    description: This sends a gRPC health check.
                                     properties:
                                       mode:
-                                        description: TLS or Plaintext (when left out).
+                                        description: The mode is TLS or Plaintext
+                                          (default).
                                         type: string
                                       port:
-                                        description: The number of the port.
+                                        description: This is the port number.
                                         format: int32
                                         type: integer
                                       service:
-                                        description: The service to ask about.
+                                        description: The probe checks this service.
                                         type: string
                                     required:
                                     - port
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   httpGet:
-                                    description: Ask by HTTP.
+                                    description: This sends an HTTP GET request.
                                     properties:
                                       host:
-                                        description: The host to ask; the pod when
-                                          left out.
+                                        description: The host defaults to the pod's
+                                          IP.
                                         type: string
                                       httpHeaders:
-                                        description: Headers to send.
+                                        description: These headers are sent.
                                         items:
                                           properties:
                                             name:
-                                              description: The name.
+                                              description: This names the header.
                                               type: string
                                             value:
-                                              description: The value.
+                                              description: This sets the value.
                                               type: string
                                           required:
                                           - name
@@ -4979,92 +5011,94 @@ spec:
                                           x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       path:
-                                        description: What to ask for.
+                                        description: This path is requested.
                                         type: string
                                       port:
                                         anyOf:
                                         - type: integer
                                         - type: string
-                                        description: The port, by number or name.
+                                        description: This is a port number or name.
                                         x-kubernetes-int-or-string: true
                                       protocol:
-                                        description: The version of HTTP.
+                                        description: This selects the HTTP version.
                                         type: string
                                       scheme:
-                                        description: HTTP (when left out) or HTTPS.
+                                        description: The scheme is HTTP (default)
+                                          or HTTPS.
                                         type: string
                                     required:
                                     - port
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   initialDelaySeconds:
-                                    description: How long after its start to begin.
+                                    description: Probing starts after this delay.
                                     format: int32
                                     type: integer
                                   periodSeconds:
-                                    description: How often to look.
+                                    description: The probe repeats at this interval.
                                     format: int32
                                     type: integer
                                   successThreshold:
-                                    description: How many successes in a row count.
+                                    description: The probe passes after this many
+                                      consecutive successes.
                                     format: int32
                                     type: integer
                                   tcpSocket:
-                                    description: Open a connection.
+                                    description: This opens a TCP connection.
                                     properties:
                                       host:
-                                        description: The host to connect to; the pod
-                                          when left out.
+                                        description: The host defaults to the pod's
+                                          IP.
                                         type: string
                                       port:
                                         anyOf:
                                         - type: integer
                                         - type: string
-                                        description: The port, by number or name.
+                                        description: This is a port number or name.
                                         x-kubernetes-int-or-string: true
                                     required:
                                     - port
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   terminationGracePeriodSeconds:
-                                    description: How long it has to end when it is
-                                      found dead.
+                                    description: The container has this long to exit
+                                      after the probe fails.
                                     format: int64
                                     type: integer
                                   timeoutSeconds:
-                                    description: How long an answer may take.
+                                    description: Each attempt may take this long.
                                     format: int32
                                     type: integer
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               stdin:
-                                description: Keep standard input open.
+                                description: Stdin keeps standard input open.
                                 type: boolean
                               stdinOnce:
-                                description: Close standard input after the first
-                                  client has gone.
+                                description: StdinOnce closes stdin after the first
+                                  client detaches.
                                 type: boolean
                               terminationMessagePath:
-                                description: The file that the container may leave
-                                  its last words in.
+                                description: TerminationMessagePath is the file for
+                                  the exit message.
                                 type: string
                               terminationMessagePolicy:
-                                description: 'Whether the end of the log may stand
-                                  in for that file: File or FallbackToLogsOnError.'
+                                description: TerminationMessagePolicy is File or FallbackToLogsOnError.
                                 type: string
                               tty:
-                                description: Give the container a terminal; needs
+                                description: TTY allocates a terminal. It requires
                                   stdin.
                                 type: boolean
                               volumeDevices:
-                                description: Block devices that the sidecar sees.
+                                description: VolumeDevices lists the block devices
+                                  to attach.
                                 items:
                                   properties:
                                     devicePath:
-                                      description: Where the container sees the device.
+                                      description: The device appears at this path.
                                       type: string
                                     name:
-                                      description: The volume, by its name.
+                                      description: This names the volume.
                                       type: string
                                   required:
                                   - devicePath
@@ -5073,41 +5107,39 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               volumeMounts:
-                                description: Where the sidecar sees volumes of the
-                                  pod.
+                                description: VolumeMounts lists the volumes to mount.
                                 items:
                                   properties:
                                     bindMountOptions:
-                                      description: 'Further options: noexec, nodev,
-                                        nosuid.'
+                                      description: Each option is noexec, nodev or
+                                        nosuid.
                                       items:
                                         type: string
                                       type: array
                                     mountPath:
-                                      description: Where the container sees the volume.
+                                      description: The volume is mounted at this path.
                                       type: string
                                     mountPropagation:
-                                      description: 'How later mounts pass between
-                                        node and container: None, HostToContainer
-                                        or Bidirectional.'
+                                      description: The mode is None, HostToContainer
+                                        or Bidirectional.
                                       type: string
                                     name:
-                                      description: The volume, by its name.
+                                      description: This names the volume.
                                       type: string
                                     readOnly:
-                                      description: Mount it without the right to write.
+                                      description: If true, the mount is read-only.
                                       type: boolean
                                     recursiveReadOnly:
-                                      description: 'Whether mounts inside are read-only
-                                        too: Disabled, IfPossible or Enabled.'
+                                      description: This makes submounts read-only.
+                                        It is Disabled, IfPossible or Enabled.
                                       type: string
                                     subPath:
-                                      description: A file or directory of the volume
-                                        instead of its root.
+                                      description: This path is mounted instead of
+                                        the volume's root.
                                       type: string
                                     subPathExpr:
-                                      description: As subPath; may hold $(NAME) of
-                                        environment variables.
+                                      description: This is like subPath, but expands
+                                        $(NAME) variables.
                                       type: string
                                   required:
                                   - mountPath
@@ -5116,23 +5148,21 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               workingDir:
-                                description: The directory to start in.
+                                description: WorkingDir is the initial directory.
                                 type: string
                               workspaces:
-                                description: Workspaces that only the steps and sidecars
-                                  that name them can see.
+                                description: Workspaces listed here are hidden from
+                                  containers that do not list them.
                                 items:
-                                  description: |-
-                                    WorkspaceUsage keeps a workspace to the steps and sidecars that name it.
-
-                                    Its schema lets other fields pass, for the sake of mountpath: see UnmarshalJSON.
+                                  description: WorkspaceUsage restricts a workspace
+                                    to the containers that list it.
                                   properties:
                                     mountPath:
-                                      description: Where this step or sidecar sees
-                                        it; as declared when left out.
+                                      description: MountPath overrides the declared
+                                        path.
                                       type: string
                                     name:
-                                      description: The declared name.
+                                      description: Name matches a declaration.
                                       type: string
                                   required:
                                   - name
@@ -5144,39 +5174,38 @@ spec:
                           maxItems: 10000
                           type: array
                         spec:
-                          description: The spec of a custom task, in that controller's
-                            own words.
+                          description: Spec is passed to the custom task's controller.
                           nullable: true
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         stepTemplate:
-                          description: Values that each step starts from and may override.
+                          description: StepTemplate sets defaults for all steps.
                           properties:
                             args:
-                              description: The arguments of steps that give none.
+                              description: Args are the default arguments.
                               items:
                                 type: string
                               type: array
                             command:
-                              description: The command of steps that give none.
+                              description: Command is the default command.
                               items:
                                 type: string
                               type: array
                             computeResources:
-                              description: CPU, memory and other resources of steps
-                                that say nothing else.
+                              description: ComputeResources sets default requests
+                                and limits.
                               properties:
                                 claims:
-                                  description: Devices that the pod claims and the
-                                    container uses.
+                                  description: The container uses these resource claims.
                                   items:
                                     properties:
                                       name:
-                                        description: One of the claims of the pod.
+                                        description: This names a resource claim of
+                                          the pod.
                                         type: string
                                       request:
-                                        description: One of the requests of that claim;
-                                          all when left out.
+                                        description: 'This selects one request of
+                                          the claim (default: all).'
                                         type: string
                                     required:
                                     - name
@@ -5190,7 +5219,7 @@ spec:
                                     - type: string
                                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                     x-kubernetes-int-or-string: true
-                                  description: The most it may use.
+                                  description: Limits cap resource usage.
                                   type: object
                                 requests:
                                   additionalProperties:
@@ -5199,71 +5228,74 @@ spec:
                                     - type: string
                                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                     x-kubernetes-int-or-string: true
-                                  description: What it is sure to get.
+                                  description: Requests reserve resources.
                                   type: object
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             env:
-                              description: Environment variables; a step's own of
-                                the same name wins.
+                              description: Env sets variables that a step can override
+                                by name.
                               items:
                                 properties:
                                   name:
-                                    description: What the variable is called.
+                                    description: This names the variable.
                                     type: string
                                   value:
-                                    description: Its value; may hold $(NAME) of variables
-                                      before it.
+                                    description: The value may use earlier variables
+                                      as $(NAME).
                                     type: string
                                   valueFrom:
-                                    description: Where its value comes from.
+                                    description: This selects a source for the value.
                                     properties:
                                       configMapKeyRef:
-                                        description: A key of a ConfigMap.
+                                        description: This selects a ConfigMap key.
                                         properties:
                                           key:
-                                            description: The key.
+                                            description: This selects the key.
                                             type: string
                                           name:
-                                            description: The name.
+                                            description: This names the object.
                                             type: string
                                           optional:
-                                            description: Go on without it if it is
-                                              not there.
+                                            description: If true, the source may be
+                                              missing.
                                             type: boolean
                                         required:
                                         - key
                                         type: object
                                         x-kubernetes-preserve-unknown-fields: true
                                       fieldRef:
-                                        description: A field of the pod.
+                                        description: This selects a pod field.
                                         properties:
                                           apiVersion:
-                                            description: The version that the path
-                                              is of; v1 when left out.
+                                            description: The path uses this version
+                                              (default v1).
                                             type: string
                                           fieldPath:
-                                            description: The field, such as metadata.name.
+                                            description: This selects a field, such
+                                              as metadata.name.
                                             type: string
                                         required:
                                         - fieldPath
                                         type: object
                                         x-kubernetes-preserve-unknown-fields: true
                                       fileKeyRef:
-                                        description: A key of a file in a volume.
+                                        description: This selects a key of a file
+                                          in a volume.
                                         properties:
                                           key:
-                                            description: The key.
+                                            description: This selects the key.
                                             type: string
                                           optional:
-                                            description: Go on without it if it is
-                                              not there.
+                                            description: If true, the source may be
+                                              missing.
                                             type: boolean
                                           path:
-                                            description: The file in the volume.
+                                            description: This locates the file in
+                                              the volume.
                                             type: string
                                           volumeName:
-                                            description: The name of the volume.
+                                            description: This names the volume.
                                             type: string
                                         required:
                                         - key
@@ -5272,39 +5304,41 @@ spec:
                                         type: object
                                         x-kubernetes-preserve-unknown-fields: true
                                       resourceFieldRef:
-                                        description: What a container requests or
-                                          may use.
+                                        description: This selects a container's request
+                                          or limit.
                                         properties:
                                           containerName:
-                                            description: The container; this one when
-                                              left out.
+                                            description: 'This names the container
+                                              (default: this container).'
                                             type: string
                                           divisor:
                                             anyOf:
                                             - type: integer
                                             - type: string
-                                            description: The unit to count in.
+                                            description: The value is divided by this
+                                              unit.
                                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                             x-kubernetes-int-or-string: true
                                           resource:
-                                            description: The resource, such as limits.cpu.
+                                            description: This selects a resource,
+                                              such as limits.cpu.
                                             type: string
                                         required:
                                         - resource
                                         type: object
                                         x-kubernetes-preserve-unknown-fields: true
                                       secretKeyRef:
-                                        description: A key of a Secret.
+                                        description: This selects a Secret key.
                                         properties:
                                           key:
-                                            description: The key.
+                                            description: This selects the key.
                                             type: string
                                           name:
-                                            description: The name.
+                                            description: This names the object.
                                             type: string
                                           optional:
-                                            description: Go on without it if it is
-                                              not there.
+                                            description: If true, the source may be
+                                              missing.
                                             type: boolean
                                         required:
                                         - key
@@ -5318,34 +5352,32 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               type: array
                             envFrom:
-                              description: ConfigMaps and Secrets whose keys become
-                                environment variables.
+                              description: EnvFrom imports ConfigMaps and Secrets
+                                as variables.
                               items:
                                 properties:
                                   configMapRef:
-                                    description: All keys of a ConfigMap.
+                                    description: This imports all keys of a ConfigMap.
                                     properties:
                                       name:
-                                        description: The name.
+                                        description: This names the object.
                                         type: string
                                       optional:
-                                        description: Go on without it if it is not
-                                          there.
+                                        description: If true, the source may be missing.
                                         type: boolean
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   prefix:
-                                    description: What to put before each key.
+                                    description: This is prepended to each key.
                                     type: string
                                   secretRef:
-                                    description: All keys of a Secret.
+                                    description: This imports all keys of a Secret.
                                     properties:
                                       name:
-                                        description: The name.
+                                        description: This names the object.
                                         type: string
                                       optional:
-                                        description: Go on without it if it is not
-                                          there.
+                                        description: If true, the source may be missing.
                                         type: boolean
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
@@ -5353,130 +5385,136 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               type: array
                             image:
-                              description: The image of steps that name none.
+                              description: Image is the default image.
                               type: string
                             imagePullPolicy:
-                              description: Always, IfNotPresent or Never.
+                              description: ImagePullPolicy is Always, IfNotPresent
+                                or Never.
                               type: string
                             securityContext:
-                              description: User, privileges and the like; a step's
-                                own fields win one by one.
+                              description: SecurityContext sets defaults that a step
+                                overrides per field.
                               properties:
                                 allowPrivilegeEscalation:
-                                  description: Whether a process may gain more rights
-                                    than its parent has.
+                                  description: If true, a process can gain more privileges
+                                    than its parent.
                                   type: boolean
                                 appArmorProfile:
-                                  description: The AppArmor profile.
+                                  description: This sets the AppArmor profile.
                                   properties:
                                     localhostProfile:
-                                      description: The profile's file on the node,
-                                        for type Localhost.
+                                      description: This names the node's profile for
+                                        type Localhost.
                                       type: string
                                     type:
-                                      description: Localhost, RuntimeDefault or Unconfined.
+                                      description: The type is Localhost, RuntimeDefault
+                                        or Unconfined.
                                       type: string
                                   required:
                                   - type
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 capabilities:
-                                  description: Rights to give or take away, one by
-                                    one.
+                                  description: This adds or drops Linux capabilities.
                                   properties:
                                     add:
-                                      description: Capabilities to give.
+                                      description: These capabilities are granted.
                                       items:
                                         type: string
                                       type: array
                                     drop:
-                                      description: Capabilities to take away; ALL
-                                        for every one.
+                                      description: These capabilities are removed.
+                                        ALL removes every one.
                                       items:
                                         type: string
                                       type: array
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 privileged:
-                                  description: Run with all rights on the node.
+                                  description: If true, the container has full access
+                                    to the node.
                                   type: boolean
                                 procMount:
-                                  description: 'How /proc is mounted: Default or Unmasked.'
+                                  description: The /proc mount type is Default or
+                                    Unmasked.
                                   type: string
                                 readOnlyRootFilesystem:
-                                  description: Run without the right to write to the
-                                    image's files.
+                                  description: If true, the root file system is read-only.
                                   type: boolean
                                 runAsGroup:
-                                  description: The group ID to run as.
+                                  description: Processes run with this GID.
                                   format: int64
                                   type: integer
                                 runAsNonRoot:
-                                  description: Refuse to run as root.
+                                  description: If true, running as root is rejected.
                                   type: boolean
                                 runAsUser:
-                                  description: The user ID to run as.
+                                  description: Processes run with this UID.
                                   format: int64
                                   type: integer
                                 seLinuxOptions:
-                                  description: The SELinux labels.
+                                  description: This sets the SELinux labels.
                                   properties:
                                     level:
-                                      description: The level.
+                                      description: This is the SELinux level.
                                       type: string
                                     role:
-                                      description: The role.
+                                      description: This is the SELinux role.
                                       type: string
                                     type:
-                                      description: The type.
+                                      description: This is the SELinux type.
                                       type: string
                                     user:
-                                      description: The user.
+                                      description: This is the SELinux user.
                                       type: string
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 seccompProfile:
-                                  description: The seccomp profile.
+                                  description: This sets the seccomp profile.
                                   properties:
                                     localhostProfile:
-                                      description: The profile's file on the node,
-                                        for type Localhost.
+                                      description: This names the node's profile for
+                                        type Localhost.
                                       type: string
                                     type:
-                                      description: Localhost, RuntimeDefault or Unconfined.
+                                      description: The type is Localhost, RuntimeDefault
+                                        or Unconfined.
                                       type: string
                                   required:
                                   - type
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 windowsOptions:
-                                  description: What holds on Windows.
+                                  description: These apply only on Windows.
                                   properties:
                                     gmsaCredentialSpec:
-                                      description: The credential itself.
+                                      description: This embeds the GMSA credential
+                                        spec.
                                       type: string
                                     gmsaCredentialSpecName:
-                                      description: The name of the credential.
+                                      description: This names the GMSA credential
+                                        spec.
                                       type: string
                                     hostProcess:
-                                      description: Run as a process of the node.
+                                      description: If true, the container runs as
+                                        a host process.
                                       type: boolean
                                     runAsUserName:
-                                      description: The user to run as.
+                                      description: Processes run as this user.
                                       type: string
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             volumeDevices:
-                              description: Block devices that each step sees.
+                              description: VolumeDevices are added to every step.
                               items:
                                 properties:
                                   devicePath:
-                                    description: Where the container sees the device.
+                                    description: The device appears at this path.
                                     type: string
                                   name:
-                                    description: The volume, by its name.
+                                    description: This names the volume.
                                     type: string
                                 required:
                                 - devicePath
@@ -5485,39 +5523,38 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               type: array
                             volumeMounts:
-                              description: Where each step sees volumes of the pod.
+                              description: VolumeMounts are added to every step.
                               items:
                                 properties:
                                   bindMountOptions:
-                                    description: 'Further options: noexec, nodev,
-                                      nosuid.'
+                                    description: Each option is noexec, nodev or nosuid.
                                     items:
                                       type: string
                                     type: array
                                   mountPath:
-                                    description: Where the container sees the volume.
+                                    description: The volume is mounted at this path.
                                     type: string
                                   mountPropagation:
-                                    description: 'How later mounts pass between node
-                                      and container: None, HostToContainer or Bidirectional.'
+                                    description: The mode is None, HostToContainer
+                                      or Bidirectional.
                                     type: string
                                   name:
-                                    description: The volume, by its name.
+                                    description: This names the volume.
                                     type: string
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                   recursiveReadOnly:
-                                    description: 'Whether mounts inside are read-only
-                                      too: Disabled, IfPossible or Enabled.'
+                                    description: This makes submounts read-only. It
+                                      is Disabled, IfPossible or Enabled.
                                     type: string
                                   subPath:
-                                    description: A file or directory of the volume
-                                      instead of its root.
+                                    description: This path is mounted instead of the
+                                      volume's root.
                                     type: string
                                   subPathExpr:
-                                    description: As subPath; may hold $(NAME) of environment
-                                      variables.
+                                    description: This is like subPath, but expands
+                                      $(NAME) variables.
                                     type: string
                                 required:
                                 - mountPath
@@ -5526,45 +5563,44 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               type: array
                             workingDir:
-                              description: The directory that steps start in if they
-                                name none.
+                              description: WorkingDir is the default directory.
                               type: string
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         steps:
-                          description: The containers to run, in this order, each
-                            after the one before has ended well.
+                          description: Steps run in order, each after the previous
+                            step succeeds.
                           items:
-                            description: Step is one container of a Task. It starts
-                              when the step before has ended.
+                            description: Step is a container that starts after the
+                              previous step completes.
                             properties:
                               args:
-                                description: 'Further arguments. An array parameter
-                                  may stand for several: $(params.<name>[*]).'
+                                description: Args are passed to the command. $(params.NAME[*])
+                                  expands an array.
                                 items:
                                   type: string
                                 type: array
                               command:
-                                description: The program and its first arguments;
-                                  the image's own when left out. Excludes script.
+                                description: Command replaces the image's entrypoint.
+                                  It excludes script.
                                 items:
                                   type: string
                                 type: array
                               computeResources:
-                                description: CPU, memory and other resources that
-                                  the step requests and may use.
+                                description: ComputeResources sets requests and limits.
                                 properties:
                                   claims:
-                                    description: Devices that the pod claims and the
-                                      container uses.
+                                    description: The container uses these resource
+                                      claims.
                                     items:
                                       properties:
                                         name:
-                                          description: One of the claims of the pod.
+                                          description: This names a resource claim
+                                            of the pod.
                                           type: string
                                         request:
-                                          description: One of the requests of that
-                                            claim; all when left out.
+                                          description: 'This selects one request of
+                                            the claim (default: all).'
                                           type: string
                                       required:
                                       - name
@@ -5578,7 +5614,7 @@ spec:
                                       - type: string
                                       pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                       x-kubernetes-int-or-string: true
-                                    description: The most it may use.
+                                    description: Limits cap resource usage.
                                     type: object
                                   requests:
                                     additionalProperties:
@@ -5587,73 +5623,76 @@ spec:
                                       - type: string
                                       pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                       x-kubernetes-int-or-string: true
-                                    description: What it is sure to get.
+                                    description: Requests reserve resources.
                                     type: object
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               displayName:
-                                description: A name for people.
+                                description: DisplayName is shown to users.
                                 type: string
                               env:
-                                description: Environment variables.
+                                description: Env sets environment variables.
                                 items:
                                   properties:
                                     name:
-                                      description: What the variable is called.
+                                      description: This names the variable.
                                       type: string
                                     value:
-                                      description: Its value; may hold $(NAME) of
-                                        variables before it.
+                                      description: The value may use earlier variables
+                                        as $(NAME).
                                       type: string
                                     valueFrom:
-                                      description: Where its value comes from.
+                                      description: This selects a source for the value.
                                       properties:
                                         configMapKeyRef:
-                                          description: A key of a ConfigMap.
+                                          description: This selects a ConfigMap key.
                                           properties:
                                             key:
-                                              description: The key.
+                                              description: This selects the key.
                                               type: string
                                             name:
-                                              description: The name.
+                                              description: This names the object.
                                               type: string
                                             optional:
-                                              description: Go on without it if it
-                                                is not there.
+                                              description: If true, the source may
+                                                be missing.
                                               type: boolean
                                           required:
                                           - key
                                           type: object
                                           x-kubernetes-preserve-unknown-fields: true
                                         fieldRef:
-                                          description: A field of the pod.
+                                          description: This selects a pod field.
                                           properties:
                                             apiVersion:
-                                              description: The version that the path
-                                                is of; v1 when left out.
+                                              description: The path uses this version
+                                                (default v1).
                                               type: string
                                             fieldPath:
-                                              description: The field, such as metadata.name.
+                                              description: This selects a field, such
+                                                as metadata.name.
                                               type: string
                                           required:
                                           - fieldPath
                                           type: object
                                           x-kubernetes-preserve-unknown-fields: true
                                         fileKeyRef:
-                                          description: A key of a file in a volume.
+                                          description: This selects a key of a file
+                                            in a volume.
                                           properties:
                                             key:
-                                              description: The key.
+                                              description: This selects the key.
                                               type: string
                                             optional:
-                                              description: Go on without it if it
-                                                is not there.
+                                              description: If true, the source may
+                                                be missing.
                                               type: boolean
                                             path:
-                                              description: The file in the volume.
+                                              description: This locates the file in
+                                                the volume.
                                               type: string
                                             volumeName:
-                                              description: The name of the volume.
+                                              description: This names the volume.
                                               type: string
                                           required:
                                           - key
@@ -5662,39 +5701,41 @@ spec:
                                           type: object
                                           x-kubernetes-preserve-unknown-fields: true
                                         resourceFieldRef:
-                                          description: What a container requests or
-                                            may use.
+                                          description: This selects a container's
+                                            request or limit.
                                           properties:
                                             containerName:
-                                              description: The container; this one
-                                                when left out.
+                                              description: 'This names the container
+                                                (default: this container).'
                                               type: string
                                             divisor:
                                               anyOf:
                                               - type: integer
                                               - type: string
-                                              description: The unit to count in.
+                                              description: The value is divided by
+                                                this unit.
                                               pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                               x-kubernetes-int-or-string: true
                                             resource:
-                                              description: The resource, such as limits.cpu.
+                                              description: This selects a resource,
+                                                such as limits.cpu.
                                               type: string
                                           required:
                                           - resource
                                           type: object
                                           x-kubernetes-preserve-unknown-fields: true
                                         secretKeyRef:
-                                          description: A key of a Secret.
+                                          description: This selects a Secret key.
                                           properties:
                                             key:
-                                              description: The key.
+                                              description: This selects the key.
                                               type: string
                                             name:
-                                              description: The name.
+                                              description: This names the object.
                                               type: string
                                             optional:
-                                              description: Go on without it if it
-                                                is not there.
+                                              description: If true, the source may
+                                                be missing.
                                               type: boolean
                                           required:
                                           - key
@@ -5708,34 +5749,34 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               envFrom:
-                                description: ConfigMaps and Secrets whose keys become
-                                  environment variables.
+                                description: EnvFrom imports ConfigMaps and Secrets
+                                  as variables.
                                 items:
                                   properties:
                                     configMapRef:
-                                      description: All keys of a ConfigMap.
+                                      description: This imports all keys of a ConfigMap.
                                       properties:
                                         name:
-                                          description: The name.
+                                          description: This names the object.
                                           type: string
                                         optional:
-                                          description: Go on without it if it is not
-                                            there.
+                                          description: If true, the source may be
+                                            missing.
                                           type: boolean
                                       type: object
                                       x-kubernetes-preserve-unknown-fields: true
                                     prefix:
-                                      description: What to put before each key.
+                                      description: This is prepended to each key.
                                       type: string
                                     secretRef:
-                                      description: All keys of a Secret.
+                                      description: This imports all keys of a Secret.
                                       properties:
                                         name:
-                                          description: The name.
+                                          description: This names the object.
                                           type: string
                                         optional:
-                                          description: Go on without it if it is not
-                                            there.
+                                          description: If true, the source may be
+                                            missing.
                                           type: boolean
                                       type: object
                                       x-kubernetes-preserve-unknown-fields: true
@@ -5743,33 +5784,34 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               image:
-                                description: The image to run.
+                                description: Image is the container image.
                                 type: string
                               imagePullPolicy:
-                                description: Always, IfNotPresent or Never.
+                                description: ImagePullPolicy is Always, IfNotPresent
+                                  or Never.
                                 type: string
                               name:
-                                description: Names the container step-<name>; a DNS
-                                  label, unique in the task.
+                                description: Name is a unique DNS label. The container
+                                  is named step-NAME.
                                 maxLength: 63
                                 pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?)?$
                                 type: string
                               onError:
-                                description: stopAndFail (when left out) or continue,
-                                  or a reference to a parameter.
+                                description: OnError is stopAndFail (default), continue
+                                  or a parameter reference.
                                 pattern: ^(|continue|stopAndFail|\$\(params.*)$
                                 type: string
                               params:
-                                description: Values for the parameters of that StepAction.
+                                description: Params is passed to the StepAction.
                                 items:
-                                  description: Param gives a parameter its value.
+                                  description: Param sets a parameter.
                                   properties:
                                     name:
-                                      description: The declared name.
+                                      description: Name matches a declaration.
                                       type: string
                                     value:
-                                      description: A string, an array of strings or
-                                        an object of strings.
+                                      description: Value is a string, or an array
+                                        or object of strings.
                                       x-kubernetes-preserve-unknown-fields: true
                                   required:
                                   - name
@@ -5778,25 +5820,24 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               ref:
-                                description: The StepAction to run instead of an image
-                                  given here.
+                                description: Ref selects a StepAction to run instead
+                                  of image.
                                 properties:
                                   name:
-                                    description: Name of a StepAction in the namespace
-                                      of the run.
+                                    description: Name selects a StepAction in the
+                                      run's namespace.
                                     type: string
                                   params:
-                                    description: What the resolver is to fetch; each
-                                      resolver names its own parameters.
+                                    description: Params is passed to the resolver.
                                     items:
-                                      description: Param gives a parameter its value.
+                                      description: Param sets a parameter.
                                       properties:
                                         name:
-                                          description: The declared name.
+                                          description: Name matches a declaration.
                                           type: string
                                         value:
-                                          description: A string, an array of strings
-                                            or an object of strings.
+                                          description: Value is a string, or an array
+                                            or object of strings.
                                           x-kubernetes-preserve-unknown-fields: true
                                       required:
                                       - name
@@ -5805,42 +5846,42 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   resolver:
-                                    description: 'Who fetches the definition: cluster,
-                                      git, http, bundles, hub or one of your own.'
+                                    description: Resolver is cluster, git, http, bundles,
+                                      hub or a custom resolver.
                                     type: string
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               results:
-                                description: What the step writes to $(step.results.<name>.path).
+                                description: Results are written to $(step.results.NAME.path).
                                 items:
-                                  description: StepResult declares one result of a
-                                    step.
+                                  description: StepResult declares a step's output.
                                   properties:
                                     description:
-                                      description: What the result is, for people.
+                                      description: Description documents the result.
                                       type: string
                                     name:
-                                      description: What the result is called in $(step.results.<name>.path).
+                                      description: Name identifies the result.
                                       type: string
                                     properties:
                                       additionalProperties:
-                                        description: PropertySpec declares one key
-                                          of an object.
+                                        description: PropertySpec declares an object
+                                          key.
                                         nullable: true
                                         properties:
                                           type:
-                                            description: Always string.
+                                            description: Type must be string.
                                             enum:
                                             - ""
                                             - string
                                             type: string
                                         type: object
                                         x-kubernetes-preserve-unknown-fields: true
-                                      description: The keys of an object result.
+                                      description: Properties declares an object's
+                                        keys.
                                       type: object
                                     type:
-                                      description: string, array or object; string
-                                        when left out.
+                                      description: Type is string (default), array
+                                        or object.
                                       enum:
                                       - ""
                                       - string
@@ -5853,157 +5894,159 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               script:
-                                description: A text to run instead of a command; its
-                                  first line may name the interpreter (#!), else it
-                                  is /bin/sh with "set -e".
+                                description: 'Script runs instead of command. Without
+                                  a #! line, it uses /bin/sh with set -e.'
                                 type: string
                               securityContext:
-                                description: User, privileges and the like of this
-                                  container.
+                                description: SecurityContext sets the user and privileges.
                                 properties:
                                   allowPrivilegeEscalation:
-                                    description: Whether a process may gain more rights
-                                      than its parent has.
+                                    description: If true, a process can gain more
+                                      privileges than its parent.
                                     type: boolean
                                   appArmorProfile:
-                                    description: The AppArmor profile.
+                                    description: This sets the AppArmor profile.
                                     properties:
                                       localhostProfile:
-                                        description: The profile's file on the node,
+                                        description: This names the node's profile
                                           for type Localhost.
                                         type: string
                                       type:
-                                        description: Localhost, RuntimeDefault or
-                                          Unconfined.
+                                        description: The type is Localhost, RuntimeDefault
+                                          or Unconfined.
                                         type: string
                                     required:
                                     - type
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   capabilities:
-                                    description: Rights to give or take away, one
-                                      by one.
+                                    description: This adds or drops Linux capabilities.
                                     properties:
                                       add:
-                                        description: Capabilities to give.
+                                        description: These capabilities are granted.
                                         items:
                                           type: string
                                         type: array
                                       drop:
-                                        description: Capabilities to take away; ALL
-                                          for every one.
+                                        description: These capabilities are removed.
+                                          ALL removes every one.
                                         items:
                                           type: string
                                         type: array
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   privileged:
-                                    description: Run with all rights on the node.
+                                    description: If true, the container has full access
+                                      to the node.
                                     type: boolean
                                   procMount:
-                                    description: 'How /proc is mounted: Default or
-                                      Unmasked.'
+                                    description: The /proc mount type is Default or
+                                      Unmasked.
                                     type: string
                                   readOnlyRootFilesystem:
-                                    description: Run without the right to write to
-                                      the image's files.
+                                    description: If true, the root file system is
+                                      read-only.
                                     type: boolean
                                   runAsGroup:
-                                    description: The group ID to run as.
+                                    description: Processes run with this GID.
                                     format: int64
                                     type: integer
                                   runAsNonRoot:
-                                    description: Refuse to run as root.
+                                    description: If true, running as root is rejected.
                                     type: boolean
                                   runAsUser:
-                                    description: The user ID to run as.
+                                    description: Processes run with this UID.
                                     format: int64
                                     type: integer
                                   seLinuxOptions:
-                                    description: The SELinux labels.
+                                    description: This sets the SELinux labels.
                                     properties:
                                       level:
-                                        description: The level.
+                                        description: This is the SELinux level.
                                         type: string
                                       role:
-                                        description: The role.
+                                        description: This is the SELinux role.
                                         type: string
                                       type:
-                                        description: The type.
+                                        description: This is the SELinux type.
                                         type: string
                                       user:
-                                        description: The user.
+                                        description: This is the SELinux user.
                                         type: string
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   seccompProfile:
-                                    description: The seccomp profile.
+                                    description: This sets the seccomp profile.
                                     properties:
                                       localhostProfile:
-                                        description: The profile's file on the node,
+                                        description: This names the node's profile
                                           for type Localhost.
                                         type: string
                                       type:
-                                        description: Localhost, RuntimeDefault or
-                                          Unconfined.
+                                        description: The type is Localhost, RuntimeDefault
+                                          or Unconfined.
                                         type: string
                                     required:
                                     - type
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   windowsOptions:
-                                    description: What holds on Windows.
+                                    description: These apply only on Windows.
                                     properties:
                                       gmsaCredentialSpec:
-                                        description: The credential itself.
+                                        description: This embeds the GMSA credential
+                                          spec.
                                         type: string
                                       gmsaCredentialSpecName:
-                                        description: The name of the credential.
+                                        description: This names the GMSA credential
+                                          spec.
                                         type: string
                                       hostProcess:
-                                        description: Run as a process of the node.
+                                        description: If true, the container runs as
+                                          a host process.
                                         type: boolean
                                       runAsUserName:
-                                        description: The user to run as.
+                                        description: Processes run as this user.
                                         type: string
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               stderrConfig:
-                                description: Where to copy what the step writes to
-                                  standard error.
+                                description: StderrConfig copies standard error to
+                                  a file.
                                 properties:
                                   path:
-                                    description: The file to write; a relative one
-                                      is relative to the working directory.
+                                    description: Path is the file to write, relative
+                                      to workingDir unless absolute.
                                     type: string
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               stdoutConfig:
-                                description: Where to copy what the step writes to
-                                  standard output.
+                                description: StdoutConfig copies standard output to
+                                  a file.
                                 properties:
                                   path:
-                                    description: The file to write; a relative one
-                                      is relative to the working directory.
+                                    description: Path is the file to write, relative
+                                      to workingDir unless absolute.
                                     type: string
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               timeout:
-                                description: How long the step may take, such as 90s
-                                  or 1h30m; no limit when left out.
+                                description: Timeout limits the step, such as 90s.
+                                  The default is no limit.
                                 pattern: ^\+?(0|(([0-9]+(\.[0-9]*)?|\.[0-9]+)(ns|us|µs|μs|ms|s|m|h))+)$
                                 type: string
                               volumeDevices:
-                                description: Block devices that the step sees.
+                                description: VolumeDevices lists the block devices
+                                  to attach.
                                 items:
                                   properties:
                                     devicePath:
-                                      description: Where the container sees the device.
+                                      description: The device appears at this path.
                                       type: string
                                     name:
-                                      description: The volume, by its name.
+                                      description: This names the volume.
                                       type: string
                                   required:
                                   - devicePath
@@ -6012,40 +6055,39 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               volumeMounts:
-                                description: Where the step sees volumes of the pod.
+                                description: VolumeMounts lists the volumes to mount.
                                 items:
                                   properties:
                                     bindMountOptions:
-                                      description: 'Further options: noexec, nodev,
-                                        nosuid.'
+                                      description: Each option is noexec, nodev or
+                                        nosuid.
                                       items:
                                         type: string
                                       type: array
                                     mountPath:
-                                      description: Where the container sees the volume.
+                                      description: The volume is mounted at this path.
                                       type: string
                                     mountPropagation:
-                                      description: 'How later mounts pass between
-                                        node and container: None, HostToContainer
-                                        or Bidirectional.'
+                                      description: The mode is None, HostToContainer
+                                        or Bidirectional.
                                       type: string
                                     name:
-                                      description: The volume, by its name.
+                                      description: This names the volume.
                                       type: string
                                     readOnly:
-                                      description: Mount it without the right to write.
+                                      description: If true, the mount is read-only.
                                       type: boolean
                                     recursiveReadOnly:
-                                      description: 'Whether mounts inside are read-only
-                                        too: Disabled, IfPossible or Enabled.'
+                                      description: This makes submounts read-only.
+                                        It is Disabled, IfPossible or Enabled.
                                       type: string
                                     subPath:
-                                      description: A file or directory of the volume
-                                        instead of its root.
+                                      description: This path is mounted instead of
+                                        the volume's root.
                                       type: string
                                     subPathExpr:
-                                      description: As subPath; may hold $(NAME) of
-                                        environment variables.
+                                      description: This is like subPath, but expands
+                                        $(NAME) variables.
                                       type: string
                                   required:
                                   - mountPath
@@ -6054,31 +6096,30 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               when:
-                                description: Run the step only if all of these hold;
-                                  else it is skipped and the next one runs.
+                                description: The step is skipped unless all of these
+                                  expressions are true.
                                 items:
-                                  description: 'WhenExpression is a condition: an
-                                    input that is, or is not, one of some values;
-                                    or an expression in CEL.'
+                                  description: WhenExpression is a membership test
+                                    or a CEL expression.
                                   properties:
                                     cel:
-                                      description: An expression instead of the other
-                                        three. Needs the feature flag enable-cel-in-whenexpression.
+                                      description: CEL replaces the other fields.
+                                        It requires enable-cel-in-whenexpression.
                                       type: string
                                     input:
-                                      description: The text to look for; may be a
-                                        variable.
+                                      description: Input is the string to test. It
+                                        may use variables.
                                       type: string
                                     operator:
-                                      description: in or notin.
+                                      description: Operator is "in" or "notin".
                                       enum:
                                       - ""
                                       - in
                                       - notin
                                       type: string
                                     values:
-                                      description: 'What to look among. An array parameter
-                                        may stand for several: $(params.<name>[*]).'
+                                      description: Values are compared with input.
+                                        $(params.NAME[*]) expands an array.
                                       items:
                                         type: string
                                       type: array
@@ -6086,23 +6127,21 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               workingDir:
-                                description: The directory to start in.
+                                description: WorkingDir is the initial directory.
                                 type: string
                               workspaces:
-                                description: Workspaces that only the steps and sidecars
-                                  that name them can see.
+                                description: Workspaces listed here are hidden from
+                                  containers that do not list them.
                                 items:
-                                  description: |-
-                                    WorkspaceUsage keeps a workspace to the steps and sidecars that name it.
-
-                                    Its schema lets other fields pass, for the sake of mountpath: see UnmarshalJSON.
+                                  description: WorkspaceUsage restricts a workspace
+                                    to the containers that list it.
                                   properties:
                                     mountPath:
-                                      description: Where this step or sidecar sees
-                                        it; as declared when left out.
+                                      description: MountPath overrides the declared
+                                        path.
                                       type: string
                                     name:
-                                      description: The declared name.
+                                      description: Name matches a declaration.
                                       type: string
                                   required:
                                   - name
@@ -6114,51 +6153,53 @@ spec:
                           maxItems: 10000
                           type: array
                         volumes:
-                          description: Volumes of the pod that steps and sidecars
-                            may mount.
+                          description: Volumes can be mounted by steps and sidecars.
                           items:
                             properties:
                               awsElasticBlockStore:
-                                description: A disk of AWS.
+                                description: This mounts an AWS EBS disk.
                                 properties:
                                   fsType:
-                                    description: The file system, such as ext4.
+                                    description: This is the file system, such as
+                                      ext4.
                                     type: string
                                   partition:
-                                    description: The partition; the whole disk when
-                                      left out.
+                                    description: This selects a partition instead
+                                      of the whole disk.
                                     format: int32
                                     type: integer
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                   volumeID:
-                                    description: The ID of the volume.
+                                    description: This ID identifies the volume.
                                     type: string
                                 required:
                                 - volumeID
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               azureDisk:
-                                description: A disk of Azure.
+                                description: This mounts an Azure disk.
                                 properties:
                                   cachingMode:
-                                    description: None, ReadOnly or ReadWrite.
+                                    description: The mode is None, ReadOnly or ReadWrite.
                                     type: string
                                   diskName:
-                                    description: The name of the disk.
+                                    description: This names the disk.
                                     type: string
                                   diskURI:
-                                    description: The address of the disk.
+                                    description: This URI locates the disk.
                                     type: string
                                   fsType:
-                                    description: The file system, such as ext4.
+                                    description: This is the file system, such as
+                                      ext4.
                                     type: string
                                   kind:
-                                    description: Shared, Dedicated or Managed.
+                                    description: The kind is Shared, Dedicated or
+                                      Managed.
                                     type: string
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                 required:
                                 - diskName
@@ -6166,16 +6207,17 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               azureFile:
-                                description: A share of Azure.
+                                description: This mounts an Azure share.
                                 properties:
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                   secretName:
-                                    description: The Secret with account and key.
+                                    description: This Secret holds the account and
+                                      key.
                                     type: string
                                   shareName:
-                                    description: The name of the share.
+                                    description: This names the share.
                                     type: string
                                 required:
                                 - secretName
@@ -6183,95 +6225,95 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               cephfs:
-                                description: A CephFS.
+                                description: This mounts CephFS.
                                 properties:
                                   monitors:
-                                    description: The addresses of the monitors.
+                                    description: This lists the Ceph monitor addresses.
                                     items:
                                       type: string
                                     type: array
                                   path:
-                                    description: The directory to mount; the root
-                                      when left out.
+                                    description: This directory is mounted (default
+                                      /).
                                     type: string
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                   secretFile:
-                                    description: The key's file on the node.
+                                    description: This file on the node holds the key.
                                     type: string
                                   secretRef:
-                                    description: The Secret to authenticate with.
+                                    description: This Secret holds the credentials.
                                     properties:
                                       name:
-                                        description: The name.
+                                        description: This names the object.
                                         type: string
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   user:
-                                    description: The user to authenticate as; admin
-                                      when left out.
+                                    description: This is the Ceph user (default admin).
                                     type: string
                                 required:
                                 - monitors
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               cinder:
-                                description: A volume of OpenStack.
+                                description: This mounts a Cinder volume.
                                 properties:
                                   fsType:
-                                    description: The file system, such as ext4.
+                                    description: This is the file system, such as
+                                      ext4.
                                     type: string
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                   secretRef:
-                                    description: The Secret to authenticate with.
+                                    description: This Secret holds the credentials.
                                     properties:
                                       name:
-                                        description: The name.
+                                        description: This names the object.
                                         type: string
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   volumeID:
-                                    description: The ID of the volume.
+                                    description: This ID identifies the volume.
                                     type: string
                                 required:
                                 - volumeID
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               configMap:
-                                description: The keys of a ConfigMap as files.
+                                description: This mounts a ConfigMap's keys as files.
                                 properties:
                                   defaultMode:
-                                    description: The permission bits of files that
-                                      say no other; 0644 when left out.
+                                    description: Files get these permissions by default
+                                      (0644 if unset).
                                     format: int32
                                     type: integer
                                   defaultUser:
-                                    description: The user ID that owns files that
-                                      name no other.
+                                    description: This UID owns the files by default.
                                     format: int64
                                     type: integer
                                   items:
-                                    description: Which keys, and as which files; all
-                                      of them when left out.
+                                    description: Items map keys to files. If unset,
+                                      all keys are mounted.
                                     items:
                                       properties:
                                         key:
-                                          description: The key.
+                                          description: This selects the key.
                                           type: string
                                         mode:
-                                          description: The permission bits of the
-                                            file; defaultMode when left out.
+                                          description: This overrides defaultMode
+                                            for the file.
                                           format: int32
                                           type: integer
                                         path:
-                                          description: The file to write.
+                                          description: The value is written to this
+                                            file.
                                           type: string
                                         user:
-                                          description: The user ID that owns the file;
-                                            defaultUser when left out.
+                                          description: This UID owns the file, overriding
+                                            defaultUser.
                                           format: int64
                                           type: integer
                                       required:
@@ -6281,109 +6323,111 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   name:
-                                    description: The name.
+                                    description: This names the object.
                                     type: string
                                   optional:
-                                    description: Go on without it if it is not there.
+                                    description: If true, the source may be missing.
                                     type: boolean
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               csi:
-                                description: A volume that a CSI driver makes for
-                                  the pod.
+                                description: This mounts an ephemeral CSI volume.
                                 properties:
                                   driver:
-                                    description: The driver to use.
+                                    description: This names the driver.
                                     type: string
                                   fsType:
-                                    description: The file system, such as ext4.
+                                    description: This is the file system, such as
+                                      ext4.
                                     type: string
                                   nodePublishSecretRef:
-                                    description: The Secret that the driver gets to
-                                      mount the volume.
+                                    description: The driver uses this Secret to mount
+                                      the volume.
                                     properties:
                                       name:
-                                        description: The name.
+                                        description: This names the object.
                                         type: string
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                   volumeAttributes:
                                     additionalProperties:
                                       type: string
-                                    description: What the driver is told, in its own
-                                      words.
+                                    description: These are passed to the driver.
                                     type: object
                                 required:
                                 - driver
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               downwardAPI:
-                                description: Facts about the pod as files.
+                                description: This mounts pod fields as files.
                                 properties:
                                   defaultMode:
-                                    description: The permission bits of files that
-                                      say no other; 0644 when left out.
+                                    description: Files get these permissions by default
+                                      (0644 if unset).
                                     format: int32
                                     type: integer
                                   defaultUser:
-                                    description: The user ID that owns files that
-                                      name no other.
+                                    description: This UID owns the files by default.
                                     format: int64
                                     type: integer
                                   items:
-                                    description: Which facts, and as which files.
+                                    description: Items map pod fields to files.
                                     items:
                                       properties:
                                         fieldRef:
-                                          description: A field of the pod.
+                                          description: This selects a pod field.
                                           properties:
                                             apiVersion:
-                                              description: The version that the path
-                                                is of; v1 when left out.
+                                              description: The path uses this version
+                                                (default v1).
                                               type: string
                                             fieldPath:
-                                              description: The field, such as metadata.name.
+                                              description: This selects a field, such
+                                                as metadata.name.
                                               type: string
                                           required:
                                           - fieldPath
                                           type: object
                                           x-kubernetes-preserve-unknown-fields: true
                                         mode:
-                                          description: The permission bits of the
-                                            file; defaultMode when left out.
+                                          description: This overrides defaultMode
+                                            for the file.
                                           format: int32
                                           type: integer
                                         path:
-                                          description: The file to write.
+                                          description: The value is written to this
+                                            file.
                                           type: string
                                         resourceFieldRef:
-                                          description: What a container requests or
-                                            may use.
+                                          description: This selects a container's
+                                            request or limit.
                                           properties:
                                             containerName:
-                                              description: The container; this one
-                                                when left out.
+                                              description: 'This names the container
+                                                (default: this container).'
                                               type: string
                                             divisor:
                                               anyOf:
                                               - type: integer
                                               - type: string
-                                              description: The unit to count in.
+                                              description: The value is divided by
+                                                this unit.
                                               pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                               x-kubernetes-int-or-string: true
                                             resource:
-                                              description: The resource, such as limits.cpu.
+                                              description: This selects a resource,
+                                                such as limits.cpu.
                                               type: string
                                           required:
                                           - resource
                                           type: object
                                           x-kubernetes-preserve-unknown-fields: true
                                         user:
-                                          description: The user ID that owns the file;
-                                            defaultUser when left out.
+                                          description: This UID owns the file, overriding
+                                            defaultUser.
                                           format: int64
                                           type: integer
                                       required:
@@ -6394,88 +6438,89 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               emptyDir:
-                                description: A directory that lives as long as the
-                                  pod.
+                                description: This directory is deleted with the pod.
                                 properties:
                                   medium:
-                                    description: Memory for a file system in memory;
-                                      the node's disk when left out.
+                                    description: Set this to Memory to use RAM instead
+                                      of the node's disk.
                                     type: string
                                   mode:
-                                    description: The permission bits of the directory.
+                                    description: This sets the directory's permissions.
                                     format: int32
                                     type: integer
                                   sizeLimit:
                                     anyOf:
                                     - type: integer
                                     - type: string
-                                    description: How large it may grow.
+                                    description: This limits the volume's size.
                                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                     x-kubernetes-int-or-string: true
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               ephemeral:
-                                description: A claim that is made for the pod and
-                                  deleted with it.
+                                description: This PVC is created and deleted with
+                                  the pod.
                                 properties:
                                   volumeClaimTemplate:
-                                    description: The claim to make.
+                                    description: This defines the PVC to create.
                                     properties:
                                       metadata:
-                                        description: Name, labels and annotations
-                                          of what is made.
+                                        description: Metadata is set on the created
+                                          object.
                                         properties:
                                           annotations:
                                             additionalProperties:
                                               type: string
-                                            description: Facts for tools, by name.
+                                            description: Annotations hold data for
+                                              tools.
                                             type: object
                                           creationTimestamp:
-                                            description: 'Nothing: what is made has
-                                              its own.'
+                                            description: This field is ignored.
                                             format: date-time
                                             nullable: true
                                             type: string
                                           finalizers:
-                                            description: Who must agree before it
-                                              is removed.
+                                            description: Finalizers must all be removed
+                                              before the object is deleted.
                                             items:
                                               type: string
                                             type: array
                                           labels:
                                             additionalProperties:
                                               type: string
-                                            description: What it is found by.
+                                            description: Selectors match these labels.
                                             type: object
                                           name:
-                                            description: The name.
+                                            description: This names the object.
                                             type: string
                                           namespace:
-                                            description: The namespace.
+                                            description: This is the object's namespace.
                                             type: string
                                         type: object
                                         x-kubernetes-preserve-unknown-fields: true
                                       spec:
-                                        description: What to make.
+                                        description: The spec defines the PVC to create.
                                         properties:
                                           accessModes:
-                                            description: ReadWriteOnce, ReadOnlyMany,
+                                            description: Each is ReadWriteOnce, ReadOnlyMany,
                                               ReadWriteMany or ReadWriteOncePod.
                                             items:
                                               type: string
                                             type: array
                                           dataSource:
-                                            description: 'What to fill the volume
-                                              from: a snapshot or a claim.'
+                                            description: This snapshot or PVC populates
+                                              the volume.
                                             properties:
                                               apiGroup:
-                                                description: The group of the kind.
+                                                description: This is the object's
+                                                  API group.
                                                 type: string
                                               kind:
-                                                description: The kind.
+                                                description: This is the object's
+                                                  kind.
                                                 type: string
                                               name:
-                                                description: The name.
+                                                description: This names the object.
                                                 type: string
                                             required:
                                             - kind
@@ -6483,20 +6528,23 @@ spec:
                                             type: object
                                             x-kubernetes-preserve-unknown-fields: true
                                           dataSourceRef:
-                                            description: 'What to fill the volume
-                                              from: any object that knows how.'
+                                            description: This object populates the
+                                              volume.
                                             properties:
                                               apiGroup:
-                                                description: The group of the kind.
+                                                description: This is the object's
+                                                  API group.
                                                 type: string
                                               kind:
-                                                description: The kind.
+                                                description: This is the object's
+                                                  kind.
                                                 type: string
                                               name:
-                                                description: The name.
+                                                description: This names the object.
                                                 type: string
                                               namespace:
-                                                description: The namespace.
+                                                description: This is the object's
+                                                  namespace.
                                                 type: string
                                             required:
                                             - kind
@@ -6504,7 +6552,7 @@ spec:
                                             type: object
                                             x-kubernetes-preserve-unknown-fields: true
                                           resources:
-                                            description: How much it needs.
+                                            description: This sets the required storage.
                                             properties:
                                               limits:
                                                 additionalProperties:
@@ -6513,7 +6561,8 @@ spec:
                                                   - type: string
                                                   pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                                   x-kubernetes-int-or-string: true
-                                                description: The most it may get.
+                                                description: Limits cap the volume's
+                                                  size.
                                                 type: object
                                               requests:
                                                 additionalProperties:
@@ -6522,29 +6571,31 @@ spec:
                                                   - type: string
                                                   pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                                   x-kubernetes-int-or-string: true
-                                                description: How much it needs; storage
-                                                  is the size.
+                                                description: The storage request sets
+                                                  the volume's size.
                                                 type: object
                                             type: object
                                             x-kubernetes-preserve-unknown-fields: true
                                           selector:
-                                            description: Which volumes will do, by
-                                              their labels.
+                                            description: This selects eligible volumes
+                                              by label.
                                             properties:
                                               matchExpressions:
-                                                description: Conditions on labels,
-                                                  all of which must hold.
+                                                description: Labels must meet all
+                                                  of these requirements.
                                                 items:
                                                   properties:
                                                     key:
-                                                      description: The label.
+                                                      description: This names the
+                                                        label.
                                                       type: string
                                                     operator:
-                                                      description: In, NotIn, Exists
-                                                        or DoesNotExist.
+                                                      description: The operator is
+                                                        In, NotIn, Exists or DoesNotExist.
                                                       type: string
                                                     values:
-                                                      description: The values.
+                                                      description: The operator compares
+                                                        with these values.
                                                       items:
                                                         type: string
                                                       type: array
@@ -6557,25 +6608,25 @@ spec:
                                               matchLabels:
                                                 additionalProperties:
                                                   type: string
-                                                description: Labels that must have
-                                                  these values.
+                                                description: Labels must have these
+                                                  values.
                                                 type: object
                                             type: object
                                             x-kubernetes-preserve-unknown-fields: true
                                           storageClassName:
-                                            description: The class of storage; the
-                                              cluster's own when left out.
+                                            description: If unset, the default StorageClass
+                                              is used.
                                             type: string
                                           volumeAttributesClassName:
-                                            description: The class of what can be
-                                              changed later.
+                                            description: This class holds the mutable
+                                              attributes.
                                             type: string
                                           volumeMode:
-                                            description: Filesystem (when left out)
+                                            description: The mode is Filesystem (default)
                                               or Block.
                                             type: string
                                           volumeName:
-                                            description: The volume to bind to.
+                                            description: The PVC binds to this volume.
                                             type: string
                                         type: object
                                         x-kubernetes-preserve-unknown-fields: true
@@ -6586,54 +6637,55 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               fc:
-                                description: A unit on Fibre Channel.
+                                description: This mounts a Fibre Channel unit.
                                 properties:
                                   fsType:
-                                    description: The file system, such as ext4.
+                                    description: This is the file system, such as
+                                      ext4.
                                     type: string
                                   lun:
-                                    description: The number of the unit.
+                                    description: This is the logical unit number.
                                     format: int32
                                     type: integer
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                   targetWWNs:
-                                    description: The names of the targets.
+                                    description: These WWNs identify the targets.
                                     items:
                                       type: string
                                     type: array
                                   wwids:
-                                    description: The names of the volume; excludes
-                                      targetWWNs and lun.
+                                    description: These IDs identify the volume instead
+                                      of targetWWNs and lun.
                                     items:
                                       type: string
                                     type: array
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               flexVolume:
-                                description: A volume of a FlexVolume driver; deprecated.
+                                description: FlexVolume drivers are deprecated.
                                 properties:
                                   driver:
-                                    description: The driver to use.
+                                    description: This names the driver.
                                     type: string
                                   fsType:
-                                    description: The file system, such as ext4.
+                                    description: This is the file system, such as
+                                      ext4.
                                     type: string
                                   options:
                                     additionalProperties:
                                       type: string
-                                    description: What the driver is told, in its own
-                                      words.
+                                    description: These are passed to the driver.
                                     type: object
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                   secretRef:
-                                    description: The Secret to authenticate with.
+                                    description: This Secret holds the credentials.
                                     properties:
                                       name:
-                                        description: The name.
+                                        description: This names the object.
                                         type: string
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
@@ -6642,64 +6694,66 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               flocker:
-                                description: A volume of Flocker; deprecated.
+                                description: Flocker volumes are deprecated.
                                 properties:
                                   datasetName:
-                                    description: The name of the dataset.
+                                    description: This names the dataset.
                                     type: string
                                   datasetUUID:
-                                    description: The ID of the dataset.
+                                    description: This ID identifies the dataset.
                                     type: string
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               gcePersistentDisk:
-                                description: A disk of Google Cloud.
+                                description: This mounts a Google Cloud disk.
                                 properties:
                                   fsType:
-                                    description: The file system, such as ext4.
+                                    description: This is the file system, such as
+                                      ext4.
                                     type: string
                                   partition:
-                                    description: The partition; the whole disk when
-                                      left out.
+                                    description: This selects a partition instead
+                                      of the whole disk.
                                     format: int32
                                     type: integer
                                   pdName:
-                                    description: The name of the disk.
+                                    description: This names the disk.
                                     type: string
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                 required:
                                 - pdName
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               gitRepo:
-                                description: A clone of a repository; deprecated.
+                                description: This clones a repository (deprecated).
                                 properties:
                                   directory:
-                                    description: The directory to clone into.
+                                    description: The repository is cloned into this
+                                      directory.
                                     type: string
                                   repository:
-                                    description: The address of the repository.
+                                    description: This URL locates the repository.
                                     type: string
                                   revision:
-                                    description: The commit to check out.
+                                    description: This commit is checked out.
                                     type: string
                                 required:
                                 - repository
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               glusterfs:
-                                description: A volume of Gluster; deprecated.
+                                description: Gluster volumes are deprecated.
                                 properties:
                                   endpoints:
-                                    description: The Endpoints that name the servers.
+                                    description: This Endpoints object lists the servers.
                                     type: string
                                   path:
-                                    description: The name of the volume.
+                                    description: This names the volume.
                                     type: string
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                 required:
                                 - endpoints
@@ -6707,73 +6761,76 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               hostPath:
-                                description: A file or directory of the node.
+                                description: This mounts a path of the node.
                                 properties:
                                   path:
-                                    description: The file or directory on the node.
+                                    description: This is a file or directory on the
+                                      node.
                                     type: string
                                   type:
-                                    description: What must be there, or may be made;
-                                      not looked at when left out.
+                                    description: This sets the kind of file to require
+                                      or create. If unset, nothing is checked.
                                     type: string
                                 required:
                                 - path
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               image:
-                                description: The files of an image.
+                                description: This mounts an image's files.
                                 properties:
                                   pullPolicy:
-                                    description: Always, IfNotPresent or Never.
+                                    description: The policy is Always, IfNotPresent
+                                      or Never.
                                     type: string
                                   reference:
-                                    description: The image.
+                                    description: This names the image.
                                     type: string
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               iscsi:
-                                description: A unit on iSCSI.
+                                description: This mounts an iSCSI unit.
                                 properties:
                                   chapAuthDiscovery:
-                                    description: Authenticate discovery by CHAP.
+                                    description: If true, discovery uses CHAP.
                                     type: boolean
                                   chapAuthSession:
-                                    description: Authenticate the session by CHAP.
+                                    description: If true, the session uses CHAP.
                                     type: boolean
                                   fsType:
-                                    description: The file system, such as ext4.
+                                    description: This is the file system, such as
+                                      ext4.
                                     type: string
                                   initiatorName:
-                                    description: The name to go by.
+                                    description: This names the initiator.
                                     type: string
                                   iqn:
-                                    description: The name of the target.
+                                    description: This IQN identifies the target.
                                     type: string
                                   iscsiInterface:
-                                    description: The interface to use.
+                                    description: This names the iSCSI interface.
                                     type: string
                                   lun:
-                                    description: The number of the unit.
+                                    description: This is the logical unit number.
                                     format: int32
                                     type: integer
                                   portals:
-                                    description: Further addresses of the target.
+                                    description: These are additional target addresses.
                                     items:
                                       type: string
                                     type: array
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                   secretRef:
-                                    description: The Secret to authenticate with.
+                                    description: This Secret holds the credentials.
                                     properties:
                                       name:
-                                        description: The name.
+                                        description: This names the object.
                                         type: string
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   targetPortal:
-                                    description: The address of the target.
+                                    description: This is the target's address.
                                     type: string
                                 required:
                                 - iqn
@@ -6782,19 +6839,19 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               name:
-                                description: What mounts call the volume.
+                                description: Mounts use this name.
                                 type: string
                               nfs:
-                                description: A directory of an NFS server.
+                                description: This mounts an NFS export.
                                 properties:
                                   path:
-                                    description: The directory that the server exports.
+                                    description: The server exports this directory.
                                     type: string
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                   server:
-                                    description: The name or address of the server.
+                                    description: This is the server's name or address.
                                     type: string
                                 required:
                                 - path
@@ -6802,86 +6859,90 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               persistentVolumeClaim:
-                                description: A claim that exists in the namespace.
+                                description: This mounts an existing PVC.
                                 properties:
                                   claimName:
-                                    description: The claim.
+                                    description: This names the PVC.
                                     type: string
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                 required:
                                 - claimName
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               photonPersistentDisk:
-                                description: A disk of Photon; deprecated.
+                                description: Photon disks are deprecated.
                                 properties:
                                   fsType:
-                                    description: The file system, such as ext4.
+                                    description: This is the file system, such as
+                                      ext4.
                                     type: string
                                   pdID:
-                                    description: The ID of the disk.
+                                    description: This ID identifies the disk.
                                     type: string
                                 required:
                                 - pdID
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               portworxVolume:
-                                description: A volume of Portworx.
+                                description: This mounts a Portworx volume.
                                 properties:
                                   fsType:
-                                    description: The file system, such as ext4.
+                                    description: This is the file system, such as
+                                      ext4.
                                     type: string
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                   volumeID:
-                                    description: The ID of the volume.
+                                    description: This ID identifies the volume.
                                     type: string
                                 required:
                                 - volumeID
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               projected:
-                                description: Several sources in one directory.
+                                description: This combines sources in one directory.
                                 properties:
                                   defaultMode:
-                                    description: The permission bits of files that
-                                      say no other; 0644 when left out.
+                                    description: Files get these permissions by default
+                                      (0644 if unset).
                                     format: int32
                                     type: integer
                                   defaultUser:
-                                    description: The user ID that owns files that
-                                      name no other.
+                                    description: This UID owns the files by default.
                                     format: int64
                                     type: integer
                                   sources:
-                                    description: What is put together.
+                                    description: These sources are combined.
                                     items:
                                       properties:
                                         clusterTrustBundle:
-                                          description: Trusted certificates of the
-                                            cluster as a file.
+                                          description: This mounts trusted certificates
+                                            as a file.
                                           properties:
                                             labelSelector:
-                                              description: Which bundles of the signer;
-                                                with signerName.
+                                              description: This filters the bundles
+                                                of signerName.
                                               properties:
                                                 matchExpressions:
-                                                  description: Conditions on labels,
-                                                    all of which must hold.
+                                                  description: Labels must meet all
+                                                    of these requirements.
                                                   items:
                                                     properties:
                                                       key:
-                                                        description: The label.
+                                                        description: This names the
+                                                          label.
                                                         type: string
                                                       operator:
-                                                        description: In, NotIn, Exists
-                                                          or DoesNotExist.
+                                                        description: The operator
+                                                          is In, NotIn, Exists or
+                                                          DoesNotExist.
                                                         type: string
                                                       values:
-                                                        description: The values.
+                                                        description: The operator
+                                                          compares with these values.
                                                         items:
                                                           type: string
                                                         type: array
@@ -6894,27 +6955,29 @@ spec:
                                                 matchLabels:
                                                   additionalProperties:
                                                     type: string
-                                                  description: Labels that must have
-                                                    these values.
+                                                  description: Labels must have these
+                                                    values.
                                                   type: object
                                               type: object
                                               x-kubernetes-preserve-unknown-fields: true
                                             name:
-                                              description: One bundle, by its name.
+                                              description: This selects one bundle.
                                               type: string
                                             optional:
-                                              description: Go on without it if it
-                                                is not there.
+                                              description: If true, the source may
+                                                be missing.
                                               type: boolean
                                             path:
-                                              description: The file to write.
+                                              description: The bundle is written to
+                                                this file.
                                               type: string
                                             signerName:
-                                              description: All bundles of a signer.
+                                              description: This selects the bundles
+                                                of a signer.
                                               type: string
                                             user:
-                                              description: The user ID that owns the
-                                                file; defaultUser when left out.
+                                              description: This UID owns the file,
+                                                overriding defaultUser.
                                               format: int64
                                               type: integer
                                           required:
@@ -6922,30 +6985,30 @@ spec:
                                           type: object
                                           x-kubernetes-preserve-unknown-fields: true
                                         configMap:
-                                          description: The keys of a ConfigMap as
-                                            files.
+                                          description: This mounts a ConfigMap's keys
+                                            as files.
                                           properties:
                                             items:
-                                              description: Which keys, and as which
-                                                files; all of them when left out.
+                                              description: Items map keys to files.
+                                                If unset, all keys are mounted.
                                               items:
                                                 properties:
                                                   key:
-                                                    description: The key.
+                                                    description: This selects the
+                                                      key.
                                                     type: string
                                                   mode:
-                                                    description: The permission bits
-                                                      of the file; defaultMode when
-                                                      left out.
+                                                    description: This overrides defaultMode
+                                                      for the file.
                                                     format: int32
                                                     type: integer
                                                   path:
-                                                    description: The file to write.
+                                                    description: The value is written
+                                                      to this file.
                                                     type: string
                                                   user:
-                                                    description: The user ID that
-                                                      owns the file; defaultUser when
-                                                      left out.
+                                                    description: This UID owns the
+                                                      file, overriding defaultUser.
                                                     format: int64
                                                     type: integer
                                                 required:
@@ -6955,75 +7018,75 @@ spec:
                                                 x-kubernetes-preserve-unknown-fields: true
                                               type: array
                                             name:
-                                              description: The name.
+                                              description: This names the object.
                                               type: string
                                             optional:
-                                              description: Go on without it if it
-                                                is not there.
+                                              description: If true, the source may
+                                                be missing.
                                               type: boolean
                                           type: object
                                           x-kubernetes-preserve-unknown-fields: true
                                         downwardAPI:
-                                          description: Facts about the pod as files.
+                                          description: This mounts pod fields as files.
                                           properties:
                                             items:
-                                              description: Which facts, and as which
+                                              description: Items map pod fields to
                                                 files.
                                               items:
                                                 properties:
                                                   fieldRef:
-                                                    description: A field of the pod.
+                                                    description: This selects a pod
+                                                      field.
                                                     properties:
                                                       apiVersion:
-                                                        description: The version that
-                                                          the path is of; v1 when
-                                                          left out.
+                                                        description: The path uses
+                                                          this version (default v1).
                                                         type: string
                                                       fieldPath:
-                                                        description: The field, such
-                                                          as metadata.name.
+                                                        description: This selects
+                                                          a field, such as metadata.name.
                                                         type: string
                                                     required:
                                                     - fieldPath
                                                     type: object
                                                     x-kubernetes-preserve-unknown-fields: true
                                                   mode:
-                                                    description: The permission bits
-                                                      of the file; defaultMode when
-                                                      left out.
+                                                    description: This overrides defaultMode
+                                                      for the file.
                                                     format: int32
                                                     type: integer
                                                   path:
-                                                    description: The file to write.
+                                                    description: The value is written
+                                                      to this file.
                                                     type: string
                                                   resourceFieldRef:
-                                                    description: What a container
-                                                      requests or may use.
+                                                    description: This selects a container's
+                                                      request or limit.
                                                     properties:
                                                       containerName:
-                                                        description: The container;
-                                                          this one when left out.
+                                                        description: 'This names the
+                                                          container (default: this
+                                                          container).'
                                                         type: string
                                                       divisor:
                                                         anyOf:
                                                         - type: integer
                                                         - type: string
-                                                        description: The unit to count
-                                                          in.
+                                                        description: The value is
+                                                          divided by this unit.
                                                         pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                                         x-kubernetes-int-or-string: true
                                                       resource:
-                                                        description: The resource,
-                                                          such as limits.cpu.
+                                                        description: This selects
+                                                          a resource, such as limits.cpu.
                                                         type: string
                                                     required:
                                                     - resource
                                                     type: object
                                                     x-kubernetes-preserve-unknown-fields: true
                                                   user:
-                                                    description: The user ID that
-                                                      owns the file; defaultUser when
-                                                      left out.
+                                                    description: This UID owns the
+                                                      file, overriding defaultUser.
                                                     format: int64
                                                     type: integer
                                                 required:
@@ -7034,42 +7097,44 @@ spec:
                                           type: object
                                           x-kubernetes-preserve-unknown-fields: true
                                         podCertificate:
-                                          description: A key and a certificate for
-                                            the pod, made and renewed.
+                                          description: This mounts an automatically
+                                            renewed key and certificate.
                                           properties:
                                             certificateChainPath:
-                                              description: The file for the certificates
-                                                alone.
+                                              description: This file receives the
+                                                certificates.
                                               type: string
                                             credentialBundlePath:
-                                              description: The file for key and certificates
-                                                together.
+                                              description: This file receives the
+                                                key and certificates.
                                               type: string
                                             keyPath:
-                                              description: The file for the key alone.
+                                              description: This file receives the
+                                                key.
                                               type: string
                                             keyType:
-                                              description: The kind of key, such as
-                                                ECDSAP256.
+                                              description: This selects the key type,
+                                                such as ECDSAP256.
                                               type: string
                                             maxExpirationSeconds:
-                                              description: How long the certificate
-                                                may hold.
+                                              description: This limits the certificate's
+                                                lifetime.
                                               format: int32
                                               type: integer
                                             signerName:
-                                              description: Who is to sign.
+                                              description: This signer issues the
+                                                certificate.
                                               type: string
                                             user:
-                                              description: The user ID that owns the
-                                                file; defaultUser when left out.
+                                              description: This UID owns the file,
+                                                overriding defaultUser.
                                               format: int64
                                               type: integer
                                             userAnnotations:
                                               additionalProperties:
                                                 type: string
-                                              description: What the signer is told,
-                                                in its own words.
+                                              description: These are passed to the
+                                                signer.
                                               type: object
                                           required:
                                           - keyType
@@ -7077,29 +7142,30 @@ spec:
                                           type: object
                                           x-kubernetes-preserve-unknown-fields: true
                                         secret:
-                                          description: The keys of a Secret as files.
+                                          description: This mounts a Secret's keys
+                                            as files.
                                           properties:
                                             items:
-                                              description: Which keys, and as which
-                                                files; all of them when left out.
+                                              description: Items map keys to files.
+                                                If unset, all keys are mounted.
                                               items:
                                                 properties:
                                                   key:
-                                                    description: The key.
+                                                    description: This selects the
+                                                      key.
                                                     type: string
                                                   mode:
-                                                    description: The permission bits
-                                                      of the file; defaultMode when
-                                                      left out.
+                                                    description: This overrides defaultMode
+                                                      for the file.
                                                     format: int32
                                                     type: integer
                                                   path:
-                                                    description: The file to write.
+                                                    description: The value is written
+                                                      to this file.
                                                     type: string
                                                   user:
-                                                    description: The user ID that
-                                                      owns the file; defaultUser when
-                                                      left out.
+                                                    description: This UID owns the
+                                                      file, overriding defaultUser.
                                                     format: int64
                                                     type: integer
                                                 required:
@@ -7109,33 +7175,34 @@ spec:
                                                 x-kubernetes-preserve-unknown-fields: true
                                               type: array
                                             name:
-                                              description: The name.
+                                              description: This names the object.
                                               type: string
                                             optional:
-                                              description: Go on without it if it
-                                                is not there.
+                                              description: If true, the source may
+                                                be missing.
                                               type: boolean
                                           type: object
                                           x-kubernetes-preserve-unknown-fields: true
                                         serviceAccountToken:
-                                          description: A token of the ServiceAccount
-                                            as a file.
+                                          description: This mounts a ServiceAccount
+                                            token as a file.
                                           properties:
                                             audience:
-                                              description: Who is to accept the token;
-                                                the API server when left out.
+                                              description: 'The token is for this
+                                                audience (default: the API server).'
                                               type: string
                                             expirationSeconds:
-                                              description: How long the token holds;
-                                                an hour when left out.
+                                              description: 'The token is valid for
+                                                this long (default: one hour).'
                                               format: int64
                                               type: integer
                                             path:
-                                              description: The file to write.
+                                              description: The token is written to
+                                                this file.
                                               type: string
                                             user:
-                                              description: The user ID that owns the
-                                                file; defaultUser when left out.
+                                              description: This UID owns the file,
+                                                overriding defaultUser.
                                               format: int64
                                               type: integer
                                           required:
@@ -7148,25 +7215,25 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               quobyte:
-                                description: A volume of Quobyte; deprecated.
+                                description: Quobyte volumes are deprecated.
                                 properties:
                                   group:
-                                    description: The group to map to.
+                                    description: Access is mapped to this group.
                                     type: string
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                   registry:
-                                    description: The addresses of the registry.
+                                    description: This lists the registry addresses.
                                     type: string
                                   tenant:
-                                    description: The tenant that owns the volume.
+                                    description: This tenant owns the volume.
                                     type: string
                                   user:
-                                    description: The user to map to.
+                                    description: Access is mapped to this user.
                                     type: string
                                   volume:
-                                    description: The name of the volume.
+                                    description: This names the volume.
                                     type: string
                                 required:
                                 - registry
@@ -7174,39 +7241,39 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               rbd:
-                                description: An image of Ceph.
+                                description: This mounts a Ceph RBD image.
                                 properties:
                                   fsType:
-                                    description: The file system, such as ext4.
+                                    description: This is the file system, such as
+                                      ext4.
                                     type: string
                                   image:
-                                    description: The image.
+                                    description: This names the RBD image.
                                     type: string
                                   keyring:
-                                    description: The key's file on the node.
+                                    description: This file on the node holds the key.
                                     type: string
                                   monitors:
-                                    description: The addresses of the monitors.
+                                    description: This lists the Ceph monitor addresses.
                                     items:
                                       type: string
                                     type: array
                                   pool:
-                                    description: The pool; rbd when left out.
+                                    description: This names the pool (default rbd).
                                     type: string
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                   secretRef:
-                                    description: The Secret to authenticate with.
+                                    description: This Secret holds the credentials.
                                     properties:
                                       name:
-                                        description: The name.
+                                        description: This names the object.
                                         type: string
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   user:
-                                    description: The user to authenticate as; admin
-                                      when left out.
+                                    description: This is the Ceph user (default admin).
                                     type: string
                                 required:
                                 - image
@@ -7214,42 +7281,44 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               scaleIO:
-                                description: A volume of ScaleIO; deprecated.
+                                description: ScaleIO volumes are deprecated.
                                 properties:
                                   fsType:
-                                    description: The file system, such as ext4.
+                                    description: This is the file system, such as
+                                      ext4.
                                     type: string
                                   gateway:
-                                    description: The address of the gateway.
+                                    description: This is the gateway's address.
                                     type: string
                                   protectionDomain:
-                                    description: The protection domain.
+                                    description: This names the protection domain.
                                     type: string
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                   secretRef:
-                                    description: The Secret to authenticate with.
+                                    description: This Secret holds the credentials.
                                     properties:
                                       name:
-                                        description: The name.
+                                        description: This names the object.
                                         type: string
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   sslEnabled:
-                                    description: Talk TLS to the gateway.
+                                    description: If true, the gateway connection uses
+                                      TLS.
                                     type: boolean
                                   storageMode:
-                                    description: ThickProvisioned or ThinProvisioned.
+                                    description: The mode is ThickProvisioned or ThinProvisioned.
                                     type: string
                                   storagePool:
-                                    description: The pool.
+                                    description: This names the pool.
                                     type: string
                                   system:
-                                    description: The name of the system.
+                                    description: This names the storage system.
                                     type: string
                                   volumeName:
-                                    description: The name of the volume.
+                                    description: This names the volume.
                                     type: string
                                 required:
                                 - gateway
@@ -7258,37 +7327,37 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               secret:
-                                description: The keys of a Secret as files.
+                                description: This mounts a Secret's keys as files.
                                 properties:
                                   defaultMode:
-                                    description: The permission bits of files that
-                                      say no other; 0644 when left out.
+                                    description: Files get these permissions by default
+                                      (0644 if unset).
                                     format: int32
                                     type: integer
                                   defaultUser:
-                                    description: The user ID that owns files that
-                                      name no other.
+                                    description: This UID owns the files by default.
                                     format: int64
                                     type: integer
                                   items:
-                                    description: Which keys, and as which files; all
-                                      of them when left out.
+                                    description: Items map keys to files. If unset,
+                                      all keys are mounted.
                                     items:
                                       properties:
                                         key:
-                                          description: The key.
+                                          description: This selects the key.
                                           type: string
                                         mode:
-                                          description: The permission bits of the
-                                            file; defaultMode when left out.
+                                          description: This overrides defaultMode
+                                            for the file.
                                           format: int32
                                           type: integer
                                         path:
-                                          description: The file to write.
+                                          description: The value is written to this
+                                            file.
                                           type: string
                                         user:
-                                          description: The user ID that owns the file;
-                                            defaultUser when left out.
+                                          description: This UID owns the file, overriding
+                                            defaultUser.
                                           format: int64
                                           type: integer
                                       required:
@@ -7298,52 +7367,54 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   optional:
-                                    description: Go on without it if it is not there.
+                                    description: If true, the source may be missing.
                                     type: boolean
                                   secretName:
-                                    description: The Secret.
+                                    description: This names the Secret.
                                     type: string
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               storageos:
-                                description: A volume of StorageOS; deprecated.
+                                description: StorageOS volumes are deprecated.
                                 properties:
                                   fsType:
-                                    description: The file system, such as ext4.
+                                    description: This is the file system, such as
+                                      ext4.
                                     type: string
                                   readOnly:
-                                    description: Mount it without the right to write.
+                                    description: If true, the mount is read-only.
                                     type: boolean
                                   secretRef:
-                                    description: The Secret to authenticate with.
+                                    description: This Secret holds the credentials.
                                     properties:
                                       name:
-                                        description: The name.
+                                        description: This names the object.
                                         type: string
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   volumeName:
-                                    description: The name of the volume.
+                                    description: This names the volume.
                                     type: string
                                   volumeNamespace:
-                                    description: The namespace of the volume.
+                                    description: This is the volume's namespace.
                                     type: string
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               vsphereVolume:
-                                description: A disk of vSphere.
+                                description: This mounts a vSphere disk.
                                 properties:
                                   fsType:
-                                    description: The file system, such as ext4.
+                                    description: This is the file system, such as
+                                      ext4.
                                     type: string
                                   storagePolicyID:
-                                    description: The ID of the storage policy.
+                                    description: This ID identifies the storage policy.
                                     type: string
                                   storagePolicyName:
-                                    description: The name of the storage policy.
+                                    description: This names the storage policy.
                                     type: string
                                   volumePath:
-                                    description: The path of the disk.
+                                    description: This path locates the disk.
                                     type: string
                                 required:
                                 - volumePath
@@ -7355,28 +7426,26 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         workspaces:
-                          description: Directories that a run must or may provide.
+                          description: Workspaces declares the volumes that a run
+                            binds.
                           items:
-                            description: WorkspaceDeclaration is a directory that
-                              a Task asks of whoever runs it.
+                            description: WorkspaceDeclaration declares a workspace.
                             properties:
                               description:
-                                description: What the task expects to find there,
-                                  or leaves there.
+                                description: Description documents the workspace.
                                 type: string
                               mountPath:
-                                description: Where the steps see it; /workspace/<name>
-                                  when left out.
+                                description: MountPath defaults to /workspace/NAME.
                                 type: string
                               name:
-                                description: What the workspace is called in $(workspaces.<name>.path).
+                                description: Name identifies the workspace.
                                 type: string
                               optional:
-                                description: A run may leave this workspace out; $(workspaces.<name>.bound)
-                                  tells.
+                                description: Optional lets a run leave the workspace
+                                  unbound.
                                 type: boolean
                               readOnly:
-                                description: Mount it without the right to write.
+                                description: ReadOnly prevents writes.
                                 type: boolean
                             required:
                             - name
@@ -7392,32 +7461,32 @@ spec:
                         rule: '!has(self.apiVersion) || self.apiVersion == "" || has(self.kind)
                           && self.kind != ""'
                     timeout:
-                      description: How long one attempt may take, such as 90s or 1h30m.
+                      description: Timeout limits each attempt, such as 90s or 1h30m.
                       type: string
                     when:
-                      description: Run the task only if all of these hold; else it
-                        is skipped.
+                      description: The task is skipped unless all of these expressions
+                        are true.
                       items:
-                        description: 'WhenExpression is a condition: an input that
-                          is, or is not, one of some values; or an expression in CEL.'
+                        description: WhenExpression is a membership test or a CEL
+                          expression.
                         properties:
                           cel:
-                            description: An expression instead of the other three.
-                              Needs the feature flag enable-cel-in-whenexpression.
+                            description: CEL replaces the other fields. It requires
+                              enable-cel-in-whenexpression.
                             type: string
                           input:
-                            description: The text to look for; may be a variable.
+                            description: Input is the string to test. It may use variables.
                             type: string
                           operator:
-                            description: in or notin.
+                            description: Operator is "in" or "notin".
                             enum:
                             - ""
                             - in
                             - notin
                             type: string
                           values:
-                            description: 'What to look among. An array parameter may
-                              stand for several: $(params.<name>[*]).'
+                            description: Values are compared with input. $(params.NAME[*])
+                              expands an array.
                             items:
                               type: string
                             type: array
@@ -7425,22 +7494,21 @@ spec:
                         x-kubernetes-preserve-unknown-fields: true
                       type: array
                     workspaces:
-                      description: Which workspaces of the pipeline the task sees,
-                        and under which names.
+                      description: Workspaces maps pipeline workspaces to the task's.
                       items:
-                        description: WorkspacePipelineTaskBinding shows a task a workspace
-                          of its pipeline.
+                        description: WorkspacePipelineTaskBinding passes a workspace
+                          to a task.
                         properties:
                           name:
-                            description: What the task calls the workspace.
+                            description: Name is the task's workspace.
                             type: string
                           subPath:
-                            description: A directory of the volume to mount instead
-                              of its root; may hold variables.
+                            description: SubPath is the subdirectory to mount. It
+                              may use variables.
                             type: string
                           workspace:
-                            description: What the pipeline calls it; the same when
-                              left out.
+                            description: Workspace is the pipeline's workspace. It
+                              defaults to name.
                             type: string
                         required:
                         - name
@@ -7464,21 +7532,18 @@ spec:
                       || self.retries <= 0'
                 type: array
               workspaces:
-                description: Volumes that a run must or may provide.
+                description: Workspaces declares the volumes that a run binds.
                 items:
-                  description: PipelineWorkspaceDeclaration is a volume that a Pipeline
-                    asks of whoever runs it.
+                  description: PipelineWorkspaceDeclaration declares a workspace.
                   properties:
                     description:
-                      description: What the pipeline expects to find there, or leaves
-                        there.
+                      description: Description documents the workspace.
                       type: string
                     name:
-                      description: What the tasks of the pipeline call the workspace.
+                      description: Name identifies the workspace.
                       type: string
                     optional:
-                      description: A run may leave this workspace out; $(workspaces.<name>.bound)
-                        tells.
+                      description: Optional lets a run leave the workspace unbound.
                       type: boolean
                   required:
                   - name
@@ -7505,15 +7570,15 @@ spec:
   - name: v1beta1
     schema:
       openAPIV3Schema:
-        description: 'Pipeline is a graph of tasks, each run when those it depends
-          on have ended. It does nothing by itself: a PipelineRun executes it. This
-          is v1beta1, which is served for what there is of it; v1 explains the fields.'
+        description: Pipeline defines a graph of tasks that run in dependency order.
+          A PipelineRun executes it. Version v1beta1 is served for compatibility.
+          See v1 for the field descriptions.
         properties:
           apiVersion:
-            description: The group and version of the kind.
+            description: This is the object's API group and version.
             type: string
           kind:
-            description: The kind.
+            description: This is the object's kind.
             type: string
           metadata:
             type: object

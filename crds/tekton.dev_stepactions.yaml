@@ -18,94 +18,90 @@ spec:
   - name: v1beta1
     schema:
       openAPIV3Schema:
-        description: StepAction is one step for Tasks to use by name. Alone of the
-          kinds of this package it is tekton.dev/v1beta1 (and v1alpha1, of the same
-          shape).
+        description: StepAction defines a reusable step that Tasks refer to by name.
         properties:
           apiVersion:
-            description: The group and version of the kind.
+            description: This is the object's API group and version.
             type: string
           kind:
-            description: The kind.
+            description: This is the object's kind.
             type: string
           metadata:
             type: object
           spec:
-            description: What a step that refers to this StepAction runs.
+            description: Spec defines the container that a referring step runs.
             properties:
               args:
-                description: 'Further arguments. An array parameter may stand for
-                  several: $(params.<name>[*]).'
+                description: Args are passed to the command. $(params.NAME[*]) expands
+                  an array.
                 items:
                   type: string
                 type: array
               command:
-                description: The program and its first arguments; the image's own
-                  when left out. Excludes script.
+                description: Command replaces the image's entrypoint. It excludes
+                  script.
                 items:
                   type: string
                 type: array
               description:
-                description: What the action is for, for people.
+                description: Description documents the StepAction.
                 type: string
               env:
-                description: Environment variables.
+                description: Env sets environment variables.
                 items:
                   properties:
                     name:
-                      description: What the variable is called.
+                      description: This names the variable.
                       type: string
                     value:
-                      description: Its value; may hold $(NAME) of variables before
-                        it.
+                      description: The value may use earlier variables as $(NAME).
                       type: string
                     valueFrom:
-                      description: Where its value comes from.
+                      description: This selects a source for the value.
                       properties:
                         configMapKeyRef:
-                          description: A key of a ConfigMap.
+                          description: This selects a ConfigMap key.
                           properties:
                             key:
-                              description: The key.
+                              description: This selects the key.
                               type: string
                             name:
-                              description: The name.
+                              description: This names the object.
                               type: string
                             optional:
-                              description: Go on without it if it is not there.
+                              description: If true, the source may be missing.
                               type: boolean
                           required:
                           - key
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         fieldRef:
-                          description: A field of the pod.
+                          description: This selects a pod field.
                           properties:
                             apiVersion:
-                              description: The version that the path is of; v1 when
-                                left out.
+                              description: The path uses this version (default v1).
                               type: string
                             fieldPath:
-                              description: The field, such as metadata.name.
+                              description: This selects a field, such as metadata.name.
                               type: string
                           required:
                           - fieldPath
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         fileKeyRef:
-                          description: A key of a file in a volume.
+                          description: This selects a key of a file in a volume.
                           properties:
                             key:
-                              description: The key.
+                              description: This selects the key.
                               type: string
                             optional:
-                              description: Go on without it if it is not there.
+                              description: If true, the source may be missing.
                               type: boolean
                             path:
-                              description: The file in the volume.
+                              description: This locates the file in the volume.
                               type: string
                             volumeName:
-                              description: The name of the volume.
+                              description: This names the volume.
                               type: string
                           required:
                           - key
@@ -114,36 +110,37 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         resourceFieldRef:
-                          description: What a container requests or may use.
+                          description: This selects a container's request or limit.
                           properties:
                             containerName:
-                              description: The container; this one when left out.
+                              description: 'This names the container (default: this
+                                container).'
                               type: string
                             divisor:
                               anyOf:
                               - type: integer
                               - type: string
-                              description: The unit to count in.
+                              description: The value is divided by this unit.
                               pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                               x-kubernetes-int-or-string: true
                             resource:
-                              description: The resource, such as limits.cpu.
+                              description: This selects a resource, such as limits.cpu.
                               type: string
                           required:
                           - resource
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         secretKeyRef:
-                          description: A key of a Secret.
+                          description: This selects a Secret key.
                           properties:
                             key:
-                              description: The key.
+                              description: This selects the key.
                               type: string
                             name:
-                              description: The name.
+                              description: This names the object.
                               type: string
                             optional:
-                              description: Go on without it if it is not there.
+                              description: If true, the source may be missing.
                               type: boolean
                           required:
                           - key
@@ -157,50 +154,47 @@ spec:
                   x-kubernetes-preserve-unknown-fields: true
                 type: array
               image:
-                description: The image to run.
+                description: Image is the container image.
                 type: string
               params:
-                description: What a step may or must set.
+                description: Params declares the parameters.
                 items:
-                  description: ParamSpec declares one parameter of a Task or StepAction.
+                  description: ParamSpec declares a parameter.
                   properties:
                     default:
-                      description: 'The value when a run gives none: a string, an
-                        array of strings or an object of strings. Without it the parameter
-                        must be given.'
+                      description: Default is the value used if none is passed. Without
+                        it, the parameter is required.
                       x-kubernetes-preserve-unknown-fields: true
                     description:
-                      description: What the parameter is for, for people.
+                      description: Description documents the parameter.
                       type: string
                     enum:
-                      description: The only values that are accepted. Needs the feature
-                        flag enable-param-enum.
+                      description: Enum lists the allowed values. It requires enable-param-enum.
                       items:
                         type: string
                       type: array
                     name:
-                      description: What the parameter is called in $(params.<name>).
-                        Letters, digits, "_", "-" and ".", beginning with a letter
-                        or "_"; object parameters without dots.
+                      description: Name has letters, digits, _, - and dots (none for
+                        objects), and starts with a letter or _.
                       type: string
                     properties:
                       additionalProperties:
-                        description: PropertySpec declares one key of an object.
+                        description: PropertySpec declares an object key.
                         nullable: true
                         properties:
                           type:
-                            description: Always string.
+                            description: Type must be string.
                             enum:
                             - ""
                             - string
                             type: string
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
-                      description: The keys of an object parameter.
+                      description: Properties declares an object's keys.
                       type: object
                     type:
-                      description: string, array or object. Left out, it follows from
-                        the default, else it is string.
+                      description: Type is string, array or object. If unset, it is
+                        the default's type, or string.
                       enum:
                       - ""
                       - string
@@ -213,33 +207,33 @@ spec:
                   x-kubernetes-preserve-unknown-fields: true
                 type: array
               results:
-                description: What the action writes to $(step.results.<name>.path).
+                description: Results are written to $(step.results.NAME.path).
                 items:
-                  description: StepResult declares one result of a step.
+                  description: StepResult declares a step's output.
                   properties:
                     description:
-                      description: What the result is, for people.
+                      description: Description documents the result.
                       type: string
                     name:
-                      description: What the result is called in $(step.results.<name>.path).
+                      description: Name identifies the result.
                       type: string
                     properties:
                       additionalProperties:
-                        description: PropertySpec declares one key of an object.
+                        description: PropertySpec declares an object key.
                         nullable: true
                         properties:
                           type:
-                            description: Always string.
+                            description: Type must be string.
                             enum:
                             - ""
                             - string
                             type: string
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
-                      description: The keys of an object result.
+                      description: Properties declares an object's keys.
                       type: object
                     type:
-                      description: string, array or object; string when left out.
+                      description: Type is string (default), array or object.
                       enum:
                       - ""
                       - string
@@ -252,145 +246,144 @@ spec:
                   x-kubernetes-preserve-unknown-fields: true
                 type: array
               script:
-                description: A text to run instead of a command; its first line may
-                  name the interpreter (#!), else it is /bin/sh with "set -e".
+                description: 'Script runs instead of command. Without a #! line, it
+                  uses /bin/sh with set -e.'
                 type: string
               securityContext:
-                description: User, privileges and the like of the container.
+                description: SecurityContext sets the user and privileges.
                 properties:
                   allowPrivilegeEscalation:
-                    description: Whether a process may gain more rights than its parent
-                      has.
+                    description: If true, a process can gain more privileges than
+                      its parent.
                     type: boolean
                   appArmorProfile:
-                    description: The AppArmor profile.
+                    description: This sets the AppArmor profile.
                     properties:
                       localhostProfile:
-                        description: The profile's file on the node, for type Localhost.
+                        description: This names the node's profile for type Localhost.
                         type: string
                       type:
-                        description: Localhost, RuntimeDefault or Unconfined.
+                        description: The type is Localhost, RuntimeDefault or Unconfined.
                         type: string
                     required:
                     - type
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   capabilities:
-                    description: Rights to give or take away, one by one.
+                    description: This adds or drops Linux capabilities.
                     properties:
                       add:
-                        description: Capabilities to give.
+                        description: These capabilities are granted.
                         items:
                           type: string
                         type: array
                       drop:
-                        description: Capabilities to take away; ALL for every one.
+                        description: These capabilities are removed. ALL removes every
+                          one.
                         items:
                           type: string
                         type: array
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   privileged:
-                    description: Run with all rights on the node.
+                    description: If true, the container has full access to the node.
                     type: boolean
                   procMount:
-                    description: 'How /proc is mounted: Default or Unmasked.'
+                    description: The /proc mount type is Default or Unmasked.
                     type: string
                   readOnlyRootFilesystem:
-                    description: Run without the right to write to the image's files.
+                    description: If true, the root file system is read-only.
                     type: boolean
                   runAsGroup:
-                    description: The group ID to run as.
+                    description: Processes run with this GID.
                     format: int64
                     type: integer
                   runAsNonRoot:
-                    description: Refuse to run as root.
+                    description: If true, running as root is rejected.
                     type: boolean
                   runAsUser:
-                    description: The user ID to run as.
+                    description: Processes run with this UID.
                     format: int64
                     type: integer
                   seLinuxOptions:
-                    description: The SELinux labels.
+                    description: This sets the SELinux labels.
                     properties:
                       level:
-                        description: The level.
+                        description: This is the SELinux level.
                         type: string
                       role:
-                        description: The role.
+                        description: This is the SELinux role.
                         type: string
                       type:
-                        description: The type.
+                        description: This is the SELinux type.
                         type: string
                       user:
-                        description: The user.
+                        description: This is the SELinux user.
                         type: string
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   seccompProfile:
-                    description: The seccomp profile.
+                    description: This sets the seccomp profile.
                     properties:
                       localhostProfile:
-                        description: The profile's file on the node, for type Localhost.
+                        description: This names the node's profile for type Localhost.
                         type: string
                       type:
-                        description: Localhost, RuntimeDefault or Unconfined.
+                        description: The type is Localhost, RuntimeDefault or Unconfined.
                         type: string
                     required:
                     - type
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   windowsOptions:
-                    description: What holds on Windows.
+                    description: These apply only on Windows.
                     properties:
                       gmsaCredentialSpec:
-                        description: The credential itself.
+                        description: This embeds the GMSA credential spec.
                         type: string
                       gmsaCredentialSpecName:
-                        description: The name of the credential.
+                        description: This names the GMSA credential spec.
                         type: string
                       hostProcess:
-                        description: Run as a process of the node.
+                        description: If true, the container runs as a host process.
                         type: boolean
                       runAsUserName:
-                        description: The user to run as.
+                        description: Processes run as this user.
                         type: string
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               volumeMounts:
-                description: Where the action sees volumes of the pod.
+                description: VolumeMounts lists the volumes to mount.
                 items:
                   properties:
                     bindMountOptions:
-                      description: 'Further options: noexec, nodev, nosuid.'
+                      description: Each option is noexec, nodev or nosuid.
                       items:
                         type: string
                       type: array
                     mountPath:
-                      description: Where the container sees the volume.
+                      description: The volume is mounted at this path.
                       type: string
                     mountPropagation:
-                      description: 'How later mounts pass between node and container:
-                        None, HostToContainer or Bidirectional.'
+                      description: The mode is None, HostToContainer or Bidirectional.
                       type: string
                     name:
-                      description: The volume, by its name.
+                      description: This names the volume.
                       type: string
                     readOnly:
-                      description: Mount it without the right to write.
+                      description: If true, the mount is read-only.
                       type: boolean
                     recursiveReadOnly:
-                      description: 'Whether mounts inside are read-only too: Disabled,
-                        IfPossible or Enabled.'
+                      description: This makes submounts read-only. It is Disabled,
+                        IfPossible or Enabled.
                       type: string
                     subPath:
-                      description: A file or directory of the volume instead of its
-                        root.
+                      description: This path is mounted instead of the volume's root.
                       type: string
                     subPathExpr:
-                      description: As subPath; may hold $(NAME) of environment variables.
+                      description: This is like subPath, but expands $(NAME) variables.
                       type: string
                   required:
                   - mountPath
@@ -399,7 +392,7 @@ spec:
                   x-kubernetes-preserve-unknown-fields: true
                 type: array
               workingDir:
-                description: The directory to start in.
+                description: WorkingDir is the initial directory.
                 type: string
             type: object
             x-kubernetes-preserve-unknown-fields: true
@@ -419,94 +412,90 @@ spec:
   - name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: StepAction is one step for Tasks to use by name. Alone of the
-          kinds of this package it is tekton.dev/v1beta1 (and v1alpha1, of the same
-          shape).
+        description: StepAction defines a reusable step that Tasks refer to by name.
         properties:
           apiVersion:
-            description: The group and version of the kind.
+            description: This is the object's API group and version.
             type: string
           kind:
-            description: The kind.
+            description: This is the object's kind.
             type: string
           metadata:
             type: object
           spec:
-            description: What a step that refers to this StepAction runs.
+            description: Spec defines the container that a referring step runs.
             properties:
               args:
-                description: 'Further arguments. An array parameter may stand for
-                  several: $(params.<name>[*]).'
+                description: Args are passed to the command. $(params.NAME[*]) expands
+                  an array.
                 items:
                   type: string
                 type: array
               command:
-                description: The program and its first arguments; the image's own
-                  when left out. Excludes script.
+                description: Command replaces the image's entrypoint. It excludes
+                  script.
                 items:
                   type: string
                 type: array
               description:
-                description: What the action is for, for people.
+                description: Description documents the StepAction.
                 type: string
               env:
-                description: Environment variables.
+                description: Env sets environment variables.
                 items:
                   properties:
                     name:
-                      description: What the variable is called.
+                      description: This names the variable.
                       type: string
                     value:
-                      description: Its value; may hold $(NAME) of variables before
-                        it.
+                      description: The value may use earlier variables as $(NAME).
                       type: string
                     valueFrom:
-                      description: Where its value comes from.
+                      description: This selects a source for the value.
                       properties:
                         configMapKeyRef:
-                          description: A key of a ConfigMap.
+                          description: This selects a ConfigMap key.
                           properties:
                             key:
-                              description: The key.
+                              description: This selects the key.
                               type: string
                             name:
-                              description: The name.
+                              description: This names the object.
                               type: string
                             optional:
-                              description: Go on without it if it is not there.
+                              description: If true, the source may be missing.
                               type: boolean
                           required:
                           - key
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         fieldRef:
-                          description: A field of the pod.
+                          description: This selects a pod field.
                           properties:
                             apiVersion:
-                              description: The version that the path is of; v1 when
-                                left out.
+                              description: The path uses this version (default v1).
                               type: string
                             fieldPath:
-                              description: The field, such as metadata.name.
+                              description: This selects a field, such as metadata.name.
                               type: string
                           required:
                           - fieldPath
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         fileKeyRef:
-                          description: A key of a file in a volume.
+                          description: This selects a key of a file in a volume.
                           properties:
                             key:
-                              description: The key.
+                              description: This selects the key.
                               type: string
                             optional:
-                              description: Go on without it if it is not there.
+                              description: If true, the source may be missing.
                               type: boolean
                             path:
-                              description: The file in the volume.
+                              description: This locates the file in the volume.
                               type: string
                             volumeName:
-                              description: The name of the volume.
+                              description: This names the volume.
                               type: string
                           required:
                           - key
@@ -515,36 +504,37 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         resourceFieldRef:
-                          description: What a container requests or may use.
+                          description: This selects a container's request or limit.
                           properties:
                             containerName:
-                              description: The container; this one when left out.
+                              description: 'This names the container (default: this
+                                container).'
                               type: string
                             divisor:
                               anyOf:
                               - type: integer
                               - type: string
-                              description: The unit to count in.
+                              description: The value is divided by this unit.
                               pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                               x-kubernetes-int-or-string: true
                             resource:
-                              description: The resource, such as limits.cpu.
+                              description: This selects a resource, such as limits.cpu.
                               type: string
                           required:
                           - resource
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         secretKeyRef:
-                          description: A key of a Secret.
+                          description: This selects a Secret key.
                           properties:
                             key:
-                              description: The key.
+                              description: This selects the key.
                               type: string
                             name:
-                              description: The name.
+                              description: This names the object.
                               type: string
                             optional:
-                              description: Go on without it if it is not there.
+                              description: If true, the source may be missing.
                               type: boolean
                           required:
                           - key
@@ -558,50 +548,47 @@ spec:
                   x-kubernetes-preserve-unknown-fields: true
                 type: array
               image:
-                description: The image to run.
+                description: Image is the container image.
                 type: string
               params:
-                description: What a step may or must set.
+                description: Params declares the parameters.
                 items:
-                  description: ParamSpec declares one parameter of a Task or StepAction.
+                  description: ParamSpec declares a parameter.
                   properties:
                     default:
-                      description: 'The value when a run gives none: a string, an
-                        array of strings or an object of strings. Without it the parameter
-                        must be given.'
+                      description: Default is the value used if none is passed. Without
+                        it, the parameter is required.
                       x-kubernetes-preserve-unknown-fields: true
                     description:
-                      description: What the parameter is for, for people.
+                      description: Description documents the parameter.
                       type: string
                     enum:
-                      description: The only values that are accepted. Needs the feature
-                        flag enable-param-enum.
+                      description: Enum lists the allowed values. It requires enable-param-enum.
                       items:
                         type: string
                       type: array
                     name:
-                      description: What the parameter is called in $(params.<name>).
-                        Letters, digits, "_", "-" and ".", beginning with a letter
-                        or "_"; object parameters without dots.
+                      description: Name has letters, digits, _, - and dots (none for
+                        objects), and starts with a letter or _.
                       type: string
                     properties:
                       additionalProperties:
-                        description: PropertySpec declares one key of an object.
+                        description: PropertySpec declares an object key.
                         nullable: true
                         properties:
                           type:
-                            description: Always string.
+                            description: Type must be string.
                             enum:
                             - ""
                             - string
                             type: string
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
-                      description: The keys of an object parameter.
+                      description: Properties declares an object's keys.
                       type: object
                     type:
-                      description: string, array or object. Left out, it follows from
-                        the default, else it is string.
+                      description: Type is string, array or object. If unset, it is
+                        the default's type, or string.
                       enum:
                       - ""
                       - string
@@ -614,33 +601,33 @@ spec:
                   x-kubernetes-preserve-unknown-fields: true
                 type: array
               results:
-                description: What the action writes to $(step.results.<name>.path).
+                description: Results are written to $(step.results.NAME.path).
                 items:
-                  description: StepResult declares one result of a step.
+                  description: StepResult declares a step's output.
                   properties:
                     description:
-                      description: What the result is, for people.
+                      description: Description documents the result.
                       type: string
                     name:
-                      description: What the result is called in $(step.results.<name>.path).
+                      description: Name identifies the result.
                       type: string
                     properties:
                       additionalProperties:
-                        description: PropertySpec declares one key of an object.
+                        description: PropertySpec declares an object key.
                         nullable: true
                         properties:
                           type:
-                            description: Always string.
+                            description: Type must be string.
                             enum:
                             - ""
                             - string
                             type: string
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
-                      description: The keys of an object result.
+                      description: Properties declares an object's keys.
                       type: object
                     type:
-                      description: string, array or object; string when left out.
+                      description: Type is string (default), array or object.
                       enum:
                       - ""
                       - string
@@ -653,145 +640,144 @@ spec:
                   x-kubernetes-preserve-unknown-fields: true
                 type: array
               script:
-                description: A text to run instead of a command; its first line may
-                  name the interpreter (#!), else it is /bin/sh with "set -e".
+                description: 'Script runs instead of command. Without a #! line, it
+                  uses /bin/sh with set -e.'
                 type: string
               securityContext:
-                description: User, privileges and the like of the container.
+                description: SecurityContext sets the user and privileges.
                 properties:
                   allowPrivilegeEscalation:
-                    description: Whether a process may gain more rights than its parent
-                      has.
+                    description: If true, a process can gain more privileges than
+                      its parent.
                     type: boolean
                   appArmorProfile:
-                    description: The AppArmor profile.
+                    description: This sets the AppArmor profile.
                     properties:
                       localhostProfile:
-                        description: The profile's file on the node, for type Localhost.
+                        description: This names the node's profile for type Localhost.
                         type: string
                       type:
-                        description: Localhost, RuntimeDefault or Unconfined.
+                        description: The type is Localhost, RuntimeDefault or Unconfined.
                         type: string
                     required:
                     - type
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   capabilities:
-                    description: Rights to give or take away, one by one.
+                    description: This adds or drops Linux capabilities.
                     properties:
                       add:
-                        description: Capabilities to give.
+                        description: These capabilities are granted.
                         items:
                           type: string
                         type: array
                       drop:
-                        description: Capabilities to take away; ALL for every one.
+                        description: These capabilities are removed. ALL removes every
+                          one.
                         items:
                           type: string
                         type: array
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   privileged:
-                    description: Run with all rights on the node.
+                    description: If true, the container has full access to the node.
                     type: boolean
                   procMount:
-                    description: 'How /proc is mounted: Default or Unmasked.'
+                    description: The /proc mount type is Default or Unmasked.
                     type: string
                   readOnlyRootFilesystem:
-                    description: Run without the right to write to the image's files.
+                    description: If true, the root file system is read-only.
                     type: boolean
                   runAsGroup:
-                    description: The group ID to run as.
+                    description: Processes run with this GID.
                     format: int64
                     type: integer
                   runAsNonRoot:
-                    description: Refuse to run as root.
+                    description: If true, running as root is rejected.
                     type: boolean
                   runAsUser:
-                    description: The user ID to run as.
+                    description: Processes run with this UID.
                     format: int64
                     type: integer
                   seLinuxOptions:
-                    description: The SELinux labels.
+                    description: This sets the SELinux labels.
                     properties:
                       level:
-                        description: The level.
+                        description: This is the SELinux level.
                         type: string
                       role:
-                        description: The role.
+                        description: This is the SELinux role.
                         type: string
                       type:
-                        description: The type.
+                        description: This is the SELinux type.
                         type: string
                       user:
-                        description: The user.
+                        description: This is the SELinux user.
                         type: string
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   seccompProfile:
-                    description: The seccomp profile.
+                    description: This sets the seccomp profile.
                     properties:
                       localhostProfile:
-                        description: The profile's file on the node, for type Localhost.
+                        description: This names the node's profile for type Localhost.
                         type: string
                       type:
-                        description: Localhost, RuntimeDefault or Unconfined.
+                        description: The type is Localhost, RuntimeDefault or Unconfined.
                         type: string
                     required:
                     - type
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   windowsOptions:
-                    description: What holds on Windows.
+                    description: These apply only on Windows.
                     properties:
                       gmsaCredentialSpec:
-                        description: The credential itself.
+                        description: This embeds the GMSA credential spec.
                         type: string
                       gmsaCredentialSpecName:
-                        description: The name of the credential.
+                        description: This names the GMSA credential spec.
                         type: string
                       hostProcess:
-                        description: Run as a process of the node.
+                        description: If true, the container runs as a host process.
                         type: boolean
                       runAsUserName:
-                        description: The user to run as.
+                        description: Processes run as this user.
                         type: string
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               volumeMounts:
-                description: Where the action sees volumes of the pod.
+                description: VolumeMounts lists the volumes to mount.
                 items:
                   properties:
                     bindMountOptions:
-                      description: 'Further options: noexec, nodev, nosuid.'
+                      description: Each option is noexec, nodev or nosuid.
                       items:
                         type: string
                       type: array
                     mountPath:
-                      description: Where the container sees the volume.
+                      description: The volume is mounted at this path.
                       type: string
                     mountPropagation:
-                      description: 'How later mounts pass between node and container:
-                        None, HostToContainer or Bidirectional.'
+                      description: The mode is None, HostToContainer or Bidirectional.
                       type: string
                     name:
-                      description: The volume, by its name.
+                      description: This names the volume.
                       type: string
                     readOnly:
-                      description: Mount it without the right to write.
+                      description: If true, the mount is read-only.
                       type: boolean
                     recursiveReadOnly:
-                      description: 'Whether mounts inside are read-only too: Disabled,
-                        IfPossible or Enabled.'
+                      description: This makes submounts read-only. It is Disabled,
+                        IfPossible or Enabled.
                       type: string
                     subPath:
-                      description: A file or directory of the volume instead of its
-                        root.
+                      description: This path is mounted instead of the volume's root.
                       type: string
                     subPathExpr:
-                      description: As subPath; may hold $(NAME) of environment variables.
+                      description: This is like subPath, but expands $(NAME) variables.
                       type: string
                   required:
                   - mountPath
@@ -800,7 +786,7 @@ spec:
                   x-kubernetes-preserve-unknown-fields: true
                 type: array
               workingDir:
-                description: The directory to start in.
+                description: WorkingDir is the initial directory.
                 type: string
             type: object
             x-kubernetes-preserve-unknown-fields: true

@@ -45,33 +45,33 @@ spec:
     name: v1
     schema:
       openAPIV3Schema:
-        description: 'TaskRun executes a Task once: it gives the task its parameters
-          and workspaces, and its status tells what came of it.'
+        description: TaskRun executes a Task once, with the given parameters and workspaces.
         properties:
           apiVersion:
-            description: The group and version of the kind.
+            description: This is the object's API group and version.
             type: string
           kind:
-            description: The kind.
+            description: This is the object's kind.
             type: string
           metadata:
             type: object
           spec:
-            description: What to run, and with what.
+            description: Spec defines what to run and its inputs.
             properties:
               computeResources:
-                description: Resources of all steps together. Excludes stepSpecs.
+                description: ComputeResources is the total for all steps. It excludes
+                  stepSpecs.
                 properties:
                   claims:
-                    description: Devices that the pod claims and the container uses.
+                    description: The container uses these resource claims.
                     items:
                       properties:
                         name:
-                          description: One of the claims of the pod.
+                          description: This names a resource claim of the pod.
                           type: string
                         request:
-                          description: One of the requests of that claim; all when
-                            left out.
+                          description: 'This selects one request of the claim (default:
+                            all).'
                           type: string
                       required:
                       - name
@@ -85,7 +85,7 @@ spec:
                       - type: string
                       pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                       x-kubernetes-int-or-string: true
-                    description: The most it may use.
+                    description: Limits cap resource usage.
                     type: object
                   requests:
                     additionalProperties:
@@ -94,24 +94,24 @@ spec:
                       - type: string
                       pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                       x-kubernetes-int-or-string: true
-                    description: What it is sure to get.
+                    description: Requests reserve resources.
                     type: object
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               debug:
-                description: Where to stop the run for a look inside. Needs the feature
-                  flag enable-api-fields=alpha.
+                description: Debug pauses the run for inspection. It requires enable-api-fields=alpha.
                 properties:
                   breakpoints:
-                    description: The places to stop at.
+                    description: Breakpoints specifies where the run pauses.
                     properties:
                       beforeSteps:
-                        description: Steps to stop before.
+                        description: BeforeSteps lists the steps that pause before
+                          they start.
                         items:
                           type: string
                         type: array
                       onFailure:
-                        description: enabled keeps a step that failed from ending.
+                        description: OnFailure pauses a failed step when set to enabled.
                         enum:
                         - ""
                         - enabled
@@ -121,19 +121,19 @@ spec:
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               managedBy:
-                description: The controller that is to execute the run; this one when
-                  left out or tekton.dev/pipeline. Cannot be changed.
+                description: ManagedBy names the run's controller (default tekton.dev/pipeline).
+                  It is immutable.
                 type: string
               params:
-                description: Values for the parameters of the task.
+                description: Params supplies the task's parameter values.
                 items:
-                  description: Param gives a parameter its value.
+                  description: Param sets a parameter.
                   properties:
                     name:
-                      description: The declared name.
+                      description: Name matches a declaration.
                       type: string
                     value:
-                      description: A string, an array of strings or an object of strings.
+                      description: Value is a string, or an array or object of strings.
                       x-kubernetes-preserve-unknown-fields: true
                   required:
                   - name
@@ -142,36 +142,36 @@ spec:
                   x-kubernetes-preserve-unknown-fields: true
                 type: array
               podTemplate:
-                description: What to add to the pod, or change of it.
+                description: PodTemplate customizes the pod.
                 properties:
                   affinity:
-                    description: Which nodes the pod prefers or needs, and beside
-                      which pods.
+                    description: Affinity sets scheduling constraints.
                     properties:
                       nodeAffinity:
-                        description: Which nodes.
+                        description: This selects nodes for the pod.
                         properties:
                           preferredDuringSchedulingIgnoredDuringExecution:
-                            description: Nodes that are preferred.
+                            description: Matching nodes are preferred.
                             items:
                               properties:
                                 preference:
-                                  description: The nodes that are preferred.
+                                  description: Matching nodes are preferred.
                                   properties:
                                     matchExpressions:
-                                      description: Conditions on labels of the node,
-                                        all of which must hold.
+                                      description: Node labels must meet all of these
+                                        requirements.
                                       items:
                                         properties:
                                           key:
-                                            description: The label.
+                                            description: This names the label or field.
                                             type: string
                                           operator:
-                                            description: In, NotIn, Exists, DoesNotExist,
-                                              Gt or Lt.
+                                            description: The operator is In, NotIn,
+                                              Exists, DoesNotExist, Gt or Lt.
                                             type: string
                                           values:
-                                            description: The values.
+                                            description: The operator compares with
+                                              these values.
                                             items:
                                               type: string
                                             type: array
@@ -182,19 +182,20 @@ spec:
                                         x-kubernetes-preserve-unknown-fields: true
                                       type: array
                                     matchFields:
-                                      description: Conditions on fields of the node,
-                                        all of which must hold.
+                                      description: Node fields must meet all of these
+                                        requirements.
                                       items:
                                         properties:
                                           key:
-                                            description: The label.
+                                            description: This names the label or field.
                                             type: string
                                           operator:
-                                            description: In, NotIn, Exists, DoesNotExist,
-                                              Gt or Lt.
+                                            description: The operator is In, NotIn,
+                                              Exists, DoesNotExist, Gt or Lt.
                                             type: string
                                           values:
-                                            description: The values.
+                                            description: The operator compares with
+                                              these values.
                                             items:
                                               type: string
                                             type: array
@@ -207,7 +208,7 @@ spec:
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 weight:
-                                  description: How much it counts, from 1 to 100.
+                                  description: The weight ranges from 1 to 100.
                                   format: int32
                                   type: integer
                               required:
@@ -217,27 +218,27 @@ spec:
                               x-kubernetes-preserve-unknown-fields: true
                             type: array
                           requiredDuringSchedulingIgnoredDuringExecution:
-                            description: Nodes that will do; no others.
+                            description: Only matching nodes are used.
                             properties:
                               nodeSelectorTerms:
-                                description: Kinds of nodes, one of which it must
-                                  be.
+                                description: A node must match one of these terms.
                                 items:
                                   properties:
                                     matchExpressions:
-                                      description: Conditions on labels of the node,
-                                        all of which must hold.
+                                      description: Node labels must meet all of these
+                                        requirements.
                                       items:
                                         properties:
                                           key:
-                                            description: The label.
+                                            description: This names the label or field.
                                             type: string
                                           operator:
-                                            description: In, NotIn, Exists, DoesNotExist,
-                                              Gt or Lt.
+                                            description: The operator is In, NotIn,
+                                              Exists, DoesNotExist, Gt or Lt.
                                             type: string
                                           values:
-                                            description: The values.
+                                            description: The operator compares with
+                                              these values.
                                             items:
                                               type: string
                                             type: array
@@ -248,19 +249,20 @@ spec:
                                         x-kubernetes-preserve-unknown-fields: true
                                       type: array
                                     matchFields:
-                                      description: Conditions on fields of the node,
-                                        all of which must hold.
+                                      description: Node fields must meet all of these
+                                        requirements.
                                       items:
                                         properties:
                                           key:
-                                            description: The label.
+                                            description: This names the label or field.
                                             type: string
                                           operator:
-                                            description: In, NotIn, Exists, DoesNotExist,
-                                              Gt or Lt.
+                                            description: The operator is In, NotIn,
+                                              Exists, DoesNotExist, Gt or Lt.
                                             type: string
                                           values:
-                                            description: The values.
+                                            description: The operator compares with
+                                              these values.
                                             items:
                                               type: string
                                             type: array
@@ -280,32 +282,33 @@ spec:
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       podAffinity:
-                        description: Beside which pods.
+                        description: This places the pod near other pods.
                         properties:
                           preferredDuringSchedulingIgnoredDuringExecution:
-                            description: Pods that are preferred as neighbours.
+                            description: The pod runs near these pods if possible.
                             items:
                               properties:
                                 podAffinityTerm:
-                                  description: The pods.
+                                  description: This selects the pods.
                                   properties:
                                     labelSelector:
-                                      description: Which pods count.
+                                      description: This selects the pods to consider.
                                       properties:
                                         matchExpressions:
-                                          description: Conditions on labels, all of
-                                            which must hold.
+                                          description: Labels must meet all of these
+                                            requirements.
                                           items:
                                             properties:
                                               key:
-                                                description: The label.
+                                                description: This names the label.
                                                 type: string
                                               operator:
-                                                description: In, NotIn, Exists or
-                                                  DoesNotExist.
+                                                description: The operator is In, NotIn,
+                                                  Exists or DoesNotExist.
                                                 type: string
                                               values:
-                                                description: The values.
+                                                description: The operator compares
+                                                  with these values.
                                                 items:
                                                   type: string
                                                 type: array
@@ -318,41 +321,40 @@ spec:
                                         matchLabels:
                                           additionalProperties:
                                             type: string
-                                          description: Labels that must have these
-                                            values.
+                                          description: Labels must have these values.
                                           type: object
                                       type: object
                                       x-kubernetes-preserve-unknown-fields: true
                                     matchLabelKeys:
-                                      description: Labels in whose values pods must
-                                        be alike to count.
+                                      description: Pods count only if they share this
+                                        pod's values for these labels.
                                       items:
                                         type: string
                                       type: array
                                     mismatchLabelKeys:
-                                      description: Labels in whose values pods must
-                                        differ to count.
+                                      description: Pods count only if they differ
+                                        from this pod in these labels.
                                       items:
                                         type: string
                                       type: array
                                     namespaceSelector:
-                                      description: Namespaces to look in, by their
-                                        labels.
+                                      description: This selects namespaces by label.
                                       properties:
                                         matchExpressions:
-                                          description: Conditions on labels, all of
-                                            which must hold.
+                                          description: Labels must meet all of these
+                                            requirements.
                                           items:
                                             properties:
                                               key:
-                                                description: The label.
+                                                description: This names the label.
                                                 type: string
                                               operator:
-                                                description: In, NotIn, Exists or
-                                                  DoesNotExist.
+                                                description: The operator is In, NotIn,
+                                                  Exists or DoesNotExist.
                                                 type: string
                                               values:
-                                                description: The values.
+                                                description: The operator compares
+                                                  with these values.
                                                 items:
                                                   type: string
                                                 type: array
@@ -365,27 +367,26 @@ spec:
                                         matchLabels:
                                           additionalProperties:
                                             type: string
-                                          description: Labels that must have these
-                                            values.
+                                          description: Labels must have these values.
                                           type: object
                                       type: object
                                       x-kubernetes-preserve-unknown-fields: true
                                     namespaces:
-                                      description: Namespaces to look in; this one
-                                        when left out.
+                                      description: 'Pods match in these namespaces
+                                        (default: the pod''s).'
                                       items:
                                         type: string
                                       type: array
                                     topologyKey:
-                                      description: The label of nodes that says what
-                                        is near, such as topology.kubernetes.io/zone.
+                                      description: Nodes with the same value for this
+                                        label count as near.
                                       type: string
                                   required:
                                   - topologyKey
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 weight:
-                                  description: How much it counts, from 1 to 100.
+                                  description: The weight ranges from 1 to 100.
                                   format: int32
                                   type: integer
                               required:
@@ -395,25 +396,26 @@ spec:
                               x-kubernetes-preserve-unknown-fields: true
                             type: array
                           requiredDuringSchedulingIgnoredDuringExecution:
-                            description: Pods that must be neighbours.
+                            description: The pod must run near these pods.
                             items:
                               properties:
                                 labelSelector:
-                                  description: Which pods count.
+                                  description: This selects the pods to consider.
                                   properties:
                                     matchExpressions:
-                                      description: Conditions on labels, all of which
-                                        must hold.
+                                      description: Labels must meet all of these requirements.
                                       items:
                                         properties:
                                           key:
-                                            description: The label.
+                                            description: This names the label.
                                             type: string
                                           operator:
-                                            description: In, NotIn, Exists or DoesNotExist.
+                                            description: The operator is In, NotIn,
+                                              Exists or DoesNotExist.
                                             type: string
                                           values:
-                                            description: The values.
+                                            description: The operator compares with
+                                              these values.
                                             items:
                                               type: string
                                             type: array
@@ -426,38 +428,39 @@ spec:
                                     matchLabels:
                                       additionalProperties:
                                         type: string
-                                      description: Labels that must have these values.
+                                      description: Labels must have these values.
                                       type: object
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 matchLabelKeys:
-                                  description: Labels in whose values pods must be
-                                    alike to count.
+                                  description: Pods count only if they share this
+                                    pod's values for these labels.
                                   items:
                                     type: string
                                   type: array
                                 mismatchLabelKeys:
-                                  description: Labels in whose values pods must differ
-                                    to count.
+                                  description: Pods count only if they differ from
+                                    this pod in these labels.
                                   items:
                                     type: string
                                   type: array
                                 namespaceSelector:
-                                  description: Namespaces to look in, by their labels.
+                                  description: This selects namespaces by label.
                                   properties:
                                     matchExpressions:
-                                      description: Conditions on labels, all of which
-                                        must hold.
+                                      description: Labels must meet all of these requirements.
                                       items:
                                         properties:
                                           key:
-                                            description: The label.
+                                            description: This names the label.
                                             type: string
                                           operator:
-                                            description: In, NotIn, Exists or DoesNotExist.
+                                            description: The operator is In, NotIn,
+                                              Exists or DoesNotExist.
                                             type: string
                                           values:
-                                            description: The values.
+                                            description: The operator compares with
+                                              these values.
                                             items:
                                               type: string
                                             type: array
@@ -470,19 +473,19 @@ spec:
                                     matchLabels:
                                       additionalProperties:
                                         type: string
-                                      description: Labels that must have these values.
+                                      description: Labels must have these values.
                                       type: object
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 namespaces:
-                                  description: Namespaces to look in; this one when
-                                    left out.
+                                  description: 'Pods match in these namespaces (default:
+                                    the pod''s).'
                                   items:
                                     type: string
                                   type: array
                                 topologyKey:
-                                  description: The label of nodes that says what is
-                                    near, such as topology.kubernetes.io/zone.
+                                  description: Nodes with the same value for this
+                                    label count as near.
                                   type: string
                               required:
                               - topologyKey
@@ -492,32 +495,33 @@ spec:
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       podAntiAffinity:
-                        description: Apart from which pods.
+                        description: This keeps the pod away from other pods.
                         properties:
                           preferredDuringSchedulingIgnoredDuringExecution:
-                            description: Pods to keep away from if possible.
+                            description: The pod avoids these pods if possible.
                             items:
                               properties:
                                 podAffinityTerm:
-                                  description: The pods.
+                                  description: This selects the pods.
                                   properties:
                                     labelSelector:
-                                      description: Which pods count.
+                                      description: This selects the pods to consider.
                                       properties:
                                         matchExpressions:
-                                          description: Conditions on labels, all of
-                                            which must hold.
+                                          description: Labels must meet all of these
+                                            requirements.
                                           items:
                                             properties:
                                               key:
-                                                description: The label.
+                                                description: This names the label.
                                                 type: string
                                               operator:
-                                                description: In, NotIn, Exists or
-                                                  DoesNotExist.
+                                                description: The operator is In, NotIn,
+                                                  Exists or DoesNotExist.
                                                 type: string
                                               values:
-                                                description: The values.
+                                                description: The operator compares
+                                                  with these values.
                                                 items:
                                                   type: string
                                                 type: array
@@ -530,41 +534,40 @@ spec:
                                         matchLabels:
                                           additionalProperties:
                                             type: string
-                                          description: Labels that must have these
-                                            values.
+                                          description: Labels must have these values.
                                           type: object
                                       type: object
                                       x-kubernetes-preserve-unknown-fields: true
                                     matchLabelKeys:
-                                      description: Labels in whose values pods must
-                                        be alike to count.
+                                      description: Pods count only if they share this
+                                        pod's values for these labels.
                                       items:
                                         type: string
                                       type: array
                                     mismatchLabelKeys:
-                                      description: Labels in whose values pods must
-                                        differ to count.
+                                      description: Pods count only if they differ
+                                        from this pod in these labels.
                                       items:
                                         type: string
                                       type: array
                                     namespaceSelector:
-                                      description: Namespaces to look in, by their
-                                        labels.
+                                      description: This selects namespaces by label.
                                       properties:
                                         matchExpressions:
-                                          description: Conditions on labels, all of
-                                            which must hold.
+                                          description: Labels must meet all of these
+                                            requirements.
                                           items:
                                             properties:
                                               key:
-                                                description: The label.
+                                                description: This names the label.
                                                 type: string
                                               operator:
-                                                description: In, NotIn, Exists or
-                                                  DoesNotExist.
+                                                description: The operator is In, NotIn,
+                                                  Exists or DoesNotExist.
                                                 type: string
                                               values:
-                                                description: The values.
+                                                description: The operator compares
+                                                  with these values.
                                                 items:
                                                   type: string
                                                 type: array
@@ -577,27 +580,26 @@ spec:
                                         matchLabels:
                                           additionalProperties:
                                             type: string
-                                          description: Labels that must have these
-                                            values.
+                                          description: Labels must have these values.
                                           type: object
                                       type: object
                                       x-kubernetes-preserve-unknown-fields: true
                                     namespaces:
-                                      description: Namespaces to look in; this one
-                                        when left out.
+                                      description: 'Pods match in these namespaces
+                                        (default: the pod''s).'
                                       items:
                                         type: string
                                       type: array
                                     topologyKey:
-                                      description: The label of nodes that says what
-                                        is near, such as topology.kubernetes.io/zone.
+                                      description: Nodes with the same value for this
+                                        label count as near.
                                       type: string
                                   required:
                                   - topologyKey
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 weight:
-                                  description: How much it counts, from 1 to 100.
+                                  description: The weight ranges from 1 to 100.
                                   format: int32
                                   type: integer
                               required:
@@ -607,25 +609,26 @@ spec:
                               x-kubernetes-preserve-unknown-fields: true
                             type: array
                           requiredDuringSchedulingIgnoredDuringExecution:
-                            description: Pods to keep away from.
+                            description: The pod must avoid these pods.
                             items:
                               properties:
                                 labelSelector:
-                                  description: Which pods count.
+                                  description: This selects the pods to consider.
                                   properties:
                                     matchExpressions:
-                                      description: Conditions on labels, all of which
-                                        must hold.
+                                      description: Labels must meet all of these requirements.
                                       items:
                                         properties:
                                           key:
-                                            description: The label.
+                                            description: This names the label.
                                             type: string
                                           operator:
-                                            description: In, NotIn, Exists or DoesNotExist.
+                                            description: The operator is In, NotIn,
+                                              Exists or DoesNotExist.
                                             type: string
                                           values:
-                                            description: The values.
+                                            description: The operator compares with
+                                              these values.
                                             items:
                                               type: string
                                             type: array
@@ -638,38 +641,39 @@ spec:
                                     matchLabels:
                                       additionalProperties:
                                         type: string
-                                      description: Labels that must have these values.
+                                      description: Labels must have these values.
                                       type: object
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 matchLabelKeys:
-                                  description: Labels in whose values pods must be
-                                    alike to count.
+                                  description: Pods count only if they share this
+                                    pod's values for these labels.
                                   items:
                                     type: string
                                   type: array
                                 mismatchLabelKeys:
-                                  description: Labels in whose values pods must differ
-                                    to count.
+                                  description: Pods count only if they differ from
+                                    this pod in these labels.
                                   items:
                                     type: string
                                   type: array
                                 namespaceSelector:
-                                  description: Namespaces to look in, by their labels.
+                                  description: This selects namespaces by label.
                                   properties:
                                     matchExpressions:
-                                      description: Conditions on labels, all of which
-                                        must hold.
+                                      description: Labels must meet all of these requirements.
                                       items:
                                         properties:
                                           key:
-                                            description: The label.
+                                            description: This names the label.
                                             type: string
                                           operator:
-                                            description: In, NotIn, Exists or DoesNotExist.
+                                            description: The operator is In, NotIn,
+                                              Exists or DoesNotExist.
                                             type: string
                                           values:
-                                            description: The values.
+                                            description: The operator compares with
+                                              these values.
                                             items:
                                               type: string
                                             type: array
@@ -682,19 +686,19 @@ spec:
                                     matchLabels:
                                       additionalProperties:
                                         type: string
-                                      description: Labels that must have these values.
+                                      description: Labels must have these values.
                                       type: object
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 namespaces:
-                                  description: Namespaces to look in; this one when
-                                    left out.
+                                  description: 'Pods match in these namespaces (default:
+                                    the pod''s).'
                                   items:
                                     type: string
                                   type: array
                                 topologyKey:
-                                  description: The label of nodes that says what is
-                                    near, such as topology.kubernetes.io/zone.
+                                  description: Nodes with the same value for this
+                                    label count as near.
                                   type: string
                               required:
                               - topologyKey
@@ -706,104 +710,100 @@ spec:
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   automountServiceAccountToken:
-                    description: Whether the pod gets a token for the API server.
+                    description: AutomountServiceAccountToken mounts an API token.
                     type: boolean
                   dnsConfig:
-                    description: Name servers, search domains and options, added to
-                      those of the policy.
+                    description: DNSConfig extends the DNS policy's settings.
                     properties:
                       nameservers:
-                        description: Addresses of name servers.
+                        description: These are DNS server addresses.
                         items:
                           type: string
                         type: array
                       options:
-                        description: Options of the resolver.
+                        description: These configure the DNS resolver.
                         items:
                           properties:
                             name:
-                              description: The name.
+                              description: This names the option.
                               type: string
                             value:
-                              description: The value.
+                              description: This sets the value.
                               type: string
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         type: array
                       searches:
-                        description: Domains to search.
+                        description: These domains are searched.
                         items:
                           type: string
                         type: array
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   dnsPolicy:
-                    description: ClusterFirst, ClusterFirstWithHostNet, Default or
-                      None.
+                    description: DNSPolicy is ClusterFirst, ClusterFirstWithHostNet,
+                      Default or None.
                     type: string
                   enableServiceLinks:
-                    description: Whether the pod gets environment variables about
-                      services.
+                    description: EnableServiceLinks adds Service environment variables.
                     type: boolean
                   env:
-                    description: Environment variables of every container; they win
-                      over those of the steps.
+                    description: Env is set in all containers and overrides step variables.
                     items:
                       properties:
                         name:
-                          description: What the variable is called.
+                          description: This names the variable.
                           type: string
                         value:
-                          description: Its value; may hold $(NAME) of variables before
-                            it.
+                          description: The value may use earlier variables as $(NAME).
                           type: string
                         valueFrom:
-                          description: Where its value comes from.
+                          description: This selects a source for the value.
                           properties:
                             configMapKeyRef:
-                              description: A key of a ConfigMap.
+                              description: This selects a ConfigMap key.
                               properties:
                                 key:
-                                  description: The key.
+                                  description: This selects the key.
                                   type: string
                                 name:
-                                  description: The name.
+                                  description: This names the object.
                                   type: string
                                 optional:
-                                  description: Go on without it if it is not there.
+                                  description: If true, the source may be missing.
                                   type: boolean
                               required:
                               - key
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             fieldRef:
-                              description: A field of the pod.
+                              description: This selects a pod field.
                               properties:
                                 apiVersion:
-                                  description: The version that the path is of; v1
-                                    when left out.
+                                  description: The path uses this version (default
+                                    v1).
                                   type: string
                                 fieldPath:
-                                  description: The field, such as metadata.name.
+                                  description: This selects a field, such as metadata.name.
                                   type: string
                               required:
                               - fieldPath
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             fileKeyRef:
-                              description: A key of a file in a volume.
+                              description: This selects a key of a file in a volume.
                               properties:
                                 key:
-                                  description: The key.
+                                  description: This selects the key.
                                   type: string
                                 optional:
-                                  description: Go on without it if it is not there.
+                                  description: If true, the source may be missing.
                                   type: boolean
                                 path:
-                                  description: The file in the volume.
+                                  description: This locates the file in the volume.
                                   type: string
                                 volumeName:
-                                  description: The name of the volume.
+                                  description: This names the volume.
                                   type: string
                               required:
                               - key
@@ -812,36 +812,37 @@ spec:
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             resourceFieldRef:
-                              description: What a container requests or may use.
+                              description: This selects a container's request or limit.
                               properties:
                                 containerName:
-                                  description: The container; this one when left out.
+                                  description: 'This names the container (default:
+                                    this container).'
                                   type: string
                                 divisor:
                                   anyOf:
                                   - type: integer
                                   - type: string
-                                  description: The unit to count in.
+                                  description: The value is divided by this unit.
                                   pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                   x-kubernetes-int-or-string: true
                                 resource:
-                                  description: The resource, such as limits.cpu.
+                                  description: This selects a resource, such as limits.cpu.
                                   type: string
                               required:
                               - resource
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             secretKeyRef:
-                              description: A key of a Secret.
+                              description: This selects a Secret key.
                               properties:
                                 key:
-                                  description: The key.
+                                  description: This selects the key.
                                   type: string
                                 name:
-                                  description: The name.
+                                  description: This names the object.
                                   type: string
                                 optional:
-                                  description: Go on without it if it is not there.
+                                  description: If true, the source may be missing.
                                   type: boolean
                               required:
                               - key
@@ -855,16 +856,16 @@ spec:
                       x-kubernetes-preserve-unknown-fields: true
                     type: array
                   hostAliases:
-                    description: Further lines of the pod's hosts file.
+                    description: HostAliases are added to /etc/hosts.
                     items:
                       properties:
                         hostnames:
-                          description: The names.
+                          description: These names resolve to ip.
                           items:
                             type: string
                           type: array
                         ip:
-                          description: The address.
+                          description: The hostnames resolve to this address.
                           type: string
                       required:
                       - ip
@@ -872,17 +873,17 @@ spec:
                       x-kubernetes-preserve-unknown-fields: true
                     type: array
                   hostNetwork:
-                    description: Use the network of the node.
+                    description: HostNetwork uses the node's network.
                     type: boolean
                   hostUsers:
-                    description: false runs the pod in a user namespace of its own.
+                    description: If HostUsers is false, the pod gets a new user namespace.
                     type: boolean
                   imagePullSecrets:
-                    description: Secrets to pull images with.
+                    description: ImagePullSecrets hold registry credentials.
                     items:
                       properties:
                         name:
-                          description: The name.
+                          description: This names the object.
                           type: string
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
@@ -890,106 +891,105 @@ spec:
                   nodeSelector:
                     additionalProperties:
                       type: string
-                    description: Labels that a node must have.
+                    description: NodeSelector lists required node labels.
                     type: object
                   priorityClassName:
-                    description: The PriorityClass of the pod.
+                    description: PriorityClassName selects the PriorityClass.
                     type: string
                   runtimeClassName:
-                    description: The RuntimeClass to run the pod with.
+                    description: RuntimeClassName selects the RuntimeClass.
                     type: string
                   schedulerName:
-                    description: The scheduler to place the pod.
+                    description: SchedulerName selects the scheduler.
                     type: string
                   securityContext:
-                    description: User, groups and the like of the whole pod.
+                    description: SecurityContext sets pod-level security options.
                     properties:
                       appArmorProfile:
-                        description: The AppArmor profile.
+                        description: This sets the AppArmor profile.
                         properties:
                           localhostProfile:
-                            description: The profile's file on the node, for type
-                              Localhost.
+                            description: This names the node's profile for type Localhost.
                             type: string
                           type:
-                            description: Localhost, RuntimeDefault or Unconfined.
+                            description: The type is Localhost, RuntimeDefault or
+                              Unconfined.
                             type: string
                         required:
                         - type
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       fsGroup:
-                        description: The group that owns volumes.
+                        description: This group owns the volumes.
                         format: int64
                         type: integer
                       fsGroupChangePolicy:
-                        description: Always, or OnRootMismatch to change owners only
-                          where needed.
+                        description: The policy is Always or OnRootMismatch.
                         type: string
                       runAsGroup:
-                        description: The group ID to run as.
+                        description: Processes run with this GID.
                         format: int64
                         type: integer
                       runAsNonRoot:
-                        description: Refuse to run as root.
+                        description: If true, running as root is rejected.
                         type: boolean
                       runAsUser:
-                        description: The user ID to run as.
+                        description: Processes run with this UID.
                         format: int64
                         type: integer
                       seLinuxChangePolicy:
-                        description: MountOption or Recursive.
+                        description: The policy is MountOption or Recursive.
                         type: string
                       seLinuxOptions:
-                        description: The SELinux labels.
+                        description: This sets the SELinux labels.
                         properties:
                           level:
-                            description: The level.
+                            description: This is the SELinux level.
                             type: string
                           role:
-                            description: The role.
+                            description: This is the SELinux role.
                             type: string
                           type:
-                            description: The type.
+                            description: This is the SELinux type.
                             type: string
                           user:
-                            description: The user.
+                            description: This is the SELinux user.
                             type: string
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       seccompProfile:
-                        description: The seccomp profile.
+                        description: This sets the seccomp profile.
                         properties:
                           localhostProfile:
-                            description: The profile's file on the node, for type
-                              Localhost.
+                            description: This names the node's profile for type Localhost.
                             type: string
                           type:
-                            description: Localhost, RuntimeDefault or Unconfined.
+                            description: The type is Localhost, RuntimeDefault or
+                              Unconfined.
                             type: string
                         required:
                         - type
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       supplementalGroups:
-                        description: Further group IDs.
+                        description: Processes also get these GIDs.
                         items:
                           format: int64
                           type: integer
                         type: array
                       supplementalGroupsPolicy:
-                        description: Merge (when left out), or Strict to leave out
-                          those of the image.
+                        description: Merge (default) adds the image's groups. Strict
+                          does not.
                         type: string
                       sysctls:
-                        description: Kernel parameters to set.
+                        description: These kernel parameters are set.
                         items:
                           properties:
                             name:
-                              description: The name.
+                              description: This names the parameter.
                               type: string
                             value:
-                              description: The value.
+                              description: This sets the value.
                               type: string
                           required:
                           - name
@@ -998,69 +998,72 @@ spec:
                           x-kubernetes-preserve-unknown-fields: true
                         type: array
                       windowsOptions:
-                        description: What holds on Windows.
+                        description: These apply only on Windows.
                         properties:
                           gmsaCredentialSpec:
-                            description: The credential itself.
+                            description: This embeds the GMSA credential spec.
                             type: string
                           gmsaCredentialSpecName:
-                            description: The name of the credential.
+                            description: This names the GMSA credential spec.
                             type: string
                           hostProcess:
-                            description: Run as a process of the node.
+                            description: If true, the container runs as a host process.
                             type: boolean
                           runAsUserName:
-                            description: The user to run as.
+                            description: Processes run as this user.
                             type: string
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   tolerations:
-                    description: Taints of nodes that the pod may ignore.
+                    description: Tolerations let the pod use tainted nodes.
                     items:
                       properties:
                         effect:
-                          description: NoSchedule, PreferNoSchedule or NoExecute;
-                            all when left out.
+                          description: The effect is NoSchedule, PreferNoSchedule
+                            or NoExecute. Empty matches all.
                           type: string
                         key:
-                          description: The taint; all when left out.
+                          description: This is the taint's key. Empty matches all.
                           type: string
                         operator:
-                          description: Equal (when left out), Exists, Lt or Gt.
+                          description: The operator is Equal (default), Exists, Lt
+                            or Gt.
                           type: string
                         tolerationSeconds:
-                          description: How long to stay on a node that has the taint;
-                            for ever when left out.
+                          description: 'The pod stays on a tainted node this long
+                            (default: forever).'
                           format: int64
                           type: integer
                         value:
-                          description: The value that the taint must have.
+                          description: The taint's value is compared with this.
                           type: string
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     type: array
                   topologySpreadConstraints:
-                    description: How pods are to be spread over nodes and zones.
+                    description: TopologySpreadConstraints spread pods over nodes
+                      and zones.
                     items:
                       properties:
                         labelSelector:
-                          description: Which pods count.
+                          description: This selects the pods to consider.
                           properties:
                             matchExpressions:
-                              description: Conditions on labels, all of which must
-                                hold.
+                              description: Labels must meet all of these requirements.
                               items:
                                 properties:
                                   key:
-                                    description: The label.
+                                    description: This names the label.
                                     type: string
                                   operator:
-                                    description: In, NotIn, Exists or DoesNotExist.
+                                    description: The operator is In, NotIn, Exists
+                                      or DoesNotExist.
                                     type: string
                                   values:
-                                    description: The values.
+                                    description: The operator compares with these
+                                      values.
                                     items:
                                       type: string
                                     type: array
@@ -1073,37 +1076,38 @@ spec:
                             matchLabels:
                               additionalProperties:
                                 type: string
-                              description: Labels that must have these values.
+                              description: Labels must have these values.
                               type: object
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         matchLabelKeys:
-                          description: Labels in whose values pods must be alike to
-                            count.
+                          description: Pods count only if they share this pod's values
+                            for these labels.
                           items:
                             type: string
                           type: array
                         maxSkew:
-                          description: By how many pods places may differ.
+                          description: Pod counts may differ by this much between
+                            domains.
                           format: int32
                           type: integer
                         minDomains:
-                          description: How many places there must be at least.
+                          description: At least this many domains are required.
                           format: int32
                           type: integer
                         nodeAffinityPolicy:
-                          description: Honor or Ignore nodeAffinity when places are
-                            counted.
+                          description: Honor counts only nodes that match nodeAffinity.
+                            Ignore counts all.
                           type: string
                         nodeTaintsPolicy:
-                          description: Honor or Ignore taints when places are counted.
+                          description: Honor skips nodes with untolerated taints.
+                            Ignore counts all.
                           type: string
                         topologyKey:
-                          description: The label of nodes that says which place they
-                            are in.
+                          description: Each value of this node label is a domain.
                           type: string
                         whenUnsatisfiable:
-                          description: DoNotSchedule, or ScheduleAnyway.
+                          description: The action is DoNotSchedule or ScheduleAnyway.
                           type: string
                       required:
                       - maxSkew
@@ -1113,50 +1117,50 @@ spec:
                       x-kubernetes-preserve-unknown-fields: true
                     type: array
                   volumes:
-                    description: Further volumes of the pod.
+                    description: Volumes are added to the pod.
                     items:
                       properties:
                         awsElasticBlockStore:
-                          description: A disk of AWS.
+                          description: This mounts an AWS EBS disk.
                           properties:
                             fsType:
-                              description: The file system, such as ext4.
+                              description: This is the file system, such as ext4.
                               type: string
                             partition:
-                              description: The partition; the whole disk when left
-                                out.
+                              description: This selects a partition instead of the
+                                whole disk.
                               format: int32
                               type: integer
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                             volumeID:
-                              description: The ID of the volume.
+                              description: This ID identifies the volume.
                               type: string
                           required:
                           - volumeID
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         azureDisk:
-                          description: A disk of Azure.
+                          description: This mounts an Azure disk.
                           properties:
                             cachingMode:
-                              description: None, ReadOnly or ReadWrite.
+                              description: The mode is None, ReadOnly or ReadWrite.
                               type: string
                             diskName:
-                              description: The name of the disk.
+                              description: This names the disk.
                               type: string
                             diskURI:
-                              description: The address of the disk.
+                              description: This URI locates the disk.
                               type: string
                             fsType:
-                              description: The file system, such as ext4.
+                              description: This is the file system, such as ext4.
                               type: string
                             kind:
-                              description: Shared, Dedicated or Managed.
+                              description: The kind is Shared, Dedicated or Managed.
                               type: string
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                           required:
                           - diskName
@@ -1164,16 +1168,16 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         azureFile:
-                          description: A share of Azure.
+                          description: This mounts an Azure share.
                           properties:
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                             secretName:
-                              description: The Secret with account and key.
+                              description: This Secret holds the account and key.
                               type: string
                             shareName:
-                              description: The name of the share.
+                              description: This names the share.
                               type: string
                           required:
                           - secretName
@@ -1181,95 +1185,92 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         cephfs:
-                          description: A CephFS.
+                          description: This mounts CephFS.
                           properties:
                             monitors:
-                              description: The addresses of the monitors.
+                              description: This lists the Ceph monitor addresses.
                               items:
                                 type: string
                               type: array
                             path:
-                              description: The directory to mount; the root when left
-                                out.
+                              description: This directory is mounted (default /).
                               type: string
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                             secretFile:
-                              description: The key's file on the node.
+                              description: This file on the node holds the key.
                               type: string
                             secretRef:
-                              description: The Secret to authenticate with.
+                              description: This Secret holds the credentials.
                               properties:
                                 name:
-                                  description: The name.
+                                  description: This names the object.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             user:
-                              description: The user to authenticate as; admin when
-                                left out.
+                              description: This is the Ceph user (default admin).
                               type: string
                           required:
                           - monitors
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         cinder:
-                          description: A volume of OpenStack.
+                          description: This mounts a Cinder volume.
                           properties:
                             fsType:
-                              description: The file system, such as ext4.
+                              description: This is the file system, such as ext4.
                               type: string
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                             secretRef:
-                              description: The Secret to authenticate with.
+                              description: This Secret holds the credentials.
                               properties:
                                 name:
-                                  description: The name.
+                                  description: This names the object.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             volumeID:
-                              description: The ID of the volume.
+                              description: This ID identifies the volume.
                               type: string
                           required:
                           - volumeID
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         configMap:
-                          description: The keys of a ConfigMap as files.
+                          description: This mounts a ConfigMap's keys as files.
                           properties:
                             defaultMode:
-                              description: The permission bits of files that say no
-                                other; 0644 when left out.
+                              description: Files get these permissions by default
+                                (0644 if unset).
                               format: int32
                               type: integer
                             defaultUser:
-                              description: The user ID that owns files that name no
-                                other.
+                              description: This UID owns the files by default.
                               format: int64
                               type: integer
                             items:
-                              description: Which keys, and as which files; all of
-                                them when left out.
+                              description: Items map keys to files. If unset, all
+                                keys are mounted.
                               items:
                                 properties:
                                   key:
-                                    description: The key.
+                                    description: This selects the key.
                                     type: string
                                   mode:
-                                    description: The permission bits of the file;
-                                      defaultMode when left out.
+                                    description: This overrides defaultMode for the
+                                      file.
                                     format: int32
                                     type: integer
                                   path:
-                                    description: The file to write.
+                                    description: The value is written to this file.
                                     type: string
                                   user:
-                                    description: The user ID that owns the file; defaultUser
-                                      when left out.
+                                    description: This UID owns the file, overriding
+                                      defaultUser.
                                     format: int64
                                     type: integer
                                 required:
@@ -1279,107 +1280,109 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               type: array
                             name:
-                              description: The name.
+                              description: This names the object.
                               type: string
                             optional:
-                              description: Go on without it if it is not there.
+                              description: If true, the source may be missing.
                               type: boolean
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         csi:
-                          description: A volume that a CSI driver makes for the pod.
+                          description: This mounts an ephemeral CSI volume.
                           properties:
                             driver:
-                              description: The driver to use.
+                              description: This names the driver.
                               type: string
                             fsType:
-                              description: The file system, such as ext4.
+                              description: This is the file system, such as ext4.
                               type: string
                             nodePublishSecretRef:
-                              description: The Secret that the driver gets to mount
-                                the volume.
+                              description: The driver uses this Secret to mount the
+                                volume.
                               properties:
                                 name:
-                                  description: The name.
+                                  description: This names the object.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                             volumeAttributes:
                               additionalProperties:
                                 type: string
-                              description: What the driver is told, in its own words.
+                              description: These are passed to the driver.
                               type: object
                           required:
                           - driver
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         downwardAPI:
-                          description: Facts about the pod as files.
+                          description: This mounts pod fields as files.
                           properties:
                             defaultMode:
-                              description: The permission bits of files that say no
-                                other; 0644 when left out.
+                              description: Files get these permissions by default
+                                (0644 if unset).
                               format: int32
                               type: integer
                             defaultUser:
-                              description: The user ID that owns files that name no
-                                other.
+                              description: This UID owns the files by default.
                               format: int64
                               type: integer
                             items:
-                              description: Which facts, and as which files.
+                              description: Items map pod fields to files.
                               items:
                                 properties:
                                   fieldRef:
-                                    description: A field of the pod.
+                                    description: This selects a pod field.
                                     properties:
                                       apiVersion:
-                                        description: The version that the path is
-                                          of; v1 when left out.
+                                        description: The path uses this version (default
+                                          v1).
                                         type: string
                                       fieldPath:
-                                        description: The field, such as metadata.name.
+                                        description: This selects a field, such as
+                                          metadata.name.
                                         type: string
                                     required:
                                     - fieldPath
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   mode:
-                                    description: The permission bits of the file;
-                                      defaultMode when left out.
+                                    description: This overrides defaultMode for the
+                                      file.
                                     format: int32
                                     type: integer
                                   path:
-                                    description: The file to write.
+                                    description: The value is written to this file.
                                     type: string
                                   resourceFieldRef:
-                                    description: What a container requests or may
-                                      use.
+                                    description: This selects a container's request
+                                      or limit.
                                     properties:
                                       containerName:
-                                        description: The container; this one when
-                                          left out.
+                                        description: 'This names the container (default:
+                                          this container).'
                                         type: string
                                       divisor:
                                         anyOf:
                                         - type: integer
                                         - type: string
-                                        description: The unit to count in.
+                                        description: The value is divided by this
+                                          unit.
                                         pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                         x-kubernetes-int-or-string: true
                                       resource:
-                                        description: The resource, such as limits.cpu.
+                                        description: This selects a resource, such
+                                          as limits.cpu.
                                         type: string
                                     required:
                                     - resource
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   user:
-                                    description: The user ID that owns the file; defaultUser
-                                      when left out.
+                                    description: This UID owns the file, overriding
+                                      defaultUser.
                                     format: int64
                                     type: integer
                                 required:
@@ -1390,86 +1393,84 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         emptyDir:
-                          description: A directory that lives as long as the pod.
+                          description: This directory is deleted with the pod.
                           properties:
                             medium:
-                              description: Memory for a file system in memory; the
-                                node's disk when left out.
+                              description: Set this to Memory to use RAM instead of
+                                the node's disk.
                               type: string
                             mode:
-                              description: The permission bits of the directory.
+                              description: This sets the directory's permissions.
                               format: int32
                               type: integer
                             sizeLimit:
                               anyOf:
                               - type: integer
                               - type: string
-                              description: How large it may grow.
+                              description: This limits the volume's size.
                               pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                               x-kubernetes-int-or-string: true
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         ephemeral:
-                          description: A claim that is made for the pod and deleted
-                            with it.
+                          description: This PVC is created and deleted with the pod.
                           properties:
                             volumeClaimTemplate:
-                              description: The claim to make.
+                              description: This defines the PVC to create.
                               properties:
                                 metadata:
-                                  description: Name, labels and annotations of what
-                                    is made.
+                                  description: Metadata is set on the created object.
                                   properties:
                                     annotations:
                                       additionalProperties:
                                         type: string
-                                      description: Facts for tools, by name.
+                                      description: Annotations hold data for tools.
                                       type: object
                                     creationTimestamp:
-                                      description: 'Nothing: what is made has its
-                                        own.'
+                                      description: This field is ignored.
                                       format: date-time
                                       nullable: true
                                       type: string
                                     finalizers:
-                                      description: Who must agree before it is removed.
+                                      description: Finalizers must all be removed
+                                        before the object is deleted.
                                       items:
                                         type: string
                                       type: array
                                     labels:
                                       additionalProperties:
                                         type: string
-                                      description: What it is found by.
+                                      description: Selectors match these labels.
                                       type: object
                                     name:
-                                      description: The name.
+                                      description: This names the object.
                                       type: string
                                     namespace:
-                                      description: The namespace.
+                                      description: This is the object's namespace.
                                       type: string
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 spec:
-                                  description: What to make.
+                                  description: The spec defines the PVC to create.
                                   properties:
                                     accessModes:
-                                      description: ReadWriteOnce, ReadOnlyMany, ReadWriteMany
-                                        or ReadWriteOncePod.
+                                      description: Each is ReadWriteOnce, ReadOnlyMany,
+                                        ReadWriteMany or ReadWriteOncePod.
                                       items:
                                         type: string
                                       type: array
                                     dataSource:
-                                      description: 'What to fill the volume from:
-                                        a snapshot or a claim.'
+                                      description: This snapshot or PVC populates
+                                        the volume.
                                       properties:
                                         apiGroup:
-                                          description: The group of the kind.
+                                          description: This is the object's API group.
                                           type: string
                                         kind:
-                                          description: The kind.
+                                          description: This is the object's kind.
                                           type: string
                                         name:
-                                          description: The name.
+                                          description: This names the object.
                                           type: string
                                       required:
                                       - kind
@@ -1477,20 +1478,19 @@ spec:
                                       type: object
                                       x-kubernetes-preserve-unknown-fields: true
                                     dataSourceRef:
-                                      description: 'What to fill the volume from:
-                                        any object that knows how.'
+                                      description: This object populates the volume.
                                       properties:
                                         apiGroup:
-                                          description: The group of the kind.
+                                          description: This is the object's API group.
                                           type: string
                                         kind:
-                                          description: The kind.
+                                          description: This is the object's kind.
                                           type: string
                                         name:
-                                          description: The name.
+                                          description: This names the object.
                                           type: string
                                         namespace:
-                                          description: The namespace.
+                                          description: This is the object's namespace.
                                           type: string
                                       required:
                                       - kind
@@ -1498,7 +1498,7 @@ spec:
                                       type: object
                                       x-kubernetes-preserve-unknown-fields: true
                                     resources:
-                                      description: How much it needs.
+                                      description: This sets the required storage.
                                       properties:
                                         limits:
                                           additionalProperties:
@@ -1507,7 +1507,7 @@ spec:
                                             - type: string
                                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                             x-kubernetes-int-or-string: true
-                                          description: The most it may get.
+                                          description: Limits cap the volume's size.
                                           type: object
                                         requests:
                                           additionalProperties:
@@ -1516,29 +1516,30 @@ spec:
                                             - type: string
                                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                             x-kubernetes-int-or-string: true
-                                          description: How much it needs; storage
-                                            is the size.
+                                          description: The storage request sets the
+                                            volume's size.
                                           type: object
                                       type: object
                                       x-kubernetes-preserve-unknown-fields: true
                                     selector:
-                                      description: Which volumes will do, by their
-                                        labels.
+                                      description: This selects eligible volumes by
+                                        label.
                                       properties:
                                         matchExpressions:
-                                          description: Conditions on labels, all of
-                                            which must hold.
+                                          description: Labels must meet all of these
+                                            requirements.
                                           items:
                                             properties:
                                               key:
-                                                description: The label.
+                                                description: This names the label.
                                                 type: string
                                               operator:
-                                                description: In, NotIn, Exists or
-                                                  DoesNotExist.
+                                                description: The operator is In, NotIn,
+                                                  Exists or DoesNotExist.
                                                 type: string
                                               values:
-                                                description: The values.
+                                                description: The operator compares
+                                                  with these values.
                                                 items:
                                                   type: string
                                                 type: array
@@ -1551,24 +1552,23 @@ spec:
                                         matchLabels:
                                           additionalProperties:
                                             type: string
-                                          description: Labels that must have these
-                                            values.
+                                          description: Labels must have these values.
                                           type: object
                                       type: object
                                       x-kubernetes-preserve-unknown-fields: true
                                     storageClassName:
-                                      description: The class of storage; the cluster's
-                                        own when left out.
+                                      description: If unset, the default StorageClass
+                                        is used.
                                       type: string
                                     volumeAttributesClassName:
-                                      description: The class of what can be changed
-                                        later.
+                                      description: This class holds the mutable attributes.
                                       type: string
                                     volumeMode:
-                                      description: Filesystem (when left out) or Block.
+                                      description: The mode is Filesystem (default)
+                                        or Block.
                                       type: string
                                     volumeName:
-                                      description: The volume to bind to.
+                                      description: The PVC binds to this volume.
                                       type: string
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
@@ -1579,53 +1579,53 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         fc:
-                          description: A unit on Fibre Channel.
+                          description: This mounts a Fibre Channel unit.
                           properties:
                             fsType:
-                              description: The file system, such as ext4.
+                              description: This is the file system, such as ext4.
                               type: string
                             lun:
-                              description: The number of the unit.
+                              description: This is the logical unit number.
                               format: int32
                               type: integer
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                             targetWWNs:
-                              description: The names of the targets.
+                              description: These WWNs identify the targets.
                               items:
                                 type: string
                               type: array
                             wwids:
-                              description: The names of the volume; excludes targetWWNs
-                                and lun.
+                              description: These IDs identify the volume instead of
+                                targetWWNs and lun.
                               items:
                                 type: string
                               type: array
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         flexVolume:
-                          description: A volume of a FlexVolume driver; deprecated.
+                          description: FlexVolume drivers are deprecated.
                           properties:
                             driver:
-                              description: The driver to use.
+                              description: This names the driver.
                               type: string
                             fsType:
-                              description: The file system, such as ext4.
+                              description: This is the file system, such as ext4.
                               type: string
                             options:
                               additionalProperties:
                                 type: string
-                              description: What the driver is told, in its own words.
+                              description: These are passed to the driver.
                               type: object
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                             secretRef:
-                              description: The Secret to authenticate with.
+                              description: This Secret holds the credentials.
                               properties:
                                 name:
-                                  description: The name.
+                                  description: This names the object.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
@@ -1634,64 +1634,64 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         flocker:
-                          description: A volume of Flocker; deprecated.
+                          description: Flocker volumes are deprecated.
                           properties:
                             datasetName:
-                              description: The name of the dataset.
+                              description: This names the dataset.
                               type: string
                             datasetUUID:
-                              description: The ID of the dataset.
+                              description: This ID identifies the dataset.
                               type: string
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         gcePersistentDisk:
-                          description: A disk of Google Cloud.
+                          description: This mounts a Google Cloud disk.
                           properties:
                             fsType:
-                              description: The file system, such as ext4.
+                              description: This is the file system, such as ext4.
                               type: string
                             partition:
-                              description: The partition; the whole disk when left
-                                out.
+                              description: This selects a partition instead of the
+                                whole disk.
                               format: int32
                               type: integer
                             pdName:
-                              description: The name of the disk.
+                              description: This names the disk.
                               type: string
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                           required:
                           - pdName
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         gitRepo:
-                          description: A clone of a repository; deprecated.
+                          description: This clones a repository (deprecated).
                           properties:
                             directory:
-                              description: The directory to clone into.
+                              description: The repository is cloned into this directory.
                               type: string
                             repository:
-                              description: The address of the repository.
+                              description: This URL locates the repository.
                               type: string
                             revision:
-                              description: The commit to check out.
+                              description: This commit is checked out.
                               type: string
                           required:
                           - repository
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         glusterfs:
-                          description: A volume of Gluster; deprecated.
+                          description: Gluster volumes are deprecated.
                           properties:
                             endpoints:
-                              description: The Endpoints that name the servers.
+                              description: This Endpoints object lists the servers.
                               type: string
                             path:
-                              description: The name of the volume.
+                              description: This names the volume.
                               type: string
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                           required:
                           - endpoints
@@ -1699,73 +1699,73 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         hostPath:
-                          description: A file or directory of the node.
+                          description: This mounts a path of the node.
                           properties:
                             path:
-                              description: The file or directory on the node.
+                              description: This is a file or directory on the node.
                               type: string
                             type:
-                              description: What must be there, or may be made; not
-                                looked at when left out.
+                              description: This sets the kind of file to require or
+                                create. If unset, nothing is checked.
                               type: string
                           required:
                           - path
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         image:
-                          description: The files of an image.
+                          description: This mounts an image's files.
                           properties:
                             pullPolicy:
-                              description: Always, IfNotPresent or Never.
+                              description: The policy is Always, IfNotPresent or Never.
                               type: string
                             reference:
-                              description: The image.
+                              description: This names the image.
                               type: string
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         iscsi:
-                          description: A unit on iSCSI.
+                          description: This mounts an iSCSI unit.
                           properties:
                             chapAuthDiscovery:
-                              description: Authenticate discovery by CHAP.
+                              description: If true, discovery uses CHAP.
                               type: boolean
                             chapAuthSession:
-                              description: Authenticate the session by CHAP.
+                              description: If true, the session uses CHAP.
                               type: boolean
                             fsType:
-                              description: The file system, such as ext4.
+                              description: This is the file system, such as ext4.
                               type: string
                             initiatorName:
-                              description: The name to go by.
+                              description: This names the initiator.
                               type: string
                             iqn:
-                              description: The name of the target.
+                              description: This IQN identifies the target.
                               type: string
                             iscsiInterface:
-                              description: The interface to use.
+                              description: This names the iSCSI interface.
                               type: string
                             lun:
-                              description: The number of the unit.
+                              description: This is the logical unit number.
                               format: int32
                               type: integer
                             portals:
-                              description: Further addresses of the target.
+                              description: These are additional target addresses.
                               items:
                                 type: string
                               type: array
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                             secretRef:
-                              description: The Secret to authenticate with.
+                              description: This Secret holds the credentials.
                               properties:
                                 name:
-                                  description: The name.
+                                  description: This names the object.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             targetPortal:
-                              description: The address of the target.
+                              description: This is the target's address.
                               type: string
                           required:
                           - iqn
@@ -1774,19 +1774,19 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         name:
-                          description: What mounts call the volume.
+                          description: Mounts use this name.
                           type: string
                         nfs:
-                          description: A directory of an NFS server.
+                          description: This mounts an NFS export.
                           properties:
                             path:
-                              description: The directory that the server exports.
+                              description: The server exports this directory.
                               type: string
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                             server:
-                              description: The name or address of the server.
+                              description: This is the server's name or address.
                               type: string
                           required:
                           - path
@@ -1794,86 +1794,85 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         persistentVolumeClaim:
-                          description: A claim that exists in the namespace.
+                          description: This mounts an existing PVC.
                           properties:
                             claimName:
-                              description: The claim.
+                              description: This names the PVC.
                               type: string
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                           required:
                           - claimName
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         photonPersistentDisk:
-                          description: A disk of Photon; deprecated.
+                          description: Photon disks are deprecated.
                           properties:
                             fsType:
-                              description: The file system, such as ext4.
+                              description: This is the file system, such as ext4.
                               type: string
                             pdID:
-                              description: The ID of the disk.
+                              description: This ID identifies the disk.
                               type: string
                           required:
                           - pdID
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         portworxVolume:
-                          description: A volume of Portworx.
+                          description: This mounts a Portworx volume.
                           properties:
                             fsType:
-                              description: The file system, such as ext4.
+                              description: This is the file system, such as ext4.
                               type: string
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                             volumeID:
-                              description: The ID of the volume.
+                              description: This ID identifies the volume.
                               type: string
                           required:
                           - volumeID
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         projected:
-                          description: Several sources in one directory.
+                          description: This combines sources in one directory.
                           properties:
                             defaultMode:
-                              description: The permission bits of files that say no
-                                other; 0644 when left out.
+                              description: Files get these permissions by default
+                                (0644 if unset).
                               format: int32
                               type: integer
                             defaultUser:
-                              description: The user ID that owns files that name no
-                                other.
+                              description: This UID owns the files by default.
                               format: int64
                               type: integer
                             sources:
-                              description: What is put together.
+                              description: These sources are combined.
                               items:
                                 properties:
                                   clusterTrustBundle:
-                                    description: Trusted certificates of the cluster
+                                    description: This mounts trusted certificates
                                       as a file.
                                     properties:
                                       labelSelector:
-                                        description: Which bundles of the signer;
-                                          with signerName.
+                                        description: This filters the bundles of signerName.
                                         properties:
                                           matchExpressions:
-                                            description: Conditions on labels, all
-                                              of which must hold.
+                                            description: Labels must meet all of these
+                                              requirements.
                                             items:
                                               properties:
                                                 key:
-                                                  description: The label.
+                                                  description: This names the label.
                                                   type: string
                                                 operator:
-                                                  description: In, NotIn, Exists or
-                                                    DoesNotExist.
+                                                  description: The operator is In,
+                                                    NotIn, Exists or DoesNotExist.
                                                   type: string
                                                 values:
-                                                  description: The values.
+                                                  description: The operator compares
+                                                    with these values.
                                                   items:
                                                     type: string
                                                   type: array
@@ -1886,27 +1885,27 @@ spec:
                                           matchLabels:
                                             additionalProperties:
                                               type: string
-                                            description: Labels that must have these
-                                              values.
+                                            description: Labels must have these values.
                                             type: object
                                         type: object
                                         x-kubernetes-preserve-unknown-fields: true
                                       name:
-                                        description: One bundle, by its name.
+                                        description: This selects one bundle.
                                         type: string
                                       optional:
-                                        description: Go on without it if it is not
-                                          there.
+                                        description: If true, the source may be missing.
                                         type: boolean
                                       path:
-                                        description: The file to write.
+                                        description: The bundle is written to this
+                                          file.
                                         type: string
                                       signerName:
-                                        description: All bundles of a signer.
+                                        description: This selects the bundles of a
+                                          signer.
                                         type: string
                                       user:
-                                        description: The user ID that owns the file;
-                                          defaultUser when left out.
+                                        description: This UID owns the file, overriding
+                                          defaultUser.
                                         format: int64
                                         type: integer
                                     required:
@@ -1914,27 +1913,29 @@ spec:
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   configMap:
-                                    description: The keys of a ConfigMap as files.
+                                    description: This mounts a ConfigMap's keys as
+                                      files.
                                     properties:
                                       items:
-                                        description: Which keys, and as which files;
-                                          all of them when left out.
+                                        description: Items map keys to files. If unset,
+                                          all keys are mounted.
                                         items:
                                           properties:
                                             key:
-                                              description: The key.
+                                              description: This selects the key.
                                               type: string
                                             mode:
-                                              description: The permission bits of
-                                                the file; defaultMode when left out.
+                                              description: This overrides defaultMode
+                                                for the file.
                                               format: int32
                                               type: integer
                                             path:
-                                              description: The file to write.
+                                              description: The value is written to
+                                                this file.
                                               type: string
                                             user:
-                                              description: The user ID that owns the
-                                                file; defaultUser when left out.
+                                              description: This UID owns the file,
+                                                overriding defaultUser.
                                               format: int64
                                               type: integer
                                           required:
@@ -1944,70 +1945,71 @@ spec:
                                           x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       name:
-                                        description: The name.
+                                        description: This names the object.
                                         type: string
                                       optional:
-                                        description: Go on without it if it is not
-                                          there.
+                                        description: If true, the source may be missing.
                                         type: boolean
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   downwardAPI:
-                                    description: Facts about the pod as files.
+                                    description: This mounts pod fields as files.
                                     properties:
                                       items:
-                                        description: Which facts, and as which files.
+                                        description: Items map pod fields to files.
                                         items:
                                           properties:
                                             fieldRef:
-                                              description: A field of the pod.
+                                              description: This selects a pod field.
                                               properties:
                                                 apiVersion:
-                                                  description: The version that the
-                                                    path is of; v1 when left out.
+                                                  description: The path uses this
+                                                    version (default v1).
                                                   type: string
                                                 fieldPath:
-                                                  description: The field, such as
-                                                    metadata.name.
+                                                  description: This selects a field,
+                                                    such as metadata.name.
                                                   type: string
                                               required:
                                               - fieldPath
                                               type: object
                                               x-kubernetes-preserve-unknown-fields: true
                                             mode:
-                                              description: The permission bits of
-                                                the file; defaultMode when left out.
+                                              description: This overrides defaultMode
+                                                for the file.
                                               format: int32
                                               type: integer
                                             path:
-                                              description: The file to write.
+                                              description: The value is written to
+                                                this file.
                                               type: string
                                             resourceFieldRef:
-                                              description: What a container requests
-                                                or may use.
+                                              description: This selects a container's
+                                                request or limit.
                                               properties:
                                                 containerName:
-                                                  description: The container; this
-                                                    one when left out.
+                                                  description: 'This names the container
+                                                    (default: this container).'
                                                   type: string
                                                 divisor:
                                                   anyOf:
                                                   - type: integer
                                                   - type: string
-                                                  description: The unit to count in.
+                                                  description: The value is divided
+                                                    by this unit.
                                                   pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                                   x-kubernetes-int-or-string: true
                                                 resource:
-                                                  description: The resource, such
-                                                    as limits.cpu.
+                                                  description: This selects a resource,
+                                                    such as limits.cpu.
                                                   type: string
                                               required:
                                               - resource
                                               type: object
                                               x-kubernetes-preserve-unknown-fields: true
                                             user:
-                                              description: The user ID that owns the
-                                                file; defaultUser when left out.
+                                              description: This UID owns the file,
+                                                overriding defaultUser.
                                               format: int64
                                               type: integer
                                           required:
@@ -2018,41 +2020,40 @@ spec:
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   podCertificate:
-                                    description: A key and a certificate for the pod,
-                                      made and renewed.
+                                    description: This mounts an automatically renewed
+                                      key and certificate.
                                     properties:
                                       certificateChainPath:
-                                        description: The file for the certificates
-                                          alone.
+                                        description: This file receives the certificates.
                                         type: string
                                       credentialBundlePath:
-                                        description: The file for key and certificates
-                                          together.
+                                        description: This file receives the key and
+                                          certificates.
                                         type: string
                                       keyPath:
-                                        description: The file for the key alone.
+                                        description: This file receives the key.
                                         type: string
                                       keyType:
-                                        description: The kind of key, such as ECDSAP256.
+                                        description: This selects the key type, such
+                                          as ECDSAP256.
                                         type: string
                                       maxExpirationSeconds:
-                                        description: How long the certificate may
-                                          hold.
+                                        description: This limits the certificate's
+                                          lifetime.
                                         format: int32
                                         type: integer
                                       signerName:
-                                        description: Who is to sign.
+                                        description: This signer issues the certificate.
                                         type: string
                                       user:
-                                        description: The user ID that owns the file;
-                                          defaultUser when left out.
+                                        description: This UID owns the file, overriding
+                                          defaultUser.
                                         format: int64
                                         type: integer
                                       userAnnotations:
                                         additionalProperties:
                                           type: string
-                                        description: What the signer is told, in its
-                                          own words.
+                                        description: These are passed to the signer.
                                         type: object
                                     required:
                                     - keyType
@@ -2060,27 +2061,28 @@ spec:
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   secret:
-                                    description: The keys of a Secret as files.
+                                    description: This mounts a Secret's keys as files.
                                     properties:
                                       items:
-                                        description: Which keys, and as which files;
-                                          all of them when left out.
+                                        description: Items map keys to files. If unset,
+                                          all keys are mounted.
                                         items:
                                           properties:
                                             key:
-                                              description: The key.
+                                              description: This selects the key.
                                               type: string
                                             mode:
-                                              description: The permission bits of
-                                                the file; defaultMode when left out.
+                                              description: This overrides defaultMode
+                                                for the file.
                                               format: int32
                                               type: integer
                                             path:
-                                              description: The file to write.
+                                              description: The value is written to
+                                                this file.
                                               type: string
                                             user:
-                                              description: The user ID that owns the
-                                                file; defaultUser when left out.
+                                              description: This UID owns the file,
+                                                overriding defaultUser.
                                               format: int64
                                               type: integer
                                           required:
@@ -2090,33 +2092,33 @@ spec:
                                           x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       name:
-                                        description: The name.
+                                        description: This names the object.
                                         type: string
                                       optional:
-                                        description: Go on without it if it is not
-                                          there.
+                                        description: If true, the source may be missing.
                                         type: boolean
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   serviceAccountToken:
-                                    description: A token of the ServiceAccount as
-                                      a file.
+                                    description: This mounts a ServiceAccount token
+                                      as a file.
                                     properties:
                                       audience:
-                                        description: Who is to accept the token; the
-                                          API server when left out.
+                                        description: 'The token is for this audience
+                                          (default: the API server).'
                                         type: string
                                       expirationSeconds:
-                                        description: How long the token holds; an
-                                          hour when left out.
+                                        description: 'The token is valid for this
+                                          long (default: one hour).'
                                         format: int64
                                         type: integer
                                       path:
-                                        description: The file to write.
+                                        description: The token is written to this
+                                          file.
                                         type: string
                                       user:
-                                        description: The user ID that owns the file;
-                                          defaultUser when left out.
+                                        description: This UID owns the file, overriding
+                                          defaultUser.
                                         format: int64
                                         type: integer
                                     required:
@@ -2129,25 +2131,25 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         quobyte:
-                          description: A volume of Quobyte; deprecated.
+                          description: Quobyte volumes are deprecated.
                           properties:
                             group:
-                              description: The group to map to.
+                              description: Access is mapped to this group.
                               type: string
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                             registry:
-                              description: The addresses of the registry.
+                              description: This lists the registry addresses.
                               type: string
                             tenant:
-                              description: The tenant that owns the volume.
+                              description: This tenant owns the volume.
                               type: string
                             user:
-                              description: The user to map to.
+                              description: Access is mapped to this user.
                               type: string
                             volume:
-                              description: The name of the volume.
+                              description: This names the volume.
                               type: string
                           required:
                           - registry
@@ -2155,39 +2157,38 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         rbd:
-                          description: An image of Ceph.
+                          description: This mounts a Ceph RBD image.
                           properties:
                             fsType:
-                              description: The file system, such as ext4.
+                              description: This is the file system, such as ext4.
                               type: string
                             image:
-                              description: The image.
+                              description: This names the RBD image.
                               type: string
                             keyring:
-                              description: The key's file on the node.
+                              description: This file on the node holds the key.
                               type: string
                             monitors:
-                              description: The addresses of the monitors.
+                              description: This lists the Ceph monitor addresses.
                               items:
                                 type: string
                               type: array
                             pool:
-                              description: The pool; rbd when left out.
+                              description: This names the pool (default rbd).
                               type: string
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                             secretRef:
-                              description: The Secret to authenticate with.
+                              description: This Secret holds the credentials.
                               properties:
                                 name:
-                                  description: The name.
+                                  description: This names the object.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             user:
-                              description: The user to authenticate as; admin when
-                                left out.
+                              description: This is the Ceph user (default admin).
                               type: string
                           required:
                           - image
@@ -2195,42 +2196,42 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         scaleIO:
-                          description: A volume of ScaleIO; deprecated.
+                          description: ScaleIO volumes are deprecated.
                           properties:
                             fsType:
-                              description: The file system, such as ext4.
+                              description: This is the file system, such as ext4.
                               type: string
                             gateway:
-                              description: The address of the gateway.
+                              description: This is the gateway's address.
                               type: string
                             protectionDomain:
-                              description: The protection domain.
+                              description: This names the protection domain.
                               type: string
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                             secretRef:
-                              description: The Secret to authenticate with.
+                              description: This Secret holds the credentials.
                               properties:
                                 name:
-                                  description: The name.
+                                  description: This names the object.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             sslEnabled:
-                              description: Talk TLS to the gateway.
+                              description: If true, the gateway connection uses TLS.
                               type: boolean
                             storageMode:
-                              description: ThickProvisioned or ThinProvisioned.
+                              description: The mode is ThickProvisioned or ThinProvisioned.
                               type: string
                             storagePool:
-                              description: The pool.
+                              description: This names the pool.
                               type: string
                             system:
-                              description: The name of the system.
+                              description: This names the storage system.
                               type: string
                             volumeName:
-                              description: The name of the volume.
+                              description: This names the volume.
                               type: string
                           required:
                           - gateway
@@ -2239,37 +2240,36 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         secret:
-                          description: The keys of a Secret as files.
+                          description: This mounts a Secret's keys as files.
                           properties:
                             defaultMode:
-                              description: The permission bits of files that say no
-                                other; 0644 when left out.
+                              description: Files get these permissions by default
+                                (0644 if unset).
                               format: int32
                               type: integer
                             defaultUser:
-                              description: The user ID that owns files that name no
-                                other.
+                              description: This UID owns the files by default.
                               format: int64
                               type: integer
                             items:
-                              description: Which keys, and as which files; all of
-                                them when left out.
+                              description: Items map keys to files. If unset, all
+                                keys are mounted.
                               items:
                                 properties:
                                   key:
-                                    description: The key.
+                                    description: This selects the key.
                                     type: string
                                   mode:
-                                    description: The permission bits of the file;
-                                      defaultMode when left out.
+                                    description: This overrides defaultMode for the
+                                      file.
                                     format: int32
                                     type: integer
                                   path:
-                                    description: The file to write.
+                                    description: The value is written to this file.
                                     type: string
                                   user:
-                                    description: The user ID that owns the file; defaultUser
-                                      when left out.
+                                    description: This UID owns the file, overriding
+                                      defaultUser.
                                     format: int64
                                     type: integer
                                 required:
@@ -2279,52 +2279,52 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               type: array
                             optional:
-                              description: Go on without it if it is not there.
+                              description: If true, the source may be missing.
                               type: boolean
                             secretName:
-                              description: The Secret.
+                              description: This names the Secret.
                               type: string
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         storageos:
-                          description: A volume of StorageOS; deprecated.
+                          description: StorageOS volumes are deprecated.
                           properties:
                             fsType:
-                              description: The file system, such as ext4.
+                              description: This is the file system, such as ext4.
                               type: string
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                             secretRef:
-                              description: The Secret to authenticate with.
+                              description: This Secret holds the credentials.
                               properties:
                                 name:
-                                  description: The name.
+                                  description: This names the object.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             volumeName:
-                              description: The name of the volume.
+                              description: This names the volume.
                               type: string
                             volumeNamespace:
-                              description: The namespace of the volume.
+                              description: This is the volume's namespace.
                               type: string
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         vsphereVolume:
-                          description: A disk of vSphere.
+                          description: This mounts a vSphere disk.
                           properties:
                             fsType:
-                              description: The file system, such as ext4.
+                              description: This is the file system, such as ext4.
                               type: string
                             storagePolicyID:
-                              description: The ID of the storage policy.
+                              description: This ID identifies the storage policy.
                               type: string
                             storagePolicyName:
-                              description: The name of the storage policy.
+                              description: This names the storage policy.
                               type: string
                             volumePath:
-                              description: The path of the disk.
+                              description: This path locates the disk.
                               type: string
                           required:
                           - volumePath
@@ -2338,32 +2338,31 @@ spec:
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               retries:
-                description: How often a failed run is tried again; 0 when left out.
+                description: Retries is the maximum number of retries (default 0).
                 minimum: 0
                 type: integer
               serviceAccountName:
-                description: The ServiceAccount of the pod; default-service-account
-                  of the configuration when left out.
+                description: ServiceAccountName defaults to the default-service-account
+                  setting.
                 type: string
               sidecarSpecs:
-                description: Resources of single sidecars, over what the task says.
+                description: SidecarSpecs overrides the resources of individual sidecars.
                 items:
-                  description: TaskRunSidecarSpec overrides the resources of one sidecar.
+                  description: TaskRunSidecarSpec overrides a sidecar's resources.
                   properties:
                     computeResources:
-                      description: What the sidecar requests and may use.
+                      description: ComputeResources sets requests and limits.
                       properties:
                         claims:
-                          description: Devices that the pod claims and the container
-                            uses.
+                          description: The container uses these resource claims.
                           items:
                             properties:
                               name:
-                                description: One of the claims of the pod.
+                                description: This names a resource claim of the pod.
                                 type: string
                               request:
-                                description: One of the requests of that claim; all
-                                  when left out.
+                                description: 'This selects one request of the claim
+                                  (default: all).'
                                 type: string
                             required:
                             - name
@@ -2377,7 +2376,7 @@ spec:
                             - type: string
                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                             x-kubernetes-int-or-string: true
-                          description: The most it may use.
+                          description: Limits cap resource usage.
                           type: object
                         requests:
                           additionalProperties:
@@ -2386,12 +2385,12 @@ spec:
                             - type: string
                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                             x-kubernetes-int-or-string: true
-                          description: What it is sure to get.
+                          description: Requests reserve resources.
                           type: object
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     name:
-                      description: The sidecar, as the task names it.
+                      description: Name identifies the sidecar.
                       type: string
                   required:
                   - name
@@ -2399,35 +2398,34 @@ spec:
                   x-kubernetes-preserve-unknown-fields: true
                 type: array
               status:
-                description: TaskRunCancelled stops the run; TaskRunPending keeps
-                  it from starting.
+                description: Status is TaskRunCancelled to cancel the run, or TaskRunPending
+                  to delay its start.
                 enum:
                 - ""
                 - TaskRunCancelled
                 - TaskRunPending
                 type: string
               statusMessage:
-                description: Why the run was cancelled, for people.
+                description: StatusMessage explains why the run was cancelled.
                 type: string
               stepSpecs:
-                description: Resources of single steps, over what the task says.
+                description: StepSpecs overrides the resources of individual steps.
                 items:
-                  description: TaskRunStepSpec overrides the resources of one step.
+                  description: TaskRunStepSpec overrides a step's resources.
                   properties:
                     computeResources:
-                      description: What the step requests and may use.
+                      description: ComputeResources sets requests and limits.
                       properties:
                         claims:
-                          description: Devices that the pod claims and the container
-                            uses.
+                          description: The container uses these resource claims.
                           items:
                             properties:
                               name:
-                                description: One of the claims of the pod.
+                                description: This names a resource claim of the pod.
                                 type: string
                               request:
-                                description: One of the requests of that claim; all
-                                  when left out.
+                                description: 'This selects one request of the claim
+                                  (default: all).'
                                 type: string
                             required:
                             - name
@@ -2441,7 +2439,7 @@ spec:
                             - type: string
                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                             x-kubernetes-int-or-string: true
-                          description: The most it may use.
+                          description: Limits cap resource usage.
                           type: object
                         requests:
                           additionalProperties:
@@ -2450,12 +2448,12 @@ spec:
                             - type: string
                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                             x-kubernetes-int-or-string: true
-                          description: What it is sure to get.
+                          description: Requests reserve resources.
                           type: object
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     name:
-                      description: The step, as the task names it.
+                      description: Name identifies the step.
                       type: string
                   required:
                   - name
@@ -2463,32 +2461,29 @@ spec:
                   x-kubernetes-preserve-unknown-fields: true
                 type: array
               taskRef:
-                description: The task to run, by name or through a resolver. Excludes
-                  taskSpec.
+                description: TaskRef refers to the Task to run. It excludes taskSpec.
                 properties:
                   apiVersion:
-                    description: The group and version of that kind; tekton.dev/v1
-                      when left out.
+                    description: APIVersion defaults to tekton.dev/v1.
                     type: string
                   kind:
-                    description: Task when left out. In a Pipeline, another kind makes
-                      the task a CustomRun.
+                    description: Kind defaults to Task. In a Pipeline, other kinds
+                      create a CustomRun.
                     type: string
                   name:
-                    description: Name of a Task in the namespace of the run.
+                    description: Name selects a Task in the run's namespace.
                     type: string
                   params:
-                    description: What the resolver is to fetch; each resolver names
-                      its own parameters.
+                    description: Params is passed to the resolver.
                     items:
-                      description: Param gives a parameter its value.
+                      description: Param sets a parameter.
                       properties:
                         name:
-                          description: The declared name.
+                          description: Name matches a declaration.
                           type: string
                         value:
-                          description: A string, an array of strings or an object
-                            of strings.
+                          description: Value is a string, or an array or object of
+                            strings.
                           x-kubernetes-preserve-unknown-fields: true
                       required:
                       - name
@@ -2497,8 +2492,8 @@ spec:
                       x-kubernetes-preserve-unknown-fields: true
                     type: array
                   resolver:
-                    description: 'Who fetches the definition: cluster, git, http,
-                      bundles, hub or one of your own.'
+                    description: Resolver is cluster, git, http, bundles, hub or a
+                      custom resolver.
                     type: string
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
@@ -2516,56 +2511,54 @@ spec:
                   rule: '!has(self.params) || size(self.params) == 0 || has(self.resolver)
                     && self.resolver != ""'
               taskSpec:
-                description: The task to run, given here. Excludes taskRef.
+                description: TaskSpec embeds the task to run. It excludes taskRef.
                 properties:
                   description:
-                    description: What the task is for, for people.
+                    description: Description documents the task.
                     type: string
                   displayName:
-                    description: A name for people; may hold $(params.<name>).
+                    description: DisplayName is shown to users. It may use variables.
                     type: string
                   params:
-                    description: What a run may or must set.
+                    description: Params declares the parameters.
                     items:
-                      description: ParamSpec declares one parameter of a Task or StepAction.
+                      description: ParamSpec declares a parameter.
                       properties:
                         default:
-                          description: 'The value when a run gives none: a string,
-                            an array of strings or an object of strings. Without it
-                            the parameter must be given.'
+                          description: Default is the value used if none is passed.
+                            Without it, the parameter is required.
                           x-kubernetes-preserve-unknown-fields: true
                         description:
-                          description: What the parameter is for, for people.
+                          description: Description documents the parameter.
                           type: string
                         enum:
-                          description: The only values that are accepted. Needs the
-                            feature flag enable-param-enum.
+                          description: Enum lists the allowed values. It requires
+                            enable-param-enum.
                           items:
                             type: string
                           type: array
                         name:
-                          description: What the parameter is called in $(params.<name>).
-                            Letters, digits, "_", "-" and ".", beginning with a letter
-                            or "_"; object parameters without dots.
+                          description: Name has letters, digits, _, - and dots (none
+                            for objects), and starts with a letter or _.
                           type: string
                         properties:
                           additionalProperties:
-                            description: PropertySpec declares one key of an object.
+                            description: PropertySpec declares an object key.
                             nullable: true
                             properties:
                               type:
-                                description: Always string.
+                                description: Type must be string.
                                 enum:
                                 - ""
                                 - string
                                 type: string
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
-                          description: The keys of an object parameter.
+                          description: Properties declares an object's keys.
                           type: object
                         type:
-                          description: string, array or object. Left out, it follows
-                            from the default, else it is string.
+                          description: Type is string, array or object. If unset,
+                            it is the default's type, or string.
                           enum:
                           - ""
                           - string
@@ -2578,34 +2571,34 @@ spec:
                       x-kubernetes-preserve-unknown-fields: true
                     type: array
                   results:
-                    description: What the steps write to $(results.<name>.path).
+                    description: Results are written to $(results.NAME.path).
                     items:
-                      description: TaskResult declares one result of a Task.
+                      description: TaskResult declares a task's output.
                       properties:
                         description:
-                          description: What the result is, for people.
+                          description: Description documents the result.
                           type: string
                         name:
-                          description: What the result is called in $(results.<name>.path).
+                          description: Name identifies the result.
                           pattern: ^([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]$
                           type: string
                         properties:
                           additionalProperties:
-                            description: PropertySpec declares one key of an object.
+                            description: PropertySpec declares an object key.
                             nullable: true
                             properties:
                               type:
-                                description: Always string.
+                                description: Type must be string.
                                 enum:
                                 - ""
                                 - string
                                 type: string
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
-                          description: The keys of an object result.
+                          description: Properties declares an object's keys.
                           type: object
                         type:
-                          description: string, array or object; string when left out.
+                          description: Type is string (default), array or object.
                           enum:
                           - ""
                           - string
@@ -2613,7 +2606,7 @@ spec:
                           - object
                           type: string
                         value:
-                          description: 'Take the value from a step: $(steps.<step>.results.<name>).'
+                          description: 'Value copies a step result: $(steps.STEP.results.NAME).'
                           x-kubernetes-preserve-unknown-fields: true
                       required:
                       - name
@@ -2626,37 +2619,37 @@ spec:
                         rule: '!has(self.type) || self.type != ''object'' || has(self.properties)'
                     type: array
                   sidecars:
-                    description: Containers that run beside the steps and are stopped
-                      after the last of them.
+                    description: Sidecars run alongside the steps and stop after the
+                      last step.
                     items:
-                      description: Sidecar is a container that runs beside the steps.
+                      description: Sidecar is a container that runs alongside the
+                        steps.
                       properties:
                         args:
-                          description: Further arguments.
+                          description: Args are passed to the command.
                           items:
                             type: string
                           type: array
                         command:
-                          description: The program and its first arguments; the image's
-                            own when left out. Excludes script.
+                          description: Command replaces the image's entrypoint. It
+                            excludes script.
                           items:
                             type: string
                           type: array
                         computeResources:
-                          description: CPU, memory and other resources that the sidecar
-                            requests and may use.
+                          description: ComputeResources sets requests and limits.
                           properties:
                             claims:
-                              description: Devices that the pod claims and the container
-                                uses.
+                              description: The container uses these resource claims.
                               items:
                                 properties:
                                   name:
-                                    description: One of the claims of the pod.
+                                    description: This names a resource claim of the
+                                      pod.
                                     type: string
                                   request:
-                                    description: One of the requests of that claim;
-                                      all when left out.
+                                    description: 'This selects one request of the
+                                      claim (default: all).'
                                     type: string
                                 required:
                                 - name
@@ -2670,7 +2663,7 @@ spec:
                                 - type: string
                                 pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                 x-kubernetes-int-or-string: true
-                              description: The most it may use.
+                              description: Limits cap resource usage.
                               type: object
                             requests:
                               additionalProperties:
@@ -2679,70 +2672,71 @@ spec:
                                 - type: string
                                 pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                 x-kubernetes-int-or-string: true
-                              description: What it is sure to get.
+                              description: Requests reserve resources.
                               type: object
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         env:
-                          description: Environment variables.
+                          description: Env sets environment variables.
                           items:
                             properties:
                               name:
-                                description: What the variable is called.
+                                description: This names the variable.
                                 type: string
                               value:
-                                description: Its value; may hold $(NAME) of variables
-                                  before it.
+                                description: The value may use earlier variables as
+                                  $(NAME).
                                 type: string
                               valueFrom:
-                                description: Where its value comes from.
+                                description: This selects a source for the value.
                                 properties:
                                   configMapKeyRef:
-                                    description: A key of a ConfigMap.
+                                    description: This selects a ConfigMap key.
                                     properties:
                                       key:
-                                        description: The key.
+                                        description: This selects the key.
                                         type: string
                                       name:
-                                        description: The name.
+                                        description: This names the object.
                                         type: string
                                       optional:
-                                        description: Go on without it if it is not
-                                          there.
+                                        description: If true, the source may be missing.
                                         type: boolean
                                     required:
                                     - key
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   fieldRef:
-                                    description: A field of the pod.
+                                    description: This selects a pod field.
                                     properties:
                                       apiVersion:
-                                        description: The version that the path is
-                                          of; v1 when left out.
+                                        description: The path uses this version (default
+                                          v1).
                                         type: string
                                       fieldPath:
-                                        description: The field, such as metadata.name.
+                                        description: This selects a field, such as
+                                          metadata.name.
                                         type: string
                                     required:
                                     - fieldPath
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   fileKeyRef:
-                                    description: A key of a file in a volume.
+                                    description: This selects a key of a file in a
+                                      volume.
                                     properties:
                                       key:
-                                        description: The key.
+                                        description: This selects the key.
                                         type: string
                                       optional:
-                                        description: Go on without it if it is not
-                                          there.
+                                        description: If true, the source may be missing.
                                         type: boolean
                                       path:
-                                        description: The file in the volume.
+                                        description: This locates the file in the
+                                          volume.
                                         type: string
                                       volumeName:
-                                        description: The name of the volume.
+                                        description: This names the volume.
                                         type: string
                                     required:
                                     - key
@@ -2751,39 +2745,40 @@ spec:
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   resourceFieldRef:
-                                    description: What a container requests or may
-                                      use.
+                                    description: This selects a container's request
+                                      or limit.
                                     properties:
                                       containerName:
-                                        description: The container; this one when
-                                          left out.
+                                        description: 'This names the container (default:
+                                          this container).'
                                         type: string
                                       divisor:
                                         anyOf:
                                         - type: integer
                                         - type: string
-                                        description: The unit to count in.
+                                        description: The value is divided by this
+                                          unit.
                                         pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                         x-kubernetes-int-or-string: true
                                       resource:
-                                        description: The resource, such as limits.cpu.
+                                        description: This selects a resource, such
+                                          as limits.cpu.
                                         type: string
                                     required:
                                     - resource
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   secretKeyRef:
-                                    description: A key of a Secret.
+                                    description: This selects a Secret key.
                                     properties:
                                       key:
-                                        description: The key.
+                                        description: This selects the key.
                                         type: string
                                       name:
-                                        description: The name.
+                                        description: This names the object.
                                         type: string
                                       optional:
-                                        description: Go on without it if it is not
-                                          there.
+                                        description: If true, the source may be missing.
                                         type: boolean
                                     required:
                                     - key
@@ -2797,32 +2792,31 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         envFrom:
-                          description: ConfigMaps and Secrets whose keys become environment
-                            variables.
+                          description: EnvFrom imports ConfigMaps and Secrets as variables.
                           items:
                             properties:
                               configMapRef:
-                                description: All keys of a ConfigMap.
+                                description: This imports all keys of a ConfigMap.
                                 properties:
                                   name:
-                                    description: The name.
+                                    description: This names the object.
                                     type: string
                                   optional:
-                                    description: Go on without it if it is not there.
+                                    description: If true, the source may be missing.
                                     type: boolean
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               prefix:
-                                description: What to put before each key.
+                                description: This is prepended to each key.
                                 type: string
                               secretRef:
-                                description: All keys of a Secret.
+                                description: This imports all keys of a Secret.
                                 properties:
                                   name:
-                                    description: The name.
+                                    description: This names the object.
                                     type: string
                                   optional:
-                                    description: Go on without it if it is not there.
+                                    description: If true, the source may be missing.
                                     type: boolean
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
@@ -2830,45 +2824,44 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         image:
-                          description: The image to run.
+                          description: Image is the container image.
                           type: string
                         imagePullPolicy:
-                          description: Always, IfNotPresent or Never.
+                          description: ImagePullPolicy is Always, IfNotPresent or
+                            Never.
                           type: string
                         lifecycle:
-                          description: What to run after the container starts and
-                            before it stops.
+                          description: Lifecycle sets post-start and pre-stop hooks.
                           properties:
                             postStart:
-                              description: What to do when the container has started.
+                              description: This hook runs after the container starts.
                               properties:
                                 exec:
-                                  description: Run a command in the container.
+                                  description: This runs a command in the container.
                                   properties:
                                     command:
-                                      description: The program and its arguments;
-                                        no shell.
+                                      description: The command runs without a shell.
                                       items:
                                         type: string
                                       type: array
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 httpGet:
-                                  description: Ask by HTTP.
+                                  description: This sends an HTTP GET request.
                                   properties:
                                     host:
-                                      description: The host to ask; the pod when left
-                                        out.
+                                      description: The host defaults to the pod's
+                                        IP.
                                       type: string
                                     httpHeaders:
-                                      description: Headers to send.
+                                      description: These headers are sent.
                                       items:
                                         properties:
                                           name:
-                                            description: The name.
+                                            description: This names the header.
                                             type: string
                                           value:
-                                            description: The value.
+                                            description: This sets the value.
                                             type: string
                                         required:
                                         - name
@@ -2877,29 +2870,30 @@ spec:
                                         x-kubernetes-preserve-unknown-fields: true
                                       type: array
                                     path:
-                                      description: What to ask for.
+                                      description: This path is requested.
                                       type: string
                                     port:
                                       anyOf:
                                       - type: integer
                                       - type: string
-                                      description: The port, by number or name.
+                                      description: This is a port number or name.
                                       x-kubernetes-int-or-string: true
                                     protocol:
-                                      description: The version of HTTP.
+                                      description: This selects the HTTP version.
                                       type: string
                                     scheme:
-                                      description: HTTP (when left out) or HTTPS.
+                                      description: The scheme is HTTP (default) or
+                                        HTTPS.
                                       type: string
                                   required:
                                   - port
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 sleep:
-                                  description: Wait.
+                                  description: This waits for a fixed time.
                                   properties:
                                     seconds:
-                                      description: How long.
+                                      description: The hook waits this long.
                                       format: int64
                                       type: integer
                                   required:
@@ -2907,17 +2901,17 @@ spec:
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 tcpSocket:
-                                  description: Open a connection.
+                                  description: This opens a TCP connection.
                                   properties:
                                     host:
-                                      description: The host to connect to; the pod
-                                        when left out.
+                                      description: The host defaults to the pod's
+                                        IP.
                                       type: string
                                     port:
                                       anyOf:
                                       - type: integer
                                       - type: string
-                                      description: The port, by number or name.
+                                      description: This is a port number or name.
                                       x-kubernetes-int-or-string: true
                                   required:
                                   - port
@@ -2926,35 +2920,35 @@ spec:
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             preStop:
-                              description: What to do before it is stopped.
+                              description: This hook runs before the container is
+                                stopped.
                               properties:
                                 exec:
-                                  description: Run a command in the container.
+                                  description: This runs a command in the container.
                                   properties:
                                     command:
-                                      description: The program and its arguments;
-                                        no shell.
+                                      description: The command runs without a shell.
                                       items:
                                         type: string
                                       type: array
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 httpGet:
-                                  description: Ask by HTTP.
+                                  description: This sends an HTTP GET request.
                                   properties:
                                     host:
-                                      description: The host to ask; the pod when left
-                                        out.
+                                      description: The host defaults to the pod's
+                                        IP.
                                       type: string
                                     httpHeaders:
-                                      description: Headers to send.
+                                      description: These headers are sent.
                                       items:
                                         properties:
                                           name:
-                                            description: The name.
+                                            description: This names the header.
                                             type: string
                                           value:
-                                            description: The value.
+                                            description: This sets the value.
                                             type: string
                                         required:
                                         - name
@@ -2963,29 +2957,30 @@ spec:
                                         x-kubernetes-preserve-unknown-fields: true
                                       type: array
                                     path:
-                                      description: What to ask for.
+                                      description: This path is requested.
                                       type: string
                                     port:
                                       anyOf:
                                       - type: integer
                                       - type: string
-                                      description: The port, by number or name.
+                                      description: This is a port number or name.
                                       x-kubernetes-int-or-string: true
                                     protocol:
-                                      description: The version of HTTP.
+                                      description: This selects the HTTP version.
                                       type: string
                                     scheme:
-                                      description: HTTP (when left out) or HTTPS.
+                                      description: The scheme is HTTP (default) or
+                                        HTTPS.
                                       type: string
                                   required:
                                   - port
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 sleep:
-                                  description: Wait.
+                                  description: This waits for a fixed time.
                                   properties:
                                     seconds:
-                                      description: How long.
+                                      description: The hook waits this long.
                                       format: int64
                                       type: integer
                                   required:
@@ -2993,17 +2988,17 @@ spec:
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 tcpSocket:
-                                  description: Open a connection.
+                                  description: This opens a TCP connection.
                                   properties:
                                     host:
-                                      description: The host to connect to; the pod
-                                        when left out.
+                                      description: The host defaults to the pod's
+                                        IP.
                                       type: string
                                     port:
                                       anyOf:
                                       - type: integer
                                       - type: string
-                                      description: The port, by number or name.
+                                      description: This is a port number or name.
                                       x-kubernetes-int-or-string: true
                                   required:
                                   - port
@@ -3012,61 +3007,60 @@ spec:
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             stopSignal:
-                              description: The signal to stop it with.
+                              description: This signal stops the container.
                               type: string
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         livenessProbe:
-                          description: How to tell that the sidecar is alive; it is
-                            restarted when not.
+                          description: LivenessProbe restarts the sidecar if it fails.
                           properties:
                             exec:
-                              description: Run a command in the container.
+                              description: This runs a command in the container.
                               properties:
                                 command:
-                                  description: The program and its arguments; no shell.
+                                  description: The command runs without a shell.
                                   items:
                                     type: string
                                   type: array
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             failureThreshold:
-                              description: How many failures in a row count.
+                              description: The probe fails after this many consecutive
+                                failures.
                               format: int32
                               type: integer
                             grpc:
-                              description: Ask by gRPC.
+                              description: This sends a gRPC health check.
                               properties:
                                 mode:
-                                  description: TLS or Plaintext (when left out).
+                                  description: The mode is TLS or Plaintext (default).
                                   type: string
                                 port:
-                                  description: The number of the port.
+                                  description: This is the port number.
                                   format: int32
                                   type: integer
                                 service:
-                                  description: The service to ask about.
+                                  description: The probe checks this service.
                                   type: string
                               required:
                               - port
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             httpGet:
-                              description: Ask by HTTP.
+                              description: This sends an HTTP GET request.
                               properties:
                                 host:
-                                  description: The host to ask; the pod when left
-                                    out.
+                                  description: The host defaults to the pod's IP.
                                   type: string
                                 httpHeaders:
-                                  description: Headers to send.
+                                  description: These headers are sent.
                                   items:
                                     properties:
                                       name:
-                                        description: The name.
+                                        description: This names the header.
                                         type: string
                                       value:
-                                        description: The value.
+                                        description: This sets the value.
                                         type: string
                                     required:
                                     - name
@@ -3075,88 +3069,88 @@ spec:
                                     x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 path:
-                                  description: What to ask for.
+                                  description: This path is requested.
                                   type: string
                                 port:
                                   anyOf:
                                   - type: integer
                                   - type: string
-                                  description: The port, by number or name.
+                                  description: This is a port number or name.
                                   x-kubernetes-int-or-string: true
                                 protocol:
-                                  description: The version of HTTP.
+                                  description: This selects the HTTP version.
                                   type: string
                                 scheme:
-                                  description: HTTP (when left out) or HTTPS.
+                                  description: The scheme is HTTP (default) or HTTPS.
                                   type: string
                               required:
                               - port
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             initialDelaySeconds:
-                              description: How long after its start to begin.
+                              description: Probing starts after this delay.
                               format: int32
                               type: integer
                             periodSeconds:
-                              description: How often to look.
+                              description: The probe repeats at this interval.
                               format: int32
                               type: integer
                             successThreshold:
-                              description: How many successes in a row count.
+                              description: The probe passes after this many consecutive
+                                successes.
                               format: int32
                               type: integer
                             tcpSocket:
-                              description: Open a connection.
+                              description: This opens a TCP connection.
                               properties:
                                 host:
-                                  description: The host to connect to; the pod when
-                                    left out.
+                                  description: The host defaults to the pod's IP.
                                   type: string
                                 port:
                                   anyOf:
                                   - type: integer
                                   - type: string
-                                  description: The port, by number or name.
+                                  description: This is a port number or name.
                                   x-kubernetes-int-or-string: true
                               required:
                               - port
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             terminationGracePeriodSeconds:
-                              description: How long it has to end when it is found
-                                dead.
+                              description: The container has this long to exit after
+                                the probe fails.
                               format: int64
                               type: integer
                             timeoutSeconds:
-                              description: How long an answer may take.
+                              description: Each attempt may take this long.
                               format: int32
                               type: integer
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         name:
-                          description: Names the container sidecar-<name>; a DNS label,
-                            unique in the task.
+                          description: Name is a unique DNS label. The container is
+                            named sidecar-NAME.
                           type: string
                         ports:
-                          description: Ports that the sidecar listens on.
+                          description: Ports lists the listening ports.
                           items:
                             properties:
                               containerPort:
-                                description: The number of the port.
+                                description: This is the port number in the container.
                                 format: int32
                                 type: integer
                               hostIP:
-                                description: The address of the node to bind to.
+                                description: The host port binds to this address.
                                 type: string
                               hostPort:
-                                description: The port of the node that leads here.
+                                description: This node port forwards to the container.
                                 format: int32
                                 type: integer
                               name:
-                                description: The name.
+                                description: This names the object.
                                 type: string
                               protocol:
-                                description: TCP, UDP or SCTP.
+                                description: The protocol is TCP, UDP or SCTP.
                                 type: string
                             required:
                             - containerPort
@@ -3164,56 +3158,56 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         readinessProbe:
-                          description: How to tell that the sidecar is ready; the
-                            first step waits for it.
+                          description: ReadinessProbe must pass before the first step
+                            starts.
                           properties:
                             exec:
-                              description: Run a command in the container.
+                              description: This runs a command in the container.
                               properties:
                                 command:
-                                  description: The program and its arguments; no shell.
+                                  description: The command runs without a shell.
                                   items:
                                     type: string
                                   type: array
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             failureThreshold:
-                              description: How many failures in a row count.
+                              description: The probe fails after this many consecutive
+                                failures.
                               format: int32
                               type: integer
                             grpc:
-                              description: Ask by gRPC.
+                              description: This sends a gRPC health check.
                               properties:
                                 mode:
-                                  description: TLS or Plaintext (when left out).
+                                  description: The mode is TLS or Plaintext (default).
                                   type: string
                                 port:
-                                  description: The number of the port.
+                                  description: This is the port number.
                                   format: int32
                                   type: integer
                                 service:
-                                  description: The service to ask about.
+                                  description: The probe checks this service.
                                   type: string
                               required:
                               - port
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             httpGet:
-                              description: Ask by HTTP.
+                              description: This sends an HTTP GET request.
                               properties:
                                 host:
-                                  description: The host to ask; the pod when left
-                                    out.
+                                  description: The host defaults to the pod's IP.
                                   type: string
                                 httpHeaders:
-                                  description: Headers to send.
+                                  description: These headers are sent.
                                   items:
                                     properties:
                                       name:
-                                        description: The name.
+                                        description: This names the header.
                                         type: string
                                       value:
-                                        description: The value.
+                                        description: This sets the value.
                                         type: string
                                     required:
                                     - name
@@ -3222,232 +3216,234 @@ spec:
                                     x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 path:
-                                  description: What to ask for.
+                                  description: This path is requested.
                                   type: string
                                 port:
                                   anyOf:
                                   - type: integer
                                   - type: string
-                                  description: The port, by number or name.
+                                  description: This is a port number or name.
                                   x-kubernetes-int-or-string: true
                                 protocol:
-                                  description: The version of HTTP.
+                                  description: This selects the HTTP version.
                                   type: string
                                 scheme:
-                                  description: HTTP (when left out) or HTTPS.
+                                  description: The scheme is HTTP (default) or HTTPS.
                                   type: string
                               required:
                               - port
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             initialDelaySeconds:
-                              description: How long after its start to begin.
+                              description: Probing starts after this delay.
                               format: int32
                               type: integer
                             periodSeconds:
-                              description: How often to look.
+                              description: The probe repeats at this interval.
                               format: int32
                               type: integer
                             successThreshold:
-                              description: How many successes in a row count.
+                              description: The probe passes after this many consecutive
+                                successes.
                               format: int32
                               type: integer
                             tcpSocket:
-                              description: Open a connection.
+                              description: This opens a TCP connection.
                               properties:
                                 host:
-                                  description: The host to connect to; the pod when
-                                    left out.
+                                  description: The host defaults to the pod's IP.
                                   type: string
                                 port:
                                   anyOf:
                                   - type: integer
                                   - type: string
-                                  description: The port, by number or name.
+                                  description: This is a port number or name.
                                   x-kubernetes-int-or-string: true
                               required:
                               - port
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             terminationGracePeriodSeconds:
-                              description: How long it has to end when it is found
-                                dead.
+                              description: The container has this long to exit after
+                                the probe fails.
                               format: int64
                               type: integer
                             timeoutSeconds:
-                              description: How long an answer may take.
+                              description: Each attempt may take this long.
                               format: int32
                               type: integer
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         restartPolicy:
-                          description: Always, or unset. It has no effect without
-                            enable-kubernetes-sidecar.
+                          description: RestartPolicy is Always or unset. It needs
+                            enable-kubernetes-sidecar to take effect.
                           type: string
                         script:
-                          description: A text to run instead of a command; its first
-                            line may name the interpreter (#!), else it is /bin/sh
-                            with "set -e".
+                          description: 'Script runs instead of command. Without a
+                            #! line, it uses /bin/sh with set -e.'
                           type: string
                         securityContext:
-                          description: User, privileges and the like of this container.
+                          description: SecurityContext sets the user and privileges.
                           properties:
                             allowPrivilegeEscalation:
-                              description: Whether a process may gain more rights
-                                than its parent has.
+                              description: If true, a process can gain more privileges
+                                than its parent.
                               type: boolean
                             appArmorProfile:
-                              description: The AppArmor profile.
+                              description: This sets the AppArmor profile.
                               properties:
                                 localhostProfile:
-                                  description: The profile's file on the node, for
-                                    type Localhost.
+                                  description: This names the node's profile for type
+                                    Localhost.
                                   type: string
                                 type:
-                                  description: Localhost, RuntimeDefault or Unconfined.
+                                  description: The type is Localhost, RuntimeDefault
+                                    or Unconfined.
                                   type: string
                               required:
                               - type
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             capabilities:
-                              description: Rights to give or take away, one by one.
+                              description: This adds or drops Linux capabilities.
                               properties:
                                 add:
-                                  description: Capabilities to give.
+                                  description: These capabilities are granted.
                                   items:
                                     type: string
                                   type: array
                                 drop:
-                                  description: Capabilities to take away; ALL for
-                                    every one.
+                                  description: These capabilities are removed. ALL
+                                    removes every one.
                                   items:
                                     type: string
                                   type: array
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             privileged:
-                              description: Run with all rights on the node.
+                              description: If true, the container has full access
+                                to the node.
                               type: boolean
                             procMount:
-                              description: 'How /proc is mounted: Default or Unmasked.'
+                              description: The /proc mount type is Default or Unmasked.
                               type: string
                             readOnlyRootFilesystem:
-                              description: Run without the right to write to the image's
-                                files.
+                              description: If true, the root file system is read-only.
                               type: boolean
                             runAsGroup:
-                              description: The group ID to run as.
+                              description: Processes run with this GID.
                               format: int64
                               type: integer
                             runAsNonRoot:
-                              description: Refuse to run as root.
+                              description: If true, running as root is rejected.
                               type: boolean
                             runAsUser:
-                              description: The user ID to run as.
+                              description: Processes run with this UID.
                               format: int64
                               type: integer
                             seLinuxOptions:
-                              description: The SELinux labels.
+                              description: This sets the SELinux labels.
                               properties:
                                 level:
-                                  description: The level.
+                                  description: This is the SELinux level.
                                   type: string
                                 role:
-                                  description: The role.
+                                  description: This is the SELinux role.
                                   type: string
                                 type:
-                                  description: The type.
+                                  description: This is the SELinux type.
                                   type: string
                                 user:
-                                  description: The user.
+                                  description: This is the SELinux user.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             seccompProfile:
-                              description: The seccomp profile.
+                              description: This sets the seccomp profile.
                               properties:
                                 localhostProfile:
-                                  description: The profile's file on the node, for
-                                    type Localhost.
+                                  description: This names the node's profile for type
+                                    Localhost.
                                   type: string
                                 type:
-                                  description: Localhost, RuntimeDefault or Unconfined.
+                                  description: The type is Localhost, RuntimeDefault
+                                    or Unconfined.
                                   type: string
                               required:
                               - type
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             windowsOptions:
-                              description: What holds on Windows.
+                              description: These apply only on Windows.
                               properties:
                                 gmsaCredentialSpec:
-                                  description: The credential itself.
+                                  description: This embeds the GMSA credential spec.
                                   type: string
                                 gmsaCredentialSpecName:
-                                  description: The name of the credential.
+                                  description: This names the GMSA credential spec.
                                   type: string
                                 hostProcess:
-                                  description: Run as a process of the node.
+                                  description: If true, the container runs as a host
+                                    process.
                                   type: boolean
                                 runAsUserName:
-                                  description: The user to run as.
+                                  description: Processes run as this user.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         startupProbe:
-                          description: How to tell that the sidecar has started; the
-                            other probes wait for it.
+                          description: StartupProbe must pass before the other probes
+                            start.
                           properties:
                             exec:
-                              description: Run a command in the container.
+                              description: This runs a command in the container.
                               properties:
                                 command:
-                                  description: The program and its arguments; no shell.
+                                  description: The command runs without a shell.
                                   items:
                                     type: string
                                   type: array
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             failureThreshold:
-                              description: How many failures in a row count.
+                              description: The probe fails after this many consecutive
+                                failures.
                               format: int32
                               type: integer
                             grpc:
-                              description: Ask by gRPC.
+                              description: This sends a gRPC health check.
                               properties:
                                 mode:
-                                  description: TLS or Plaintext (when left out).
+                                  description: The mode is TLS or Plaintext (default).
                                   type: string
                                 port:
-                                  description: The number of the port.
+                                  description: This is the port number.
                                   format: int32
                                   type: integer
                                 service:
-                                  description: The service to ask about.
+                                  description: The probe checks this service.
                                   type: string
                               required:
                               - port
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             httpGet:
-                              description: Ask by HTTP.
+                              description: This sends an HTTP GET request.
                               properties:
                                 host:
-                                  description: The host to ask; the pod when left
-                                    out.
+                                  description: The host defaults to the pod's IP.
                                   type: string
                                 httpHeaders:
-                                  description: Headers to send.
+                                  description: These headers are sent.
                                   items:
                                     properties:
                                       name:
-                                        description: The name.
+                                        description: This names the header.
                                         type: string
                                       value:
-                                        description: The value.
+                                        description: This sets the value.
                                         type: string
                                     required:
                                     - name
@@ -3456,91 +3452,90 @@ spec:
                                     x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 path:
-                                  description: What to ask for.
+                                  description: This path is requested.
                                   type: string
                                 port:
                                   anyOf:
                                   - type: integer
                                   - type: string
-                                  description: The port, by number or name.
+                                  description: This is a port number or name.
                                   x-kubernetes-int-or-string: true
                                 protocol:
-                                  description: The version of HTTP.
+                                  description: This selects the HTTP version.
                                   type: string
                                 scheme:
-                                  description: HTTP (when left out) or HTTPS.
+                                  description: The scheme is HTTP (default) or HTTPS.
                                   type: string
                               required:
                               - port
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             initialDelaySeconds:
-                              description: How long after its start to begin.
+                              description: Probing starts after this delay.
                               format: int32
                               type: integer
                             periodSeconds:
-                              description: How often to look.
+                              description: The probe repeats at this interval.
                               format: int32
                               type: integer
                             successThreshold:
-                              description: How many successes in a row count.
+                              description: The probe passes after this many consecutive
+                                successes.
                               format: int32
                               type: integer
                             tcpSocket:
-                              description: Open a connection.
+                              description: This opens a TCP connection.
                               properties:
                                 host:
-                                  description: The host to connect to; the pod when
-                                    left out.
+                                  description: The host defaults to the pod's IP.
                                   type: string
                                 port:
                                   anyOf:
                                   - type: integer
                                   - type: string
-                                  description: The port, by number or name.
+                                  description: This is a port number or name.
                                   x-kubernetes-int-or-string: true
                               required:
                               - port
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             terminationGracePeriodSeconds:
-                              description: How long it has to end when it is found
-                                dead.
+                              description: The container has this long to exit after
+                                the probe fails.
                               format: int64
                               type: integer
                             timeoutSeconds:
-                              description: How long an answer may take.
+                              description: Each attempt may take this long.
                               format: int32
                               type: integer
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         stdin:
-                          description: Keep standard input open.
+                          description: Stdin keeps standard input open.
                           type: boolean
                         stdinOnce:
-                          description: Close standard input after the first client
-                            has gone.
+                          description: StdinOnce closes stdin after the first client
+                            detaches.
                           type: boolean
                         terminationMessagePath:
-                          description: The file that the container may leave its last
-                            words in.
+                          description: TerminationMessagePath is the file for the
+                            exit message.
                           type: string
                         terminationMessagePolicy:
-                          description: 'Whether the end of the log may stand in for
-                            that file: File or FallbackToLogsOnError.'
+                          description: TerminationMessagePolicy is File or FallbackToLogsOnError.
                           type: string
                         tty:
-                          description: Give the container a terminal; needs stdin.
+                          description: TTY allocates a terminal. It requires stdin.
                           type: boolean
                         volumeDevices:
-                          description: Block devices that the sidecar sees.
+                          description: VolumeDevices lists the block devices to attach.
                           items:
                             properties:
                               devicePath:
-                                description: Where the container sees the device.
+                                description: The device appears at this path.
                                 type: string
                               name:
-                                description: The volume, by its name.
+                                description: This names the volume.
                                 type: string
                             required:
                             - devicePath
@@ -3549,37 +3544,37 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         volumeMounts:
-                          description: Where the sidecar sees volumes of the pod.
+                          description: VolumeMounts lists the volumes to mount.
                           items:
                             properties:
                               bindMountOptions:
-                                description: 'Further options: noexec, nodev, nosuid.'
+                                description: Each option is noexec, nodev or nosuid.
                                 items:
                                   type: string
                                 type: array
                               mountPath:
-                                description: Where the container sees the volume.
+                                description: The volume is mounted at this path.
                                 type: string
                               mountPropagation:
-                                description: 'How later mounts pass between node and
-                                  container: None, HostToContainer or Bidirectional.'
+                                description: The mode is None, HostToContainer or
+                                  Bidirectional.
                                 type: string
                               name:
-                                description: The volume, by its name.
+                                description: This names the volume.
                                 type: string
                               readOnly:
-                                description: Mount it without the right to write.
+                                description: If true, the mount is read-only.
                                 type: boolean
                               recursiveReadOnly:
-                                description: 'Whether mounts inside are read-only
-                                  too: Disabled, IfPossible or Enabled.'
+                                description: This makes submounts read-only. It is
+                                  Disabled, IfPossible or Enabled.
                                 type: string
                               subPath:
-                                description: A file or directory of the volume instead
-                                  of its root.
+                                description: This path is mounted instead of the volume's
+                                  root.
                                 type: string
                               subPathExpr:
-                                description: As subPath; may hold $(NAME) of environment
+                                description: This is like subPath, but expands $(NAME)
                                   variables.
                                 type: string
                             required:
@@ -3589,23 +3584,20 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         workingDir:
-                          description: The directory to start in.
+                          description: WorkingDir is the initial directory.
                           type: string
                         workspaces:
-                          description: Workspaces that only the steps and sidecars
-                            that name them can see.
+                          description: Workspaces listed here are hidden from containers
+                            that do not list them.
                           items:
-                            description: |-
-                              WorkspaceUsage keeps a workspace to the steps and sidecars that name it.
-
-                              Its schema lets other fields pass, for the sake of mountpath: see UnmarshalJSON.
+                            description: WorkspaceUsage restricts a workspace to the
+                              containers that list it.
                             properties:
                               mountPath:
-                                description: Where this step or sidecar sees it; as
-                                  declared when left out.
+                                description: MountPath overrides the declared path.
                                 type: string
                               name:
-                                description: The declared name.
+                                description: Name matches a declaration.
                                 type: string
                             required:
                             - name
@@ -3624,33 +3616,32 @@ spec:
                     maxItems: 10000
                     type: array
                   stepTemplate:
-                    description: Values that each step starts from and may override.
+                    description: StepTemplate sets defaults for all steps.
                     properties:
                       args:
-                        description: The arguments of steps that give none.
+                        description: Args are the default arguments.
                         items:
                           type: string
                         type: array
                       command:
-                        description: The command of steps that give none.
+                        description: Command is the default command.
                         items:
                           type: string
                         type: array
                       computeResources:
-                        description: CPU, memory and other resources of steps that
-                          say nothing else.
+                        description: ComputeResources sets default requests and limits.
                         properties:
                           claims:
-                            description: Devices that the pod claims and the container
-                              uses.
+                            description: The container uses these resource claims.
                             items:
                               properties:
                                 name:
-                                  description: One of the claims of the pod.
+                                  description: This names a resource claim of the
+                                    pod.
                                   type: string
                                 request:
-                                  description: One of the requests of that claim;
-                                    all when left out.
+                                  description: 'This selects one request of the claim
+                                    (default: all).'
                                   type: string
                               required:
                               - name
@@ -3664,7 +3655,7 @@ spec:
                               - type: string
                               pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                               x-kubernetes-int-or-string: true
-                            description: The most it may use.
+                            description: Limits cap resource usage.
                             type: object
                           requests:
                             additionalProperties:
@@ -3673,69 +3664,69 @@ spec:
                               - type: string
                               pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                               x-kubernetes-int-or-string: true
-                            description: What it is sure to get.
+                            description: Requests reserve resources.
                             type: object
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       env:
-                        description: Environment variables; a step's own of the same
-                          name wins.
+                        description: Env sets variables that a step can override by
+                          name.
                         items:
                           properties:
                             name:
-                              description: What the variable is called.
+                              description: This names the variable.
                               type: string
                             value:
-                              description: Its value; may hold $(NAME) of variables
-                                before it.
+                              description: The value may use earlier variables as
+                                $(NAME).
                               type: string
                             valueFrom:
-                              description: Where its value comes from.
+                              description: This selects a source for the value.
                               properties:
                                 configMapKeyRef:
-                                  description: A key of a ConfigMap.
+                                  description: This selects a ConfigMap key.
                                   properties:
                                     key:
-                                      description: The key.
+                                      description: This selects the key.
                                       type: string
                                     name:
-                                      description: The name.
+                                      description: This names the object.
                                       type: string
                                     optional:
-                                      description: Go on without it if it is not there.
+                                      description: If true, the source may be missing.
                                       type: boolean
                                   required:
                                   - key
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 fieldRef:
-                                  description: A field of the pod.
+                                  description: This selects a pod field.
                                   properties:
                                     apiVersion:
-                                      description: The version that the path is of;
-                                        v1 when left out.
+                                      description: The path uses this version (default
+                                        v1).
                                       type: string
                                     fieldPath:
-                                      description: The field, such as metadata.name.
+                                      description: This selects a field, such as metadata.name.
                                       type: string
                                   required:
                                   - fieldPath
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 fileKeyRef:
-                                  description: A key of a file in a volume.
+                                  description: This selects a key of a file in a volume.
                                   properties:
                                     key:
-                                      description: The key.
+                                      description: This selects the key.
                                       type: string
                                     optional:
-                                      description: Go on without it if it is not there.
+                                      description: If true, the source may be missing.
                                       type: boolean
                                     path:
-                                      description: The file in the volume.
+                                      description: This locates the file in the volume.
                                       type: string
                                     volumeName:
-                                      description: The name of the volume.
+                                      description: This names the volume.
                                       type: string
                                   required:
                                   - key
@@ -3744,37 +3735,39 @@ spec:
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 resourceFieldRef:
-                                  description: What a container requests or may use.
+                                  description: This selects a container's request
+                                    or limit.
                                   properties:
                                     containerName:
-                                      description: The container; this one when left
-                                        out.
+                                      description: 'This names the container (default:
+                                        this container).'
                                       type: string
                                     divisor:
                                       anyOf:
                                       - type: integer
                                       - type: string
-                                      description: The unit to count in.
+                                      description: The value is divided by this unit.
                                       pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                       x-kubernetes-int-or-string: true
                                     resource:
-                                      description: The resource, such as limits.cpu.
+                                      description: This selects a resource, such as
+                                        limits.cpu.
                                       type: string
                                   required:
                                   - resource
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 secretKeyRef:
-                                  description: A key of a Secret.
+                                  description: This selects a Secret key.
                                   properties:
                                     key:
-                                      description: The key.
+                                      description: This selects the key.
                                       type: string
                                     name:
-                                      description: The name.
+                                      description: This names the object.
                                       type: string
                                     optional:
-                                      description: Go on without it if it is not there.
+                                      description: If true, the source may be missing.
                                       type: boolean
                                   required:
                                   - key
@@ -3788,32 +3781,31 @@ spec:
                           x-kubernetes-preserve-unknown-fields: true
                         type: array
                       envFrom:
-                        description: ConfigMaps and Secrets whose keys become environment
-                          variables.
+                        description: EnvFrom imports ConfigMaps and Secrets as variables.
                         items:
                           properties:
                             configMapRef:
-                              description: All keys of a ConfigMap.
+                              description: This imports all keys of a ConfigMap.
                               properties:
                                 name:
-                                  description: The name.
+                                  description: This names the object.
                                   type: string
                                 optional:
-                                  description: Go on without it if it is not there.
+                                  description: If true, the source may be missing.
                                   type: boolean
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             prefix:
-                              description: What to put before each key.
+                              description: This is prepended to each key.
                               type: string
                             secretRef:
-                              description: All keys of a Secret.
+                              description: This imports all keys of a Secret.
                               properties:
                                 name:
-                                  description: The name.
+                                  description: This names the object.
                                   type: string
                                 optional:
-                                  description: Go on without it if it is not there.
+                                  description: If true, the source may be missing.
                                   type: boolean
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
@@ -3821,129 +3813,132 @@ spec:
                           x-kubernetes-preserve-unknown-fields: true
                         type: array
                       image:
-                        description: The image of steps that name none.
+                        description: Image is the default image.
                         type: string
                       imagePullPolicy:
-                        description: Always, IfNotPresent or Never.
+                        description: ImagePullPolicy is Always, IfNotPresent or Never.
                         type: string
                       securityContext:
-                        description: User, privileges and the like; a step's own fields
-                          win one by one.
+                        description: SecurityContext sets defaults that a step overrides
+                          per field.
                         properties:
                           allowPrivilegeEscalation:
-                            description: Whether a process may gain more rights than
-                              its parent has.
+                            description: If true, a process can gain more privileges
+                              than its parent.
                             type: boolean
                           appArmorProfile:
-                            description: The AppArmor profile.
+                            description: This sets the AppArmor profile.
                             properties:
                               localhostProfile:
-                                description: The profile's file on the node, for type
+                                description: This names the node's profile for type
                                   Localhost.
                                 type: string
                               type:
-                                description: Localhost, RuntimeDefault or Unconfined.
+                                description: The type is Localhost, RuntimeDefault
+                                  or Unconfined.
                                 type: string
                             required:
                             - type
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           capabilities:
-                            description: Rights to give or take away, one by one.
+                            description: This adds or drops Linux capabilities.
                             properties:
                               add:
-                                description: Capabilities to give.
+                                description: These capabilities are granted.
                                 items:
                                   type: string
                                 type: array
                               drop:
-                                description: Capabilities to take away; ALL for every
-                                  one.
+                                description: These capabilities are removed. ALL removes
+                                  every one.
                                 items:
                                   type: string
                                 type: array
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           privileged:
-                            description: Run with all rights on the node.
+                            description: If true, the container has full access to
+                              the node.
                             type: boolean
                           procMount:
-                            description: 'How /proc is mounted: Default or Unmasked.'
+                            description: The /proc mount type is Default or Unmasked.
                             type: string
                           readOnlyRootFilesystem:
-                            description: Run without the right to write to the image's
-                              files.
+                            description: If true, the root file system is read-only.
                             type: boolean
                           runAsGroup:
-                            description: The group ID to run as.
+                            description: Processes run with this GID.
                             format: int64
                             type: integer
                           runAsNonRoot:
-                            description: Refuse to run as root.
+                            description: If true, running as root is rejected.
                             type: boolean
                           runAsUser:
-                            description: The user ID to run as.
+                            description: Processes run with this UID.
                             format: int64
                             type: integer
                           seLinuxOptions:
-                            description: The SELinux labels.
+                            description: This sets the SELinux labels.
                             properties:
                               level:
-                                description: The level.
+                                description: This is the SELinux level.
                                 type: string
                               role:
-                                description: The role.
+                                description: This is the SELinux role.
                                 type: string
                               type:
-                                description: The type.
+                                description: This is the SELinux type.
                                 type: string
                               user:
-                                description: The user.
+                                description: This is the SELinux user.
                                 type: string
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           seccompProfile:
-                            description: The seccomp profile.
+                            description: This sets the seccomp profile.
                             properties:
                               localhostProfile:
-                                description: The profile's file on the node, for type
+                                description: This names the node's profile for type
                                   Localhost.
                                 type: string
                               type:
-                                description: Localhost, RuntimeDefault or Unconfined.
+                                description: The type is Localhost, RuntimeDefault
+                                  or Unconfined.
                                 type: string
                             required:
                             - type
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           windowsOptions:
-                            description: What holds on Windows.
+                            description: These apply only on Windows.
                             properties:
                               gmsaCredentialSpec:
-                                description: The credential itself.
+                                description: This embeds the GMSA credential spec.
                                 type: string
                               gmsaCredentialSpecName:
-                                description: The name of the credential.
+                                description: This names the GMSA credential spec.
                                 type: string
                               hostProcess:
-                                description: Run as a process of the node.
+                                description: If true, the container runs as a host
+                                  process.
                                 type: boolean
                               runAsUserName:
-                                description: The user to run as.
+                                description: Processes run as this user.
                                 type: string
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       volumeDevices:
-                        description: Block devices that each step sees.
+                        description: VolumeDevices are added to every step.
                         items:
                           properties:
                             devicePath:
-                              description: Where the container sees the device.
+                              description: The device appears at this path.
                               type: string
                             name:
-                              description: The volume, by its name.
+                              description: This names the volume.
                               type: string
                           required:
                           - devicePath
@@ -3952,37 +3947,36 @@ spec:
                           x-kubernetes-preserve-unknown-fields: true
                         type: array
                       volumeMounts:
-                        description: Where each step sees volumes of the pod.
+                        description: VolumeMounts are added to every step.
                         items:
                           properties:
                             bindMountOptions:
-                              description: 'Further options: noexec, nodev, nosuid.'
+                              description: Each option is noexec, nodev or nosuid.
                               items:
                                 type: string
                               type: array
                             mountPath:
-                              description: Where the container sees the volume.
+                              description: The volume is mounted at this path.
                               type: string
                             mountPropagation:
-                              description: 'How later mounts pass between node and
-                                container: None, HostToContainer or Bidirectional.'
+                              description: The mode is None, HostToContainer or Bidirectional.
                               type: string
                             name:
-                              description: The volume, by its name.
+                              description: This names the volume.
                               type: string
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                             recursiveReadOnly:
-                              description: 'Whether mounts inside are read-only too:
-                                Disabled, IfPossible or Enabled.'
+                              description: This makes submounts read-only. It is Disabled,
+                                IfPossible or Enabled.
                               type: string
                             subPath:
-                              description: A file or directory of the volume instead
-                                of its root.
+                              description: This path is mounted instead of the volume's
+                                root.
                               type: string
                             subPathExpr:
-                              description: As subPath; may hold $(NAME) of environment
+                              description: This is like subPath, but expands $(NAME)
                                 variables.
                               type: string
                           required:
@@ -3992,45 +3986,43 @@ spec:
                           x-kubernetes-preserve-unknown-fields: true
                         type: array
                       workingDir:
-                        description: The directory that steps start in if they name
-                          none.
+                        description: WorkingDir is the default directory.
                         type: string
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   steps:
-                    description: The containers to run, in this order, each after
-                      the one before has ended well.
+                    description: Steps run in order, each after the previous step
+                      succeeds.
                     items:
-                      description: Step is one container of a Task. It starts when
-                        the step before has ended.
+                      description: Step is a container that starts after the previous
+                        step completes.
                       properties:
                         args:
-                          description: 'Further arguments. An array parameter may
-                            stand for several: $(params.<name>[*]).'
+                          description: Args are passed to the command. $(params.NAME[*])
+                            expands an array.
                           items:
                             type: string
                           type: array
                         command:
-                          description: The program and its first arguments; the image's
-                            own when left out. Excludes script.
+                          description: Command replaces the image's entrypoint. It
+                            excludes script.
                           items:
                             type: string
                           type: array
                         computeResources:
-                          description: CPU, memory and other resources that the step
-                            requests and may use.
+                          description: ComputeResources sets requests and limits.
                           properties:
                             claims:
-                              description: Devices that the pod claims and the container
-                                uses.
+                              description: The container uses these resource claims.
                               items:
                                 properties:
                                   name:
-                                    description: One of the claims of the pod.
+                                    description: This names a resource claim of the
+                                      pod.
                                     type: string
                                   request:
-                                    description: One of the requests of that claim;
-                                      all when left out.
+                                    description: 'This selects one request of the
+                                      claim (default: all).'
                                     type: string
                                 required:
                                 - name
@@ -4044,7 +4036,7 @@ spec:
                                 - type: string
                                 pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                 x-kubernetes-int-or-string: true
-                              description: The most it may use.
+                              description: Limits cap resource usage.
                               type: object
                             requests:
                               additionalProperties:
@@ -4053,73 +4045,74 @@ spec:
                                 - type: string
                                 pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                 x-kubernetes-int-or-string: true
-                              description: What it is sure to get.
+                              description: Requests reserve resources.
                               type: object
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         displayName:
-                          description: A name for people.
+                          description: DisplayName is shown to users.
                           type: string
                         env:
-                          description: Environment variables.
+                          description: Env sets environment variables.
                           items:
                             properties:
                               name:
-                                description: What the variable is called.
+                                description: This names the variable.
                                 type: string
                               value:
-                                description: Its value; may hold $(NAME) of variables
-                                  before it.
+                                description: The value may use earlier variables as
+                                  $(NAME).
                                 type: string
                               valueFrom:
-                                description: Where its value comes from.
+                                description: This selects a source for the value.
                                 properties:
                                   configMapKeyRef:
-                                    description: A key of a ConfigMap.
+                                    description: This selects a ConfigMap key.
                                     properties:
                                       key:
-                                        description: The key.
+                                        description: This selects the key.
                                         type: string
                                       name:
-                                        description: The name.
+                                        description: This names the object.
                                         type: string
                                       optional:
-                                        description: Go on without it if it is not
-                                          there.
+                                        description: If true, the source may be missing.
                                         type: boolean
                                     required:
                                     - key
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   fieldRef:
-                                    description: A field of the pod.
+                                    description: This selects a pod field.
                                     properties:
                                       apiVersion:
-                                        description: The version that the path is
-                                          of; v1 when left out.
+                                        description: The path uses this version (default
+                                          v1).
                                         type: string
                                       fieldPath:
-                                        description: The field, such as metadata.name.
+                                        description: This selects a field, such as
+                                          metadata.name.
                                         type: string
                                     required:
                                     - fieldPath
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   fileKeyRef:
-                                    description: A key of a file in a volume.
+                                    description: This selects a key of a file in a
+                                      volume.
                                     properties:
                                       key:
-                                        description: The key.
+                                        description: This selects the key.
                                         type: string
                                       optional:
-                                        description: Go on without it if it is not
-                                          there.
+                                        description: If true, the source may be missing.
                                         type: boolean
                                       path:
-                                        description: The file in the volume.
+                                        description: This locates the file in the
+                                          volume.
                                         type: string
                                       volumeName:
-                                        description: The name of the volume.
+                                        description: This names the volume.
                                         type: string
                                     required:
                                     - key
@@ -4128,39 +4121,40 @@ spec:
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   resourceFieldRef:
-                                    description: What a container requests or may
-                                      use.
+                                    description: This selects a container's request
+                                      or limit.
                                     properties:
                                       containerName:
-                                        description: The container; this one when
-                                          left out.
+                                        description: 'This names the container (default:
+                                          this container).'
                                         type: string
                                       divisor:
                                         anyOf:
                                         - type: integer
                                         - type: string
-                                        description: The unit to count in.
+                                        description: The value is divided by this
+                                          unit.
                                         pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                         x-kubernetes-int-or-string: true
                                       resource:
-                                        description: The resource, such as limits.cpu.
+                                        description: This selects a resource, such
+                                          as limits.cpu.
                                         type: string
                                     required:
                                     - resource
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   secretKeyRef:
-                                    description: A key of a Secret.
+                                    description: This selects a Secret key.
                                     properties:
                                       key:
-                                        description: The key.
+                                        description: This selects the key.
                                         type: string
                                       name:
-                                        description: The name.
+                                        description: This names the object.
                                         type: string
                                       optional:
-                                        description: Go on without it if it is not
-                                          there.
+                                        description: If true, the source may be missing.
                                         type: boolean
                                     required:
                                     - key
@@ -4174,32 +4168,31 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         envFrom:
-                          description: ConfigMaps and Secrets whose keys become environment
-                            variables.
+                          description: EnvFrom imports ConfigMaps and Secrets as variables.
                           items:
                             properties:
                               configMapRef:
-                                description: All keys of a ConfigMap.
+                                description: This imports all keys of a ConfigMap.
                                 properties:
                                   name:
-                                    description: The name.
+                                    description: This names the object.
                                     type: string
                                   optional:
-                                    description: Go on without it if it is not there.
+                                    description: If true, the source may be missing.
                                     type: boolean
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               prefix:
-                                description: What to put before each key.
+                                description: This is prepended to each key.
                                 type: string
                               secretRef:
-                                description: All keys of a Secret.
+                                description: This imports all keys of a Secret.
                                 properties:
                                   name:
-                                    description: The name.
+                                    description: This names the object.
                                     type: string
                                   optional:
-                                    description: Go on without it if it is not there.
+                                    description: If true, the source may be missing.
                                     type: boolean
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
@@ -4207,32 +4200,33 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         image:
-                          description: The image to run.
+                          description: Image is the container image.
                           type: string
                         imagePullPolicy:
-                          description: Always, IfNotPresent or Never.
+                          description: ImagePullPolicy is Always, IfNotPresent or
+                            Never.
                           type: string
                         name:
-                          description: Names the container step-<name>; a DNS label,
-                            unique in the task.
+                          description: Name is a unique DNS label. The container is
+                            named step-NAME.
                           maxLength: 63
                           pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?)?$
                           type: string
                         onError:
-                          description: stopAndFail (when left out) or continue, or
-                            a reference to a parameter.
+                          description: OnError is stopAndFail (default), continue
+                            or a parameter reference.
                           pattern: ^(|continue|stopAndFail|\$\(params.*)$
                           type: string
                         params:
-                          description: Values for the parameters of that StepAction.
+                          description: Params is passed to the StepAction.
                           items:
-                            description: Param gives a parameter its value.
+                            description: Param sets a parameter.
                             properties:
                               name:
-                                description: The declared name.
+                                description: Name matches a declaration.
                                 type: string
                               value:
-                                description: A string, an array of strings or an object
+                                description: Value is a string, or an array or object
                                   of strings.
                                 x-kubernetes-preserve-unknown-fields: true
                             required:
@@ -4242,25 +4236,24 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         ref:
-                          description: The StepAction to run instead of an image given
-                            here.
+                          description: Ref selects a StepAction to run instead of
+                            image.
                           properties:
                             name:
-                              description: Name of a StepAction in the namespace of
-                                the run.
+                              description: Name selects a StepAction in the run's
+                                namespace.
                               type: string
                             params:
-                              description: What the resolver is to fetch; each resolver
-                                names its own parameters.
+                              description: Params is passed to the resolver.
                               items:
-                                description: Param gives a parameter its value.
+                                description: Param sets a parameter.
                                 properties:
                                   name:
-                                    description: The declared name.
+                                    description: Name matches a declaration.
                                     type: string
                                   value:
-                                    description: A string, an array of strings or
-                                      an object of strings.
+                                    description: Value is a string, or an array or
+                                      object of strings.
                                     x-kubernetes-preserve-unknown-fields: true
                                 required:
                                 - name
@@ -4269,41 +4262,39 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               type: array
                             resolver:
-                              description: 'Who fetches the definition: cluster, git,
-                                http, bundles, hub or one of your own.'
+                              description: Resolver is cluster, git, http, bundles,
+                                hub or a custom resolver.
                               type: string
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         results:
-                          description: What the step writes to $(step.results.<name>.path).
+                          description: Results are written to $(step.results.NAME.path).
                           items:
-                            description: StepResult declares one result of a step.
+                            description: StepResult declares a step's output.
                             properties:
                               description:
-                                description: What the result is, for people.
+                                description: Description documents the result.
                                 type: string
                               name:
-                                description: What the result is called in $(step.results.<name>.path).
+                                description: Name identifies the result.
                                 type: string
                               properties:
                                 additionalProperties:
-                                  description: PropertySpec declares one key of an
-                                    object.
+                                  description: PropertySpec declares an object key.
                                   nullable: true
                                   properties:
                                     type:
-                                      description: Always string.
+                                      description: Type must be string.
                                       enum:
                                       - ""
                                       - string
                                       type: string
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
-                                description: The keys of an object result.
+                                description: Properties declares an object's keys.
                                 type: object
                               type:
-                                description: string, array or object; string when
-                                  left out.
+                                description: Type is string (default), array or object.
                                 enum:
                                 - ""
                                 - string
@@ -4316,152 +4307,152 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         script:
-                          description: A text to run instead of a command; its first
-                            line may name the interpreter (#!), else it is /bin/sh
-                            with "set -e".
+                          description: 'Script runs instead of command. Without a
+                            #! line, it uses /bin/sh with set -e.'
                           type: string
                         securityContext:
-                          description: User, privileges and the like of this container.
+                          description: SecurityContext sets the user and privileges.
                           properties:
                             allowPrivilegeEscalation:
-                              description: Whether a process may gain more rights
-                                than its parent has.
+                              description: If true, a process can gain more privileges
+                                than its parent.
                               type: boolean
                             appArmorProfile:
-                              description: The AppArmor profile.
+                              description: This sets the AppArmor profile.
                               properties:
                                 localhostProfile:
-                                  description: The profile's file on the node, for
-                                    type Localhost.
+                                  description: This names the node's profile for type
+                                    Localhost.
                                   type: string
                                 type:
-                                  description: Localhost, RuntimeDefault or Unconfined.
+                                  description: The type is Localhost, RuntimeDefault
+                                    or Unconfined.
                                   type: string
                               required:
                               - type
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             capabilities:
-                              description: Rights to give or take away, one by one.
+                              description: This adds or drops Linux capabilities.
                               properties:
                                 add:
-                                  description: Capabilities to give.
+                                  description: These capabilities are granted.
                                   items:
                                     type: string
                                   type: array
                                 drop:
-                                  description: Capabilities to take away; ALL for
-                                    every one.
+                                  description: These capabilities are removed. ALL
+                                    removes every one.
                                   items:
                                     type: string
                                   type: array
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             privileged:
-                              description: Run with all rights on the node.
+                              description: If true, the container has full access
+                                to the node.
                               type: boolean
                             procMount:
-                              description: 'How /proc is mounted: Default or Unmasked.'
+                              description: The /proc mount type is Default or Unmasked.
                               type: string
                             readOnlyRootFilesystem:
-                              description: Run without the right to write to the image's
-                                files.
+                              description: If true, the root file system is read-only.
                               type: boolean
                             runAsGroup:
-                              description: The group ID to run as.
+                              description: Processes run with this GID.
                               format: int64
                               type: integer
                             runAsNonRoot:
-                              description: Refuse to run as root.
+                              description: If true, running as root is rejected.
                               type: boolean
                             runAsUser:
-                              description: The user ID to run as.
+                              description: Processes run with this UID.
                               format: int64
                               type: integer
                             seLinuxOptions:
-                              description: The SELinux labels.
+                              description: This sets the SELinux labels.
                               properties:
                                 level:
-                                  description: The level.
+                                  description: This is the SELinux level.
                                   type: string
                                 role:
-                                  description: The role.
+                                  description: This is the SELinux role.
                                   type: string
                                 type:
-                                  description: The type.
+                                  description: This is the SELinux type.
                                   type: string
                                 user:
-                                  description: The user.
+                                  description: This is the SELinux user.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             seccompProfile:
-                              description: The seccomp profile.
+                              description: This sets the seccomp profile.
                               properties:
                                 localhostProfile:
-                                  description: The profile's file on the node, for
-                                    type Localhost.
+                                  description: This names the node's profile for type
+                                    Localhost.
                                   type: string
                                 type:
-                                  description: Localhost, RuntimeDefault or Unconfined.
+                                  description: The type is Localhost, RuntimeDefault
+                                    or Unconfined.
                                   type: string
                               required:
                               - type
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             windowsOptions:
-                              description: What holds on Windows.
+                              description: These apply only on Windows.
                               properties:
                                 gmsaCredentialSpec:
-                                  description: The credential itself.
+                                  description: This embeds the GMSA credential spec.
                                   type: string
                                 gmsaCredentialSpecName:
-                                  description: The name of the credential.
+                                  description: This names the GMSA credential spec.
                                   type: string
                                 hostProcess:
-                                  description: Run as a process of the node.
+                                  description: If true, the container runs as a host
+                                    process.
                                   type: boolean
                                 runAsUserName:
-                                  description: The user to run as.
+                                  description: Processes run as this user.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         stderrConfig:
-                          description: Where to copy what the step writes to standard
-                            error.
+                          description: StderrConfig copies standard error to a file.
                           properties:
                             path:
-                              description: The file to write; a relative one is relative
-                                to the working directory.
+                              description: Path is the file to write, relative to
+                                workingDir unless absolute.
                               type: string
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         stdoutConfig:
-                          description: Where to copy what the step writes to standard
-                            output.
+                          description: StdoutConfig copies standard output to a file.
                           properties:
                             path:
-                              description: The file to write; a relative one is relative
-                                to the working directory.
+                              description: Path is the file to write, relative to
+                                workingDir unless absolute.
                               type: string
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         timeout:
-                          description: How long the step may take, such as 90s or
-                            1h30m; no limit when left out.
+                          description: Timeout limits the step, such as 90s. The default
+                            is no limit.
                           pattern: ^\+?(0|(([0-9]+(\.[0-9]*)?|\.[0-9]+)(ns|us|µs|μs|ms|s|m|h))+)$
                           type: string
                         volumeDevices:
-                          description: Block devices that the step sees.
+                          description: VolumeDevices lists the block devices to attach.
                           items:
                             properties:
                               devicePath:
-                                description: Where the container sees the device.
+                                description: The device appears at this path.
                                 type: string
                               name:
-                                description: The volume, by its name.
+                                description: This names the volume.
                                 type: string
                             required:
                             - devicePath
@@ -4470,37 +4461,37 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         volumeMounts:
-                          description: Where the step sees volumes of the pod.
+                          description: VolumeMounts lists the volumes to mount.
                           items:
                             properties:
                               bindMountOptions:
-                                description: 'Further options: noexec, nodev, nosuid.'
+                                description: Each option is noexec, nodev or nosuid.
                                 items:
                                   type: string
                                 type: array
                               mountPath:
-                                description: Where the container sees the volume.
+                                description: The volume is mounted at this path.
                                 type: string
                               mountPropagation:
-                                description: 'How later mounts pass between node and
-                                  container: None, HostToContainer or Bidirectional.'
+                                description: The mode is None, HostToContainer or
+                                  Bidirectional.
                                 type: string
                               name:
-                                description: The volume, by its name.
+                                description: This names the volume.
                                 type: string
                               readOnly:
-                                description: Mount it without the right to write.
+                                description: If true, the mount is read-only.
                                 type: boolean
                               recursiveReadOnly:
-                                description: 'Whether mounts inside are read-only
-                                  too: Disabled, IfPossible or Enabled.'
+                                description: This makes submounts read-only. It is
+                                  Disabled, IfPossible or Enabled.
                                 type: string
                               subPath:
-                                description: A file or directory of the volume instead
-                                  of its root.
+                                description: This path is mounted instead of the volume's
+                                  root.
                                 type: string
                               subPathExpr:
-                                description: As subPath; may hold $(NAME) of environment
+                                description: This is like subPath, but expands $(NAME)
                                   variables.
                                 type: string
                             required:
@@ -4510,30 +4501,30 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         when:
-                          description: Run the step only if all of these hold; else
-                            it is skipped and the next one runs.
+                          description: The step is skipped unless all of these expressions
+                            are true.
                           items:
-                            description: 'WhenExpression is a condition: an input
-                              that is, or is not, one of some values; or an expression
-                              in CEL.'
+                            description: WhenExpression is a membership test or a
+                              CEL expression.
                             properties:
                               cel:
-                                description: An expression instead of the other three.
-                                  Needs the feature flag enable-cel-in-whenexpression.
+                                description: CEL replaces the other fields. It requires
+                                  enable-cel-in-whenexpression.
                                 type: string
                               input:
-                                description: The text to look for; may be a variable.
+                                description: Input is the string to test. It may use
+                                  variables.
                                 type: string
                               operator:
-                                description: in or notin.
+                                description: Operator is "in" or "notin".
                                 enum:
                                 - ""
                                 - in
                                 - notin
                                 type: string
                               values:
-                                description: 'What to look among. An array parameter
-                                  may stand for several: $(params.<name>[*]).'
+                                description: Values are compared with input. $(params.NAME[*])
+                                  expands an array.
                                 items:
                                   type: string
                                 type: array
@@ -4541,23 +4532,20 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         workingDir:
-                          description: The directory to start in.
+                          description: WorkingDir is the initial directory.
                           type: string
                         workspaces:
-                          description: Workspaces that only the steps and sidecars
-                            that name them can see.
+                          description: Workspaces listed here are hidden from containers
+                            that do not list them.
                           items:
-                            description: |-
-                              WorkspaceUsage keeps a workspace to the steps and sidecars that name it.
-
-                              Its schema lets other fields pass, for the sake of mountpath: see UnmarshalJSON.
+                            description: WorkspaceUsage restricts a workspace to the
+                              containers that list it.
                             properties:
                               mountPath:
-                                description: Where this step or sidecar sees it; as
-                                  declared when left out.
+                                description: MountPath overrides the declared path.
                                 type: string
                               name:
-                                description: The declared name.
+                                description: Name matches a declaration.
                                 type: string
                             required:
                             - name
@@ -4583,50 +4571,50 @@ spec:
                     maxItems: 10000
                     type: array
                   volumes:
-                    description: Volumes of the pod that steps and sidecars may mount.
+                    description: Volumes can be mounted by steps and sidecars.
                     items:
                       properties:
                         awsElasticBlockStore:
-                          description: A disk of AWS.
+                          description: This mounts an AWS EBS disk.
                           properties:
                             fsType:
-                              description: The file system, such as ext4.
+                              description: This is the file system, such as ext4.
                               type: string
                             partition:
-                              description: The partition; the whole disk when left
-                                out.
+                              description: This selects a partition instead of the
+                                whole disk.
                               format: int32
                               type: integer
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                             volumeID:
-                              description: The ID of the volume.
+                              description: This ID identifies the volume.
                               type: string
                           required:
                           - volumeID
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         azureDisk:
-                          description: A disk of Azure.
+                          description: This mounts an Azure disk.
                           properties:
                             cachingMode:
-                              description: None, ReadOnly or ReadWrite.
+                              description: The mode is None, ReadOnly or ReadWrite.
                               type: string
                             diskName:
-                              description: The name of the disk.
+                              description: This names the disk.
                               type: string
                             diskURI:
-                              description: The address of the disk.
+                              description: This URI locates the disk.
                               type: string
                             fsType:
-                              description: The file system, such as ext4.
+                              description: This is the file system, such as ext4.
                               type: string
                             kind:
-                              description: Shared, Dedicated or Managed.
+                              description: The kind is Shared, Dedicated or Managed.
                               type: string
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                           required:
                           - diskName
@@ -4634,16 +4622,16 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         azureFile:
-                          description: A share of Azure.
+                          description: This mounts an Azure share.
                           properties:
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                             secretName:
-                              description: The Secret with account and key.
+                              description: This Secret holds the account and key.
                               type: string
                             shareName:
-                              description: The name of the share.
+                              description: This names the share.
                               type: string
                           required:
                           - secretName
@@ -4651,95 +4639,92 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         cephfs:
-                          description: A CephFS.
+                          description: This mounts CephFS.
                           properties:
                             monitors:
-                              description: The addresses of the monitors.
+                              description: This lists the Ceph monitor addresses.
                               items:
                                 type: string
                               type: array
                             path:
-                              description: The directory to mount; the root when left
-                                out.
+                              description: This directory is mounted (default /).
                               type: string
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                             secretFile:
-                              description: The key's file on the node.
+                              description: This file on the node holds the key.
                               type: string
                             secretRef:
-                              description: The Secret to authenticate with.
+                              description: This Secret holds the credentials.
                               properties:
                                 name:
-                                  description: The name.
+                                  description: This names the object.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             user:
-                              description: The user to authenticate as; admin when
-                                left out.
+                              description: This is the Ceph user (default admin).
                               type: string
                           required:
                           - monitors
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         cinder:
-                          description: A volume of OpenStack.
+                          description: This mounts a Cinder volume.
                           properties:
                             fsType:
-                              description: The file system, such as ext4.
+                              description: This is the file system, such as ext4.
                               type: string
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                             secretRef:
-                              description: The Secret to authenticate with.
+                              description: This Secret holds the credentials.
                               properties:
                                 name:
-                                  description: The name.
+                                  description: This names the object.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             volumeID:
-                              description: The ID of the volume.
+                              description: This ID identifies the volume.
                               type: string
                           required:
                           - volumeID
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         configMap:
-                          description: The keys of a ConfigMap as files.
+                          description: This mounts a ConfigMap's keys as files.
                           properties:
                             defaultMode:
-                              description: The permission bits of files that say no
-                                other; 0644 when left out.
+                              description: Files get these permissions by default
+                                (0644 if unset).
                               format: int32
                               type: integer
                             defaultUser:
-                              description: The user ID that owns files that name no
-                                other.
+                              description: This UID owns the files by default.
                               format: int64
                               type: integer
                             items:
-                              description: Which keys, and as which files; all of
-                                them when left out.
+                              description: Items map keys to files. If unset, all
+                                keys are mounted.
                               items:
                                 properties:
                                   key:
-                                    description: The key.
+                                    description: This selects the key.
                                     type: string
                                   mode:
-                                    description: The permission bits of the file;
-                                      defaultMode when left out.
+                                    description: This overrides defaultMode for the
+                                      file.
                                     format: int32
                                     type: integer
                                   path:
-                                    description: The file to write.
+                                    description: The value is written to this file.
                                     type: string
                                   user:
-                                    description: The user ID that owns the file; defaultUser
-                                      when left out.
+                                    description: This UID owns the file, overriding
+                                      defaultUser.
                                     format: int64
                                     type: integer
                                 required:
@@ -4749,107 +4734,109 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               type: array
                             name:
-                              description: The name.
+                              description: This names the object.
                               type: string
                             optional:
-                              description: Go on without it if it is not there.
+                              description: If true, the source may be missing.
                               type: boolean
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         csi:
-                          description: A volume that a CSI driver makes for the pod.
+                          description: This mounts an ephemeral CSI volume.
                           properties:
                             driver:
-                              description: The driver to use.
+                              description: This names the driver.
                               type: string
                             fsType:
-                              description: The file system, such as ext4.
+                              description: This is the file system, such as ext4.
                               type: string
                             nodePublishSecretRef:
-                              description: The Secret that the driver gets to mount
-                                the volume.
+                              description: The driver uses this Secret to mount the
+                                volume.
                               properties:
                                 name:
-                                  description: The name.
+                                  description: This names the object.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                             volumeAttributes:
                               additionalProperties:
                                 type: string
-                              description: What the driver is told, in its own words.
+                              description: These are passed to the driver.
                               type: object
                           required:
                           - driver
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         downwardAPI:
-                          description: Facts about the pod as files.
+                          description: This mounts pod fields as files.
                           properties:
                             defaultMode:
-                              description: The permission bits of files that say no
-                                other; 0644 when left out.
+                              description: Files get these permissions by default
+                                (0644 if unset).
                               format: int32
                               type: integer
                             defaultUser:
-                              description: The user ID that owns files that name no
-                                other.
+                              description: This UID owns the files by default.
                               format: int64
                               type: integer
                             items:
-                              description: Which facts, and as which files.
+                              description: Items map pod fields to files.
                               items:
                                 properties:
                                   fieldRef:
-                                    description: A field of the pod.
+                                    description: This selects a pod field.
                                     properties:
                                       apiVersion:
-                                        description: The version that the path is
-                                          of; v1 when left out.
+                                        description: The path uses this version (default
+                                          v1).
                                         type: string
                                       fieldPath:
-                                        description: The field, such as metadata.name.
+                                        description: This selects a field, such as
+                                          metadata.name.
                                         type: string
                                     required:
                                     - fieldPath
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   mode:
-                                    description: The permission bits of the file;
-                                      defaultMode when left out.
+                                    description: This overrides defaultMode for the
+                                      file.
                                     format: int32
                                     type: integer
                                   path:
-                                    description: The file to write.
+                                    description: The value is written to this file.
                                     type: string
                                   resourceFieldRef:
-                                    description: What a container requests or may
-                                      use.
+                                    description: This selects a container's request
+                                      or limit.
                                     properties:
                                       containerName:
-                                        description: The container; this one when
-                                          left out.
+                                        description: 'This names the container (default:
+                                          this container).'
                                         type: string
                                       divisor:
                                         anyOf:
                                         - type: integer
                                         - type: string
-                                        description: The unit to count in.
+                                        description: The value is divided by this
+                                          unit.
                                         pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                         x-kubernetes-int-or-string: true
                                       resource:
-                                        description: The resource, such as limits.cpu.
+                                        description: This selects a resource, such
+                                          as limits.cpu.
                                         type: string
                                     required:
                                     - resource
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   user:
-                                    description: The user ID that owns the file; defaultUser
-                                      when left out.
+                                    description: This UID owns the file, overriding
+                                      defaultUser.
                                     format: int64
                                     type: integer
                                 required:
@@ -4860,86 +4847,84 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         emptyDir:
-                          description: A directory that lives as long as the pod.
+                          description: This directory is deleted with the pod.
                           properties:
                             medium:
-                              description: Memory for a file system in memory; the
-                                node's disk when left out.
+                              description: Set this to Memory to use RAM instead of
+                                the node's disk.
                               type: string
                             mode:
-                              description: The permission bits of the directory.
+                              description: This sets the directory's permissions.
                               format: int32
                               type: integer
                             sizeLimit:
                               anyOf:
                               - type: integer
                               - type: string
-                              description: How large it may grow.
+                              description: This limits the volume's size.
                               pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                               x-kubernetes-int-or-string: true
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         ephemeral:
-                          description: A claim that is made for the pod and deleted
-                            with it.
+                          description: This PVC is created and deleted with the pod.
                           properties:
                             volumeClaimTemplate:
-                              description: The claim to make.
+                              description: This defines the PVC to create.
                               properties:
                                 metadata:
-                                  description: Name, labels and annotations of what
-                                    is made.
+                                  description: Metadata is set on the created object.
                                   properties:
                                     annotations:
                                       additionalProperties:
                                         type: string
-                                      description: Facts for tools, by name.
+                                      description: Annotations hold data for tools.
                                       type: object
                                     creationTimestamp:
-                                      description: 'Nothing: what is made has its
-                                        own.'
+                                      description: This field is ignored.
                                       format: date-time
                                       nullable: true
                                       type: string
                                     finalizers:
-                                      description: Who must agree before it is removed.
+                                      description: Finalizers must all be removed
+                                        before the object is deleted.
                                       items:
                                         type: string
                                       type: array
                                     labels:
                                       additionalProperties:
                                         type: string
-                                      description: What it is found by.
+                                      description: Selectors match these labels.
                                       type: object
                                     name:
-                                      description: The name.
+                                      description: This names the object.
                                       type: string
                                     namespace:
-                                      description: The namespace.
+                                      description: This is the object's namespace.
                                       type: string
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 spec:
-                                  description: What to make.
+                                  description: The spec defines the PVC to create.
                                   properties:
                                     accessModes:
-                                      description: ReadWriteOnce, ReadOnlyMany, ReadWriteMany
-                                        or ReadWriteOncePod.
+                                      description: Each is ReadWriteOnce, ReadOnlyMany,
+                                        ReadWriteMany or ReadWriteOncePod.
                                       items:
                                         type: string
                                       type: array
                                     dataSource:
-                                      description: 'What to fill the volume from:
-                                        a snapshot or a claim.'
+                                      description: This snapshot or PVC populates
+                                        the volume.
                                       properties:
                                         apiGroup:
-                                          description: The group of the kind.
+                                          description: This is the object's API group.
                                           type: string
                                         kind:
-                                          description: The kind.
+                                          description: This is the object's kind.
                                           type: string
                                         name:
-                                          description: The name.
+                                          description: This names the object.
                                           type: string
                                       required:
                                       - kind
@@ -4947,20 +4932,19 @@ spec:
                                       type: object
                                       x-kubernetes-preserve-unknown-fields: true
                                     dataSourceRef:
-                                      description: 'What to fill the volume from:
-                                        any object that knows how.'
+                                      description: This object populates the volume.
                                       properties:
                                         apiGroup:
-                                          description: The group of the kind.
+                                          description: This is the object's API group.
                                           type: string
                                         kind:
-                                          description: The kind.
+                                          description: This is the object's kind.
                                           type: string
                                         name:
-                                          description: The name.
+                                          description: This names the object.
                                           type: string
                                         namespace:
-                                          description: The namespace.
+                                          description: This is the object's namespace.
                                           type: string
                                       required:
                                       - kind
@@ -4968,7 +4952,7 @@ spec:
                                       type: object
                                       x-kubernetes-preserve-unknown-fields: true
                                     resources:
-                                      description: How much it needs.
+                                      description: This sets the required storage.
                                       properties:
                                         limits:
                                           additionalProperties:
@@ -4977,7 +4961,7 @@ spec:
                                             - type: string
                                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                             x-kubernetes-int-or-string: true
-                                          description: The most it may get.
+                                          description: Limits cap the volume's size.
                                           type: object
                                         requests:
                                           additionalProperties:
@@ -4986,29 +4970,30 @@ spec:
                                             - type: string
                                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                             x-kubernetes-int-or-string: true
-                                          description: How much it needs; storage
-                                            is the size.
+                                          description: The storage request sets the
+                                            volume's size.
                                           type: object
                                       type: object
                                       x-kubernetes-preserve-unknown-fields: true
                                     selector:
-                                      description: Which volumes will do, by their
-                                        labels.
+                                      description: This selects eligible volumes by
+                                        label.
                                       properties:
                                         matchExpressions:
-                                          description: Conditions on labels, all of
-                                            which must hold.
+                                          description: Labels must meet all of these
+                                            requirements.
                                           items:
                                             properties:
                                               key:
-                                                description: The label.
+                                                description: This names the label.
                                                 type: string
                                               operator:
-                                                description: In, NotIn, Exists or
-                                                  DoesNotExist.
+                                                description: The operator is In, NotIn,
+                                                  Exists or DoesNotExist.
                                                 type: string
                                               values:
-                                                description: The values.
+                                                description: The operator compares
+                                                  with these values.
                                                 items:
                                                   type: string
                                                 type: array
@@ -5021,24 +5006,23 @@ spec:
                                         matchLabels:
                                           additionalProperties:
                                             type: string
-                                          description: Labels that must have these
-                                            values.
+                                          description: Labels must have these values.
                                           type: object
                                       type: object
                                       x-kubernetes-preserve-unknown-fields: true
                                     storageClassName:
-                                      description: The class of storage; the cluster's
-                                        own when left out.
+                                      description: If unset, the default StorageClass
+                                        is used.
                                       type: string
                                     volumeAttributesClassName:
-                                      description: The class of what can be changed
-                                        later.
+                                      description: This class holds the mutable attributes.
                                       type: string
                                     volumeMode:
-                                      description: Filesystem (when left out) or Block.
+                                      description: The mode is Filesystem (default)
+                                        or Block.
                                       type: string
                                     volumeName:
-                                      description: The volume to bind to.
+                                      description: The PVC binds to this volume.
                                       type: string
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
@@ -5049,53 +5033,53 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         fc:
-                          description: A unit on Fibre Channel.
+                          description: This mounts a Fibre Channel unit.
                           properties:
                             fsType:
-                              description: The file system, such as ext4.
+                              description: This is the file system, such as ext4.
                               type: string
                             lun:
-                              description: The number of the unit.
+                              description: This is the logical unit number.
                               format: int32
                               type: integer
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                             targetWWNs:
-                              description: The names of the targets.
+                              description: These WWNs identify the targets.
                               items:
                                 type: string
                               type: array
                             wwids:
-                              description: The names of the volume; excludes targetWWNs
-                                and lun.
+                              description: These IDs identify the volume instead of
+                                targetWWNs and lun.
                               items:
                                 type: string
                               type: array
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         flexVolume:
-                          description: A volume of a FlexVolume driver; deprecated.
+                          description: FlexVolume drivers are deprecated.
                           properties:
                             driver:
-                              description: The driver to use.
+                              description: This names the driver.
                               type: string
                             fsType:
-                              description: The file system, such as ext4.
+                              description: This is the file system, such as ext4.
                               type: string
                             options:
                               additionalProperties:
                                 type: string
-                              description: What the driver is told, in its own words.
+                              description: These are passed to the driver.
                               type: object
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                             secretRef:
-                              description: The Secret to authenticate with.
+                              description: This Secret holds the credentials.
                               properties:
                                 name:
-                                  description: The name.
+                                  description: This names the object.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
@@ -5104,64 +5088,64 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         flocker:
-                          description: A volume of Flocker; deprecated.
+                          description: Flocker volumes are deprecated.
                           properties:
                             datasetName:
-                              description: The name of the dataset.
+                              description: This names the dataset.
                               type: string
                             datasetUUID:
-                              description: The ID of the dataset.
+                              description: This ID identifies the dataset.
                               type: string
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         gcePersistentDisk:
-                          description: A disk of Google Cloud.
+                          description: This mounts a Google Cloud disk.
                           properties:
                             fsType:
-                              description: The file system, such as ext4.
+                              description: This is the file system, such as ext4.
                               type: string
                             partition:
-                              description: The partition; the whole disk when left
-                                out.
+                              description: This selects a partition instead of the
+                                whole disk.
                               format: int32
                               type: integer
                             pdName:
-                              description: The name of the disk.
+                              description: This names the disk.
                               type: string
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                           required:
                           - pdName
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         gitRepo:
-                          description: A clone of a repository; deprecated.
+                          description: This clones a repository (deprecated).
                           properties:
                             directory:
-                              description: The directory to clone into.
+                              description: The repository is cloned into this directory.
                               type: string
                             repository:
-                              description: The address of the repository.
+                              description: This URL locates the repository.
                               type: string
                             revision:
-                              description: The commit to check out.
+                              description: This commit is checked out.
                               type: string
                           required:
                           - repository
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         glusterfs:
-                          description: A volume of Gluster; deprecated.
+                          description: Gluster volumes are deprecated.
                           properties:
                             endpoints:
-                              description: The Endpoints that name the servers.
+                              description: This Endpoints object lists the servers.
                               type: string
                             path:
-                              description: The name of the volume.
+                              description: This names the volume.
                               type: string
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                           required:
                           - endpoints
@@ -5169,73 +5153,73 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         hostPath:
-                          description: A file or directory of the node.
+                          description: This mounts a path of the node.
                           properties:
                             path:
-                              description: The file or directory on the node.
+                              description: This is a file or directory on the node.
                               type: string
                             type:
-                              description: What must be there, or may be made; not
-                                looked at when left out.
+                              description: This sets the kind of file to require or
+                                create. If unset, nothing is checked.
                               type: string
                           required:
                           - path
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         image:
-                          description: The files of an image.
+                          description: This mounts an image's files.
                           properties:
                             pullPolicy:
-                              description: Always, IfNotPresent or Never.
+                              description: The policy is Always, IfNotPresent or Never.
                               type: string
                             reference:
-                              description: The image.
+                              description: This names the image.
                               type: string
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         iscsi:
-                          description: A unit on iSCSI.
+                          description: This mounts an iSCSI unit.
                           properties:
                             chapAuthDiscovery:
-                              description: Authenticate discovery by CHAP.
+                              description: If true, discovery uses CHAP.
                               type: boolean
                             chapAuthSession:
-                              description: Authenticate the session by CHAP.
+                              description: If true, the session uses CHAP.
                               type: boolean
                             fsType:
-                              description: The file system, such as ext4.
+                              description: This is the file system, such as ext4.
                               type: string
                             initiatorName:
-                              description: The name to go by.
+                              description: This names the initiator.
                               type: string
                             iqn:
-                              description: The name of the target.
+                              description: This IQN identifies the target.
                               type: string
                             iscsiInterface:
-                              description: The interface to use.
+                              description: This names the iSCSI interface.
                               type: string
                             lun:
-                              description: The number of the unit.
+                              description: This is the logical unit number.
                               format: int32
                               type: integer
                             portals:
-                              description: Further addresses of the target.
+                              description: These are additional target addresses.
                               items:
                                 type: string
                               type: array
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                             secretRef:
-                              description: The Secret to authenticate with.
+                              description: This Secret holds the credentials.
                               properties:
                                 name:
-                                  description: The name.
+                                  description: This names the object.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             targetPortal:
-                              description: The address of the target.
+                              description: This is the target's address.
                               type: string
                           required:
                           - iqn
@@ -5244,19 +5228,19 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         name:
-                          description: What mounts call the volume.
+                          description: Mounts use this name.
                           type: string
                         nfs:
-                          description: A directory of an NFS server.
+                          description: This mounts an NFS export.
                           properties:
                             path:
-                              description: The directory that the server exports.
+                              description: The server exports this directory.
                               type: string
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                             server:
-                              description: The name or address of the server.
+                              description: This is the server's name or address.
                               type: string
                           required:
                           - path
@@ -5264,86 +5248,85 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         persistentVolumeClaim:
-                          description: A claim that exists in the namespace.
+                          description: This mounts an existing PVC.
                           properties:
                             claimName:
-                              description: The claim.
+                              description: This names the PVC.
                               type: string
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                           required:
                           - claimName
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         photonPersistentDisk:
-                          description: A disk of Photon; deprecated.
+                          description: Photon disks are deprecated.
                           properties:
                             fsType:
-                              description: The file system, such as ext4.
+                              description: This is the file system, such as ext4.
                               type: string
                             pdID:
-                              description: The ID of the disk.
+                              description: This ID identifies the disk.
                               type: string
                           required:
                           - pdID
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         portworxVolume:
-                          description: A volume of Portworx.
+                          description: This mounts a Portworx volume.
                           properties:
                             fsType:
-                              description: The file system, such as ext4.
+                              description: This is the file system, such as ext4.
                               type: string
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                             volumeID:
-                              description: The ID of the volume.
+                              description: This ID identifies the volume.
                               type: string
                           required:
                           - volumeID
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         projected:
-                          description: Several sources in one directory.
+                          description: This combines sources in one directory.
                           properties:
                             defaultMode:
-                              description: The permission bits of files that say no
-                                other; 0644 when left out.
+                              description: Files get these permissions by default
+                                (0644 if unset).
                               format: int32
                               type: integer
                             defaultUser:
-                              description: The user ID that owns files that name no
-                                other.
+                              description: This UID owns the files by default.
                               format: int64
                               type: integer
                             sources:
-                              description: What is put together.
+                              description: These sources are combined.
                               items:
                                 properties:
                                   clusterTrustBundle:
-                                    description: Trusted certificates of the cluster
+                                    description: This mounts trusted certificates
                                       as a file.
                                     properties:
                                       labelSelector:
-                                        description: Which bundles of the signer;
-                                          with signerName.
+                                        description: This filters the bundles of signerName.
                                         properties:
                                           matchExpressions:
-                                            description: Conditions on labels, all
-                                              of which must hold.
+                                            description: Labels must meet all of these
+                                              requirements.
                                             items:
                                               properties:
                                                 key:
-                                                  description: The label.
+                                                  description: This names the label.
                                                   type: string
                                                 operator:
-                                                  description: In, NotIn, Exists or
-                                                    DoesNotExist.
+                                                  description: The operator is In,
+                                                    NotIn, Exists or DoesNotExist.
                                                   type: string
                                                 values:
-                                                  description: The values.
+                                                  description: The operator compares
+                                                    with these values.
                                                   items:
                                                     type: string
                                                   type: array
@@ -5356,27 +5339,27 @@ spec:
                                           matchLabels:
                                             additionalProperties:
                                               type: string
-                                            description: Labels that must have these
-                                              values.
+                                            description: Labels must have these values.
                                             type: object
                                         type: object
                                         x-kubernetes-preserve-unknown-fields: true
                                       name:
-                                        description: One bundle, by its name.
+                                        description: This selects one bundle.
                                         type: string
                                       optional:
-                                        description: Go on without it if it is not
-                                          there.
+                                        description: If true, the source may be missing.
                                         type: boolean
                                       path:
-                                        description: The file to write.
+                                        description: The bundle is written to this
+                                          file.
                                         type: string
                                       signerName:
-                                        description: All bundles of a signer.
+                                        description: This selects the bundles of a
+                                          signer.
                                         type: string
                                       user:
-                                        description: The user ID that owns the file;
-                                          defaultUser when left out.
+                                        description: This UID owns the file, overriding
+                                          defaultUser.
                                         format: int64
                                         type: integer
                                     required:
@@ -5384,27 +5367,29 @@ spec:
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   configMap:
-                                    description: The keys of a ConfigMap as files.
+                                    description: This mounts a ConfigMap's keys as
+                                      files.
                                     properties:
                                       items:
-                                        description: Which keys, and as which files;
-                                          all of them when left out.
+                                        description: Items map keys to files. If unset,
+                                          all keys are mounted.
                                         items:
                                           properties:
                                             key:
-                                              description: The key.
+                                              description: This selects the key.
                                               type: string
                                             mode:
-                                              description: The permission bits of
-                                                the file; defaultMode when left out.
+                                              description: This overrides defaultMode
+                                                for the file.
                                               format: int32
                                               type: integer
                                             path:
-                                              description: The file to write.
+                                              description: The value is written to
+                                                this file.
                                               type: string
                                             user:
-                                              description: The user ID that owns the
-                                                file; defaultUser when left out.
+                                              description: This UID owns the file,
+                                                overriding defaultUser.
                                               format: int64
                                               type: integer
                                           required:
@@ -5414,70 +5399,71 @@ spec:
                                           x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       name:
-                                        description: The name.
+                                        description: This names the object.
                                         type: string
                                       optional:
-                                        description: Go on without it if it is not
-                                          there.
+                                        description: If true, the source may be missing.
                                         type: boolean
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   downwardAPI:
-                                    description: Facts about the pod as files.
+                                    description: This mounts pod fields as files.
                                     properties:
                                       items:
-                                        description: Which facts, and as which files.
+                                        description: Items map pod fields to files.
                                         items:
                                           properties:
                                             fieldRef:
-                                              description: A field of the pod.
+                                              description: This selects a pod field.
                                               properties:
                                                 apiVersion:
-                                                  description: The version that the
-                                                    path is of; v1 when left out.
+                                                  description: The path uses this
+                                                    version (default v1).
                                                   type: string
                                                 fieldPath:
-                                                  description: The field, such as
-                                                    metadata.name.
+                                                  description: This selects a field,
+                                                    such as metadata.name.
                                                   type: string
                                               required:
                                               - fieldPath
                                               type: object
                                               x-kubernetes-preserve-unknown-fields: true
                                             mode:
-                                              description: The permission bits of
-                                                the file; defaultMode when left out.
+                                              description: This overrides defaultMode
+                                                for the file.
                                               format: int32
                                               type: integer
                                             path:
-                                              description: The file to write.
+                                              description: The value is written to
+                                                this file.
                                               type: string
                                             resourceFieldRef:
-                                              description: What a container requests
-                                                or may use.
+                                              description: This selects a container's
+                                                request or limit.
                                               properties:
                                                 containerName:
-                                                  description: The container; this
-                                                    one when left out.
+                                                  description: 'This names the container
+                                                    (default: this container).'
                                                   type: string
                                                 divisor:
                                                   anyOf:
                                                   - type: integer
                                                   - type: string
-                                                  description: The unit to count in.
+                                                  description: The value is divided
+                                                    by this unit.
                                                   pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                                   x-kubernetes-int-or-string: true
                                                 resource:
-                                                  description: The resource, such
-                                                    as limits.cpu.
+                                                  description: This selects a resource,
+                                                    such as limits.cpu.
                                                   type: string
                                               required:
                                               - resource
                                               type: object
                                               x-kubernetes-preserve-unknown-fields: true
                                             user:
-                                              description: The user ID that owns the
-                                                file; defaultUser when left out.
+                                              description: This UID owns the file,
+                                                overriding defaultUser.
                                               format: int64
                                               type: integer
                                           required:
@@ -5488,41 +5474,40 @@ spec:
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   podCertificate:
-                                    description: A key and a certificate for the pod,
-                                      made and renewed.
+                                    description: This mounts an automatically renewed
+                                      key and certificate.
                                     properties:
                                       certificateChainPath:
-                                        description: The file for the certificates
-                                          alone.
+                                        description: This file receives the certificates.
                                         type: string
                                       credentialBundlePath:
-                                        description: The file for key and certificates
-                                          together.
+                                        description: This file receives the key and
+                                          certificates.
                                         type: string
                                       keyPath:
-                                        description: The file for the key alone.
+                                        description: This file receives the key.
                                         type: string
                                       keyType:
-                                        description: The kind of key, such as ECDSAP256.
+                                        description: This selects the key type, such
+                                          as ECDSAP256.
                                         type: string
                                       maxExpirationSeconds:
-                                        description: How long the certificate may
-                                          hold.
+                                        description: This limits the certificate's
+                                          lifetime.
                                         format: int32
                                         type: integer
                                       signerName:
-                                        description: Who is to sign.
+                                        description: This signer issues the certificate.
                                         type: string
                                       user:
-                                        description: The user ID that owns the file;
-                                          defaultUser when left out.
+                                        description: This UID owns the file, overriding
+                                          defaultUser.
                                         format: int64
                                         type: integer
                                       userAnnotations:
                                         additionalProperties:
                                           type: string
-                                        description: What the signer is told, in its
-                                          own words.
+                                        description: These are passed to the signer.
                                         type: object
                                     required:
                                     - keyType
@@ -5530,27 +5515,28 @@ spec:
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   secret:
-                                    description: The keys of a Secret as files.
+                                    description: This mounts a Secret's keys as files.
                                     properties:
                                       items:
-                                        description: Which keys, and as which files;
-                                          all of them when left out.
+                                        description: Items map keys to files. If unset,
+                                          all keys are mounted.
                                         items:
                                           properties:
                                             key:
-                                              description: The key.
+                                              description: This selects the key.
                                               type: string
                                             mode:
-                                              description: The permission bits of
-                                                the file; defaultMode when left out.
+                                              description: This overrides defaultMode
+                                                for the file.
                                               format: int32
                                               type: integer
                                             path:
-                                              description: The file to write.
+                                              description: The value is written to
+                                                this file.
                                               type: string
                                             user:
-                                              description: The user ID that owns the
-                                                file; defaultUser when left out.
+                                              description: This UID owns the file,
+                                                overriding defaultUser.
                                               format: int64
                                               type: integer
                                           required:
@@ -5560,33 +5546,33 @@ spec:
                                           x-kubernetes-preserve-unknown-fields: true
                                         type: array
                                       name:
-                                        description: The name.
+                                        description: This names the object.
                                         type: string
                                       optional:
-                                        description: Go on without it if it is not
-                                          there.
+                                        description: If true, the source may be missing.
                                         type: boolean
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   serviceAccountToken:
-                                    description: A token of the ServiceAccount as
-                                      a file.
+                                    description: This mounts a ServiceAccount token
+                                      as a file.
                                     properties:
                                       audience:
-                                        description: Who is to accept the token; the
-                                          API server when left out.
+                                        description: 'The token is for this audience
+                                          (default: the API server).'
                                         type: string
                                       expirationSeconds:
-                                        description: How long the token holds; an
-                                          hour when left out.
+                                        description: 'The token is valid for this
+                                          long (default: one hour).'
                                         format: int64
                                         type: integer
                                       path:
-                                        description: The file to write.
+                                        description: The token is written to this
+                                          file.
                                         type: string
                                       user:
-                                        description: The user ID that owns the file;
-                                          defaultUser when left out.
+                                        description: This UID owns the file, overriding
+                                          defaultUser.
                                         format: int64
                                         type: integer
                                     required:
@@ -5599,25 +5585,25 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         quobyte:
-                          description: A volume of Quobyte; deprecated.
+                          description: Quobyte volumes are deprecated.
                           properties:
                             group:
-                              description: The group to map to.
+                              description: Access is mapped to this group.
                               type: string
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                             registry:
-                              description: The addresses of the registry.
+                              description: This lists the registry addresses.
                               type: string
                             tenant:
-                              description: The tenant that owns the volume.
+                              description: This tenant owns the volume.
                               type: string
                             user:
-                              description: The user to map to.
+                              description: Access is mapped to this user.
                               type: string
                             volume:
-                              description: The name of the volume.
+                              description: This names the volume.
                               type: string
                           required:
                           - registry
@@ -5625,39 +5611,38 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         rbd:
-                          description: An image of Ceph.
+                          description: This mounts a Ceph RBD image.
                           properties:
                             fsType:
-                              description: The file system, such as ext4.
+                              description: This is the file system, such as ext4.
                               type: string
                             image:
-                              description: The image.
+                              description: This names the RBD image.
                               type: string
                             keyring:
-                              description: The key's file on the node.
+                              description: This file on the node holds the key.
                               type: string
                             monitors:
-                              description: The addresses of the monitors.
+                              description: This lists the Ceph monitor addresses.
                               items:
                                 type: string
                               type: array
                             pool:
-                              description: The pool; rbd when left out.
+                              description: This names the pool (default rbd).
                               type: string
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                             secretRef:
-                              description: The Secret to authenticate with.
+                              description: This Secret holds the credentials.
                               properties:
                                 name:
-                                  description: The name.
+                                  description: This names the object.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             user:
-                              description: The user to authenticate as; admin when
-                                left out.
+                              description: This is the Ceph user (default admin).
                               type: string
                           required:
                           - image
@@ -5665,42 +5650,42 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         scaleIO:
-                          description: A volume of ScaleIO; deprecated.
+                          description: ScaleIO volumes are deprecated.
                           properties:
                             fsType:
-                              description: The file system, such as ext4.
+                              description: This is the file system, such as ext4.
                               type: string
                             gateway:
-                              description: The address of the gateway.
+                              description: This is the gateway's address.
                               type: string
                             protectionDomain:
-                              description: The protection domain.
+                              description: This names the protection domain.
                               type: string
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                             secretRef:
-                              description: The Secret to authenticate with.
+                              description: This Secret holds the credentials.
                               properties:
                                 name:
-                                  description: The name.
+                                  description: This names the object.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             sslEnabled:
-                              description: Talk TLS to the gateway.
+                              description: If true, the gateway connection uses TLS.
                               type: boolean
                             storageMode:
-                              description: ThickProvisioned or ThinProvisioned.
+                              description: The mode is ThickProvisioned or ThinProvisioned.
                               type: string
                             storagePool:
-                              description: The pool.
+                              description: This names the pool.
                               type: string
                             system:
-                              description: The name of the system.
+                              description: This names the storage system.
                               type: string
                             volumeName:
-                              description: The name of the volume.
+                              description: This names the volume.
                               type: string
                           required:
                           - gateway
@@ -5709,37 +5694,36 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         secret:
-                          description: The keys of a Secret as files.
+                          description: This mounts a Secret's keys as files.
                           properties:
                             defaultMode:
-                              description: The permission bits of files that say no
-                                other; 0644 when left out.
+                              description: Files get these permissions by default
+                                (0644 if unset).
                               format: int32
                               type: integer
                             defaultUser:
-                              description: The user ID that owns files that name no
-                                other.
+                              description: This UID owns the files by default.
                               format: int64
                               type: integer
                             items:
-                              description: Which keys, and as which files; all of
-                                them when left out.
+                              description: Items map keys to files. If unset, all
+                                keys are mounted.
                               items:
                                 properties:
                                   key:
-                                    description: The key.
+                                    description: This selects the key.
                                     type: string
                                   mode:
-                                    description: The permission bits of the file;
-                                      defaultMode when left out.
+                                    description: This overrides defaultMode for the
+                                      file.
                                     format: int32
                                     type: integer
                                   path:
-                                    description: The file to write.
+                                    description: The value is written to this file.
                                     type: string
                                   user:
-                                    description: The user ID that owns the file; defaultUser
-                                      when left out.
+                                    description: This UID owns the file, overriding
+                                      defaultUser.
                                     format: int64
                                     type: integer
                                 required:
@@ -5749,52 +5733,52 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               type: array
                             optional:
-                              description: Go on without it if it is not there.
+                              description: If true, the source may be missing.
                               type: boolean
                             secretName:
-                              description: The Secret.
+                              description: This names the Secret.
                               type: string
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         storageos:
-                          description: A volume of StorageOS; deprecated.
+                          description: StorageOS volumes are deprecated.
                           properties:
                             fsType:
-                              description: The file system, such as ext4.
+                              description: This is the file system, such as ext4.
                               type: string
                             readOnly:
-                              description: Mount it without the right to write.
+                              description: If true, the mount is read-only.
                               type: boolean
                             secretRef:
-                              description: The Secret to authenticate with.
+                              description: This Secret holds the credentials.
                               properties:
                                 name:
-                                  description: The name.
+                                  description: This names the object.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             volumeName:
-                              description: The name of the volume.
+                              description: This names the volume.
                               type: string
                             volumeNamespace:
-                              description: The namespace of the volume.
+                              description: This is the volume's namespace.
                               type: string
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         vsphereVolume:
-                          description: A disk of vSphere.
+                          description: This mounts a vSphere disk.
                           properties:
                             fsType:
-                              description: The file system, such as ext4.
+                              description: This is the file system, such as ext4.
                               type: string
                             storagePolicyID:
-                              description: The ID of the storage policy.
+                              description: This ID identifies the storage policy.
                               type: string
                             storagePolicyName:
-                              description: The name of the storage policy.
+                              description: This names the storage policy.
                               type: string
                             volumePath:
-                              description: The path of the disk.
+                              description: This path locates the disk.
                               type: string
                           required:
                           - volumePath
@@ -5806,28 +5790,24 @@ spec:
                       x-kubernetes-preserve-unknown-fields: true
                     type: array
                   workspaces:
-                    description: Directories that a run must or may provide.
+                    description: Workspaces declares the volumes that a run binds.
                     items:
-                      description: WorkspaceDeclaration is a directory that a Task
-                        asks of whoever runs it.
+                      description: WorkspaceDeclaration declares a workspace.
                       properties:
                         description:
-                          description: What the task expects to find there, or leaves
-                            there.
+                          description: Description documents the workspace.
                           type: string
                         mountPath:
-                          description: Where the steps see it; /workspace/<name> when
-                            left out.
+                          description: MountPath defaults to /workspace/NAME.
                           type: string
                         name:
-                          description: What the workspace is called in $(workspaces.<name>.path).
+                          description: Name identifies the workspace.
                           type: string
                         optional:
-                          description: A run may leave this workspace out; $(workspaces.<name>.bound)
-                            tells.
+                          description: Optional lets a run leave the workspace unbound.
                           type: boolean
                         readOnly:
-                          description: Mount it without the right to write.
+                          description: ReadOnly prevents writes.
                           type: boolean
                       required:
                       - name
@@ -5842,48 +5822,45 @@ spec:
                   reason: FieldValueRequired
                   rule: has(self.steps) && size(self.steps) > 0
               timeout:
-                description: How long one attempt may take, such as 90s or 1h30m;
-                  0 for no limit; default-timeout-minutes of the configuration when
-                  left out.
+                description: Timeout limits each attempt. It defaults to default-timeout-minutes,
+                  and 0 means no limit.
                 pattern: ^\+?(0|(([0-9]+(\.[0-9]*)?|\.[0-9]+)(ns|us|µs|μs|ms|s|m|h))+)$
                 type: string
               workspaces:
-                description: Volumes for the workspaces that the task declares.
+                description: Workspaces binds volumes to the task's workspaces.
                 items:
-                  description: 'WorkspaceBinding gives a declared workspace its volume:
-                    exactly one source.'
+                  description: WorkspaceBinding binds exactly one volume source to
+                    a workspace.
                   properties:
                     configMap:
-                      description: The keys of a ConfigMap as files.
+                      description: ConfigMap mounts a ConfigMap's keys as files.
                       properties:
                         defaultMode:
-                          description: The permission bits of files that say no other;
-                            0644 when left out.
+                          description: Files get these permissions by default (0644
+                            if unset).
                           format: int32
                           type: integer
                         defaultUser:
-                          description: The user ID that owns files that name no other.
+                          description: This UID owns the files by default.
                           format: int64
                           type: integer
                         items:
-                          description: Which keys, and as which files; all of them
-                            when left out.
+                          description: Items map keys to files. If unset, all keys
+                            are mounted.
                           items:
                             properties:
                               key:
-                                description: The key.
+                                description: This selects the key.
                                 type: string
                               mode:
-                                description: The permission bits of the file; defaultMode
-                                  when left out.
+                                description: This overrides defaultMode for the file.
                                 format: int32
                                 type: integer
                               path:
-                                description: The file to write.
+                                description: The value is written to this file.
                                 type: string
                               user:
-                                description: The user ID that owns the file; defaultUser
-                                  when left out.
+                                description: This UID owns the file, overriding defaultUser.
                                 format: int64
                                 type: integer
                             required:
@@ -5893,116 +5870,117 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         name:
-                          description: The name.
+                          description: This names the object.
                           type: string
                         optional:
-                          description: Go on without it if it is not there.
+                          description: If true, the source may be missing.
                           type: boolean
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     csi:
-                      description: A volume that a CSI driver makes for the pod.
+                      description: CSI uses an ephemeral volume from a CSI driver.
                       properties:
                         driver:
-                          description: The driver to use.
+                          description: This names the driver.
                           type: string
                         fsType:
-                          description: The file system, such as ext4.
+                          description: This is the file system, such as ext4.
                           type: string
                         nodePublishSecretRef:
-                          description: The Secret that the driver gets to mount the
-                            volume.
+                          description: The driver uses this Secret to mount the volume.
                           properties:
                             name:
-                              description: The name.
+                              description: This names the object.
                               type: string
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         readOnly:
-                          description: Mount it without the right to write.
+                          description: If true, the mount is read-only.
                           type: boolean
                         volumeAttributes:
                           additionalProperties:
                             type: string
-                          description: What the driver is told, in its own words.
+                          description: These are passed to the driver.
                           type: object
                       required:
                       - driver
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     emptyDir:
-                      description: A directory that lives as long as the pod.
+                      description: EmptyDir uses a directory that is deleted with
+                        the pod.
                       properties:
                         medium:
-                          description: Memory for a file system in memory; the node's
-                            disk when left out.
+                          description: Set this to Memory to use RAM instead of the
+                            node's disk.
                           type: string
                         mode:
-                          description: The permission bits of the directory.
+                          description: This sets the directory's permissions.
                           format: int32
                           type: integer
                         sizeLimit:
                           anyOf:
                           - type: integer
                           - type: string
-                          description: How large it may grow.
+                          description: This limits the volume's size.
                           pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                           x-kubernetes-int-or-string: true
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     name:
-                      description: The declared name.
+                      description: Name matches a declaration.
                       type: string
                     persistentVolumeClaim:
-                      description: A claim that exists in the namespace of the run.
+                      description: PersistentVolumeClaim uses an existing PVC.
                       properties:
                         claimName:
-                          description: The claim.
+                          description: This names the PVC.
                           type: string
                         readOnly:
-                          description: Mount it without the right to write.
+                          description: If true, the mount is read-only.
                           type: boolean
                       required:
                       - claimName
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     projected:
-                      description: Several sources in one directory.
+                      description: Projected combines sources in one directory.
                       properties:
                         defaultMode:
-                          description: The permission bits of files that say no other;
-                            0644 when left out.
+                          description: Files get these permissions by default (0644
+                            if unset).
                           format: int32
                           type: integer
                         defaultUser:
-                          description: The user ID that owns files that name no other.
+                          description: This UID owns the files by default.
                           format: int64
                           type: integer
                         sources:
-                          description: What is put together.
+                          description: These sources are combined.
                           items:
                             properties:
                               clusterTrustBundle:
-                                description: Trusted certificates of the cluster as
-                                  a file.
+                                description: This mounts trusted certificates as a
+                                  file.
                                 properties:
                                   labelSelector:
-                                    description: Which bundles of the signer; with
-                                      signerName.
+                                    description: This filters the bundles of signerName.
                                     properties:
                                       matchExpressions:
-                                        description: Conditions on labels, all of
-                                          which must hold.
+                                        description: Labels must meet all of these
+                                          requirements.
                                         items:
                                           properties:
                                             key:
-                                              description: The label.
+                                              description: This names the label.
                                               type: string
                                             operator:
-                                              description: In, NotIn, Exists or DoesNotExist.
+                                              description: The operator is In, NotIn,
+                                                Exists or DoesNotExist.
                                               type: string
                                             values:
-                                              description: The values.
+                                              description: The operator compares with
+                                                these values.
                                               items:
                                                 type: string
                                               type: array
@@ -6015,25 +5993,25 @@ spec:
                                       matchLabels:
                                         additionalProperties:
                                           type: string
-                                        description: Labels that must have these values.
+                                        description: Labels must have these values.
                                         type: object
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   name:
-                                    description: One bundle, by its name.
+                                    description: This selects one bundle.
                                     type: string
                                   optional:
-                                    description: Go on without it if it is not there.
+                                    description: If true, the source may be missing.
                                     type: boolean
                                   path:
-                                    description: The file to write.
+                                    description: The bundle is written to this file.
                                     type: string
                                   signerName:
-                                    description: All bundles of a signer.
+                                    description: This selects the bundles of a signer.
                                     type: string
                                   user:
-                                    description: The user ID that owns the file; defaultUser
-                                      when left out.
+                                    description: This UID owns the file, overriding
+                                      defaultUser.
                                     format: int64
                                     type: integer
                                 required:
@@ -6041,27 +6019,28 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               configMap:
-                                description: The keys of a ConfigMap as files.
+                                description: This mounts a ConfigMap's keys as files.
                                 properties:
                                   items:
-                                    description: Which keys, and as which files; all
-                                      of them when left out.
+                                    description: Items map keys to files. If unset,
+                                      all keys are mounted.
                                     items:
                                       properties:
                                         key:
-                                          description: The key.
+                                          description: This selects the key.
                                           type: string
                                         mode:
-                                          description: The permission bits of the
-                                            file; defaultMode when left out.
+                                          description: This overrides defaultMode
+                                            for the file.
                                           format: int32
                                           type: integer
                                         path:
-                                          description: The file to write.
+                                          description: The value is written to this
+                                            file.
                                           type: string
                                         user:
-                                          description: The user ID that owns the file;
-                                            defaultUser when left out.
+                                          description: This UID owns the file, overriding
+                                            defaultUser.
                                           format: int64
                                           type: integer
                                       required:
@@ -6071,67 +6050,71 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   name:
-                                    description: The name.
+                                    description: This names the object.
                                     type: string
                                   optional:
-                                    description: Go on without it if it is not there.
+                                    description: If true, the source may be missing.
                                     type: boolean
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               downwardAPI:
-                                description: Facts about the pod as files.
+                                description: This mounts pod fields as files.
                                 properties:
                                   items:
-                                    description: Which facts, and as which files.
+                                    description: Items map pod fields to files.
                                     items:
                                       properties:
                                         fieldRef:
-                                          description: A field of the pod.
+                                          description: This selects a pod field.
                                           properties:
                                             apiVersion:
-                                              description: The version that the path
-                                                is of; v1 when left out.
+                                              description: The path uses this version
+                                                (default v1).
                                               type: string
                                             fieldPath:
-                                              description: The field, such as metadata.name.
+                                              description: This selects a field, such
+                                                as metadata.name.
                                               type: string
                                           required:
                                           - fieldPath
                                           type: object
                                           x-kubernetes-preserve-unknown-fields: true
                                         mode:
-                                          description: The permission bits of the
-                                            file; defaultMode when left out.
+                                          description: This overrides defaultMode
+                                            for the file.
                                           format: int32
                                           type: integer
                                         path:
-                                          description: The file to write.
+                                          description: The value is written to this
+                                            file.
                                           type: string
                                         resourceFieldRef:
-                                          description: What a container requests or
-                                            may use.
+                                          description: This selects a container's
+                                            request or limit.
                                           properties:
                                             containerName:
-                                              description: The container; this one
-                                                when left out.
+                                              description: 'This names the container
+                                                (default: this container).'
                                               type: string
                                             divisor:
                                               anyOf:
                                               - type: integer
                                               - type: string
-                                              description: The unit to count in.
+                                              description: The value is divided by
+                                                this unit.
                                               pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                               x-kubernetes-int-or-string: true
                                             resource:
-                                              description: The resource, such as limits.cpu.
+                                              description: This selects a resource,
+                                                such as limits.cpu.
                                               type: string
                                           required:
                                           - resource
                                           type: object
                                           x-kubernetes-preserve-unknown-fields: true
                                         user:
-                                          description: The user ID that owns the file;
-                                            defaultUser when left out.
+                                          description: This UID owns the file, overriding
+                                            defaultUser.
                                           format: int64
                                           type: integer
                                       required:
@@ -6142,39 +6125,38 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               podCertificate:
-                                description: A key and a certificate for the pod,
-                                  made and renewed.
+                                description: This mounts an automatically renewed
+                                  key and certificate.
                                 properties:
                                   certificateChainPath:
-                                    description: The file for the certificates alone.
+                                    description: This file receives the certificates.
                                     type: string
                                   credentialBundlePath:
-                                    description: The file for key and certificates
-                                      together.
+                                    description: This file receives the key and certificates.
                                     type: string
                                   keyPath:
-                                    description: The file for the key alone.
+                                    description: This file receives the key.
                                     type: string
                                   keyType:
-                                    description: The kind of key, such as ECDSAP256.
+                                    description: This selects the key type, such as
+                                      ECDSAP256.
                                     type: string
                                   maxExpirationSeconds:
-                                    description: How long the certificate may hold.
+                                    description: This limits the certificate's lifetime.
                                     format: int32
                                     type: integer
                                   signerName:
-                                    description: Who is to sign.
+                                    description: This signer issues the certificate.
                                     type: string
                                   user:
-                                    description: The user ID that owns the file; defaultUser
-                                      when left out.
+                                    description: This UID owns the file, overriding
+                                      defaultUser.
                                     format: int64
                                     type: integer
                                   userAnnotations:
                                     additionalProperties:
                                       type: string
-                                    description: What the signer is told, in its own
-                                      words.
+                                    description: These are passed to the signer.
                                     type: object
                                 required:
                                 - keyType
@@ -6182,27 +6164,28 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               secret:
-                                description: The keys of a Secret as files.
+                                description: This mounts a Secret's keys as files.
                                 properties:
                                   items:
-                                    description: Which keys, and as which files; all
-                                      of them when left out.
+                                    description: Items map keys to files. If unset,
+                                      all keys are mounted.
                                     items:
                                       properties:
                                         key:
-                                          description: The key.
+                                          description: This selects the key.
                                           type: string
                                         mode:
-                                          description: The permission bits of the
-                                            file; defaultMode when left out.
+                                          description: This overrides defaultMode
+                                            for the file.
                                           format: int32
                                           type: integer
                                         path:
-                                          description: The file to write.
+                                          description: The value is written to this
+                                            file.
                                           type: string
                                         user:
-                                          description: The user ID that owns the file;
-                                            defaultUser when left out.
+                                          description: This UID owns the file, overriding
+                                            defaultUser.
                                           format: int64
                                           type: integer
                                       required:
@@ -6212,31 +6195,32 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   name:
-                                    description: The name.
+                                    description: This names the object.
                                     type: string
                                   optional:
-                                    description: Go on without it if it is not there.
+                                    description: If true, the source may be missing.
                                     type: boolean
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               serviceAccountToken:
-                                description: A token of the ServiceAccount as a file.
+                                description: This mounts a ServiceAccount token as
+                                  a file.
                                 properties:
                                   audience:
-                                    description: Who is to accept the token; the API
-                                      server when left out.
+                                    description: 'The token is for this audience (default:
+                                      the API server).'
                                     type: string
                                   expirationSeconds:
-                                    description: How long the token holds; an hour
-                                      when left out.
+                                    description: 'The token is valid for this long
+                                      (default: one hour).'
                                     format: int64
                                     type: integer
                                   path:
-                                    description: The file to write.
+                                    description: The token is written to this file.
                                     type: string
                                   user:
-                                    description: The user ID that owns the file; defaultUser
-                                      when left out.
+                                    description: This UID owns the file, overriding
+                                      defaultUser.
                                     format: int64
                                     type: integer
                                 required:
@@ -6249,36 +6233,34 @@ spec:
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     secret:
-                      description: The keys of a Secret as files.
+                      description: Secret mounts a Secret's keys as files.
                       properties:
                         defaultMode:
-                          description: The permission bits of files that say no other;
-                            0644 when left out.
+                          description: Files get these permissions by default (0644
+                            if unset).
                           format: int32
                           type: integer
                         defaultUser:
-                          description: The user ID that owns files that name no other.
+                          description: This UID owns the files by default.
                           format: int64
                           type: integer
                         items:
-                          description: Which keys, and as which files; all of them
-                            when left out.
+                          description: Items map keys to files. If unset, all keys
+                            are mounted.
                           items:
                             properties:
                               key:
-                                description: The key.
+                                description: This selects the key.
                                 type: string
                               mode:
-                                description: The permission bits of the file; defaultMode
-                                  when left out.
+                                description: This overrides defaultMode for the file.
                                 format: int32
                                 type: integer
                               path:
-                                description: The file to write.
+                                description: The value is written to this file.
                                 type: string
                               user:
-                                description: The user ID that owns the file; defaultUser
-                                  when left out.
+                                description: This UID owns the file, overriding defaultUser.
                                 format: int64
                                 type: integer
                             required:
@@ -6288,79 +6270,78 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         optional:
-                          description: Go on without it if it is not there.
+                          description: If true, the source may be missing.
                           type: boolean
                         secretName:
-                          description: The Secret.
+                          description: This names the Secret.
                           type: string
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     subPath:
-                      description: A directory of the volume to mount instead of its
-                        root.
+                      description: SubPath is the subdirectory to mount.
                       type: string
                     volumeClaimTemplate:
-                      description: A claim that is made for this run and deleted with
-                        it.
+                      description: VolumeClaimTemplate creates a PVC that is deleted
+                        with the run.
                       properties:
                         apiVersion:
-                          description: The group and version of the kind.
+                          description: This is the object's API group and version.
                           type: string
                         kind:
-                          description: The kind.
+                          description: This is the object's kind.
                           type: string
                         metadata:
-                          description: Name, labels and annotations of what is made.
+                          description: Metadata is set on the created object.
                           properties:
                             annotations:
                               additionalProperties:
                                 type: string
-                              description: Facts for tools, by name.
+                              description: Annotations hold data for tools.
                               type: object
                             creationTimestamp:
-                              description: 'Nothing: what is made has its own.'
+                              description: This field is ignored.
                               format: date-time
                               nullable: true
                               type: string
                             finalizers:
-                              description: Who must agree before it is removed.
+                              description: Finalizers must all be removed before the
+                                object is deleted.
                               items:
                                 type: string
                               type: array
                             labels:
                               additionalProperties:
                                 type: string
-                              description: What it is found by.
+                              description: Selectors match these labels.
                               type: object
                             name:
-                              description: The name.
+                              description: This names the object.
                               type: string
                             namespace:
-                              description: The namespace.
+                              description: This is the object's namespace.
                               type: string
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         spec:
-                          description: What to make.
+                          description: The spec defines the PVC to create.
                           properties:
                             accessModes:
-                              description: ReadWriteOnce, ReadOnlyMany, ReadWriteMany
+                              description: Each is ReadWriteOnce, ReadOnlyMany, ReadWriteMany
                                 or ReadWriteOncePod.
                               items:
                                 type: string
                               type: array
                             dataSource:
-                              description: 'What to fill the volume from: a snapshot
-                                or a claim.'
+                              description: This snapshot or PVC populates the volume.
                               properties:
                                 apiGroup:
-                                  description: The group of the kind.
+                                  description: This is the object's API group.
                                   type: string
                                 kind:
-                                  description: The kind.
+                                  description: This is the object's kind.
                                   type: string
                                 name:
-                                  description: The name.
+                                  description: This names the object.
                                   type: string
                               required:
                               - kind
@@ -6368,20 +6349,19 @@ spec:
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             dataSourceRef:
-                              description: 'What to fill the volume from: any object
-                                that knows how.'
+                              description: This object populates the volume.
                               properties:
                                 apiGroup:
-                                  description: The group of the kind.
+                                  description: This is the object's API group.
                                   type: string
                                 kind:
-                                  description: The kind.
+                                  description: This is the object's kind.
                                   type: string
                                 name:
-                                  description: The name.
+                                  description: This names the object.
                                   type: string
                                 namespace:
-                                  description: The namespace.
+                                  description: This is the object's namespace.
                                   type: string
                               required:
                               - kind
@@ -6389,7 +6369,7 @@ spec:
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             resources:
-                              description: How much it needs.
+                              description: This sets the required storage.
                               properties:
                                 limits:
                                   additionalProperties:
@@ -6398,7 +6378,7 @@ spec:
                                     - type: string
                                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                     x-kubernetes-int-or-string: true
-                                  description: The most it may get.
+                                  description: Limits cap the volume's size.
                                   type: object
                                 requests:
                                   additionalProperties:
@@ -6407,26 +6387,28 @@ spec:
                                     - type: string
                                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                     x-kubernetes-int-or-string: true
-                                  description: How much it needs; storage is the size.
+                                  description: The storage request sets the volume's
+                                    size.
                                   type: object
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             selector:
-                              description: Which volumes will do, by their labels.
+                              description: This selects eligible volumes by label.
                               properties:
                                 matchExpressions:
-                                  description: Conditions on labels, all of which
-                                    must hold.
+                                  description: Labels must meet all of these requirements.
                                   items:
                                     properties:
                                       key:
-                                        description: The label.
+                                        description: This names the label.
                                         type: string
                                       operator:
-                                        description: In, NotIn, Exists or DoesNotExist.
+                                        description: The operator is In, NotIn, Exists
+                                          or DoesNotExist.
                                         type: string
                                       values:
-                                        description: The values.
+                                        description: The operator compares with these
+                                          values.
                                         items:
                                           type: string
                                         type: array
@@ -6439,37 +6421,36 @@ spec:
                                 matchLabels:
                                   additionalProperties:
                                     type: string
-                                  description: Labels that must have these values.
+                                  description: Labels must have these values.
                                   type: object
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             storageClassName:
-                              description: The class of storage; the cluster's own
-                                when left out.
+                              description: If unset, the default StorageClass is used.
                               type: string
                             volumeAttributesClassName:
-                              description: The class of what can be changed later.
+                              description: This class holds the mutable attributes.
                               type: string
                             volumeMode:
-                              description: Filesystem (when left out) or Block.
+                              description: The mode is Filesystem (default) or Block.
                               type: string
                             volumeName:
-                              description: The volume to bind to.
+                              description: The PVC binds to this volume.
                               type: string
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         status:
-                          description: Where it stands; for who fills it in.
+                          description: Kubernetes sets the status.
                           properties:
                             accessModes:
-                              description: How the volume can be mounted.
+                              description: The volume supports these modes.
                               items:
                                 type: string
                               type: array
                             allocatedResourceStatuses:
                               additionalProperties:
                                 type: string
-                              description: How changes of size fare.
+                              description: This reports resize progress.
                               type: object
                             allocatedResources:
                               additionalProperties:
@@ -6478,7 +6459,7 @@ spec:
                                 - type: string
                                 pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                 x-kubernetes-int-or-string: true
-                              description: How much was set aside.
+                              description: This much storage is allocated.
                               type: object
                             capacity:
                               additionalProperties:
@@ -6487,31 +6468,32 @@ spec:
                                 - type: string
                                 pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                 x-kubernetes-int-or-string: true
-                              description: How large the volume is.
+                              description: This is the volume's size.
                               type: object
                             conditions:
-                              description: What there is to know of the claim.
+                              description: Conditions describe the PVC's state.
                               items:
                                 properties:
                                   lastProbeTime:
-                                    description: When it was last looked at.
+                                    description: The condition was last checked at
+                                      this time.
                                     format: date-time
                                     type: string
                                   lastTransitionTime:
-                                    description: When its status last changed.
+                                    description: The status last changed at this time.
                                     format: date-time
                                     type: string
                                   message:
-                                    description: What there is to say of it.
+                                    description: The message gives details.
                                     type: string
                                   reason:
-                                    description: Why, in one word.
+                                    description: The reason is a one-word cause.
                                     type: string
                                   status:
-                                    description: True, False or Unknown.
+                                    description: The status is True, False or Unknown.
                                     type: string
                                   type:
-                                    description: What it is about.
+                                    description: This names the condition.
                                     type: string
                                 required:
                                 - status
@@ -6520,24 +6502,24 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               type: array
                             currentVolumeAttributesClassName:
-                              description: The class that the volume has.
+                              description: The volume has this class.
                               type: string
                             healthStatus:
-                              description: How the volume is.
+                              description: This reports the volume's health.
                               properties:
                                 healthConditions:
-                                  description: What is known of it.
+                                  description: Conditions describe the volume's health.
                                   items:
                                     properties:
                                       message:
-                                        description: What there is to say of it.
+                                        description: The message gives details.
                                         type: string
                                       reason:
-                                        description: Why, in one word.
+                                        description: The reason is a one-word cause.
                                         minLength: 1
                                         type: string
                                       status:
-                                        description: How it is.
+                                        description: This reports the volume's health.
                                         enum:
                                         - DataLoss
                                         - Degraded
@@ -6552,26 +6534,26 @@ spec:
                                   maxItems: 16
                                   type: array
                                 lastTransitionTime:
-                                  description: When that last changed.
+                                  description: The health last changed at this time.
                                   format: date-time
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             modifyVolumeStatus:
-                              description: How a change of class fares.
+                              description: This reports a class change's progress.
                               properties:
                                 status:
-                                  description: How the change fares.
+                                  description: This reports the modification's progress.
                                   type: string
                                 targetVolumeAttributesClassName:
-                                  description: The class that is being changed to.
+                                  description: The volume is changing to this class.
                                   type: string
                               required:
                               - status
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             phase:
-                              description: Pending, Bound or Lost.
+                              description: The phase is Pending, Bound or Lost.
                               type: string
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
@@ -6615,71 +6597,72 @@ spec:
               rule: has(self.managedBy) == has(oldSelf.managedBy) && (!has(self.managedBy)
                 || self.managedBy == oldSelf.managedBy)
           status:
-            description: What has come of it so far.
+            description: Status reports the run's progress and outcome.
             properties:
               annotations:
                 additionalProperties:
                   type: string
-                description: Further facts about the status, for tools.
+                description: Annotations holds extra status data for tools.
                 type: object
               artifacts:
-                description: What the task took and made, as its steps told.
+                description: Artifacts lists the inputs and outputs that the steps
+                  reported.
                 properties:
                   inputs:
-                    description: What the task took.
+                    description: Inputs lists the artifacts that the task consumed.
                     items:
-                      description: 'Artifact is a thing that a step took or made:
-                        under one name, one or several places where it can be found.'
+                      description: Artifact is a named input or output of a step,
+                        with one or more locations.
                       properties:
                         buildOutput:
-                          description: Whether this is what the build was for.
+                          description: BuildOutput marks the artifact as a primary
+                            product of the build.
                           type: boolean
                         name:
-                          description: What the thing is called.
+                          description: Name identifies the artifact.
                           type: string
                         values:
-                          description: Where it can be found.
+                          description: Values lists the artifact's locations.
                           items:
-                            description: ArtifactValue is one place where an artifact
-                              can be found.
+                            description: ArtifactValue is one location of an artifact.
                             properties:
                               digest:
                                 additionalProperties:
                                   type: string
-                                description: Its digests, by algorithm.
+                                description: Digest maps algorithms to hashes.
                                 type: object
                               uri:
-                                description: Its address.
+                                description: URI locates the artifact.
                                 type: string
                             type: object
                           type: array
                       type: object
                     type: array
                   outputs:
-                    description: What the task made.
+                    description: Outputs lists the artifacts that the task produced.
                     items:
-                      description: 'Artifact is a thing that a step took or made:
-                        under one name, one or several places where it can be found.'
+                      description: Artifact is a named input or output of a step,
+                        with one or more locations.
                       properties:
                         buildOutput:
-                          description: Whether this is what the build was for.
+                          description: BuildOutput marks the artifact as a primary
+                            product of the build.
                           type: boolean
                         name:
-                          description: What the thing is called.
+                          description: Name identifies the artifact.
                           type: string
                         values:
-                          description: Where it can be found.
+                          description: Values lists the artifact's locations.
                           items:
-                            description: ArtifactValue is one place where an artifact
-                              can be found.
+                            description: ArtifactValue is one location of an artifact.
                             properties:
                               digest:
                                 additionalProperties:
                                   type: string
-                                description: Its digests, by algorithm.
+                                description: Digest maps algorithms to hashes.
                                 type: object
                               uri:
-                                description: Its address.
+                                description: URI locates the artifact.
                                 type: string
                             type: object
                           type: array
@@ -6687,35 +6670,33 @@ spec:
                     type: array
                 type: object
               completionTime:
-                description: When the run ended.
+                description: CompletionTime is when the run completed.
                 format: date-time
                 type: string
               conditions:
-                description: 'Succeeded: Unknown while the run goes on, then True
-                  or False.'
+                description: Conditions includes Succeeded, which is Unknown until
+                  the run completes.
                 items:
-                  description: 'Condition is a fact about a run, in the shape that
-                    Tekton''s clients read: unlike metav1.Condition it has no observedGeneration,
-                    and reason may be empty.'
+                  description: Condition describes one aspect of the object's state.
                   properties:
                     lastTransitionTime:
-                      description: When status last changed.
+                      description: LastTransitionTime is when status last changed.
                       format: date-time
                       type: string
                     message:
-                      description: Why, in a sentence for people.
+                      description: Message explains the cause to users.
                       type: string
                     reason:
-                      description: Why, in one word for programs.
+                      description: Reason is a one-word cause for programs.
                       type: string
                     severity:
-                      description: Error (the empty one), Warning or Info.
+                      description: Severity is Warning or Info. Empty means Error.
                       type: string
                     status:
-                      description: Unknown, True or False.
+                      description: Status is Unknown, True or False.
                       type: string
                     type:
-                      description: Succeeded.
+                      description: Type names the condition, such as Succeeded.
                       type: string
                   required:
                   - status
@@ -6726,50 +6707,51 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               observedGeneration:
-                description: The generation of the spec that this status tells of.
+                description: ObservedGeneration is the generation that this status
+                  reflects.
                 format: int64
                 type: integer
               podName:
-                description: The pod of the current attempt, in the namespace of the
-                  run.
+                description: PodName identifies the current attempt's pod in the run's
+                  namespace.
                 type: string
               provenance:
-                description: Where the task came from, and with which settings it
-                  was run.
+                description: Provenance records the task's source and the feature
+                  flags.
                 properties:
                   featureFlags:
-                    description: The feature flags at the time of the run, by name.
+                    description: FeatureFlags holds the flag values that the run used.
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   refSource:
-                    description: Where a resolver found the definition.
+                    description: RefSource is where a resolver fetched the definition.
                     properties:
                       digest:
                         additionalProperties:
                           type: string
-                        description: Its digests, by algorithm.
+                        description: Digest maps algorithms to hashes.
                         type: object
                       entryPoint:
-                        description: The file or object inside it.
+                        description: EntryPoint is the file or object within the source.
                         type: string
                       uri:
-                        description: The repository, registry or address.
+                        description: URI locates the repository, registry or file.
                         type: string
                     type: object
                 type: object
               results:
-                description: What the task left as results.
+                description: Results lists the values that the task produced.
                 items:
-                  description: TaskRunResult is a result with its value.
+                  description: TaskRunResult is an output value.
                   properties:
                     name:
-                      description: The declared name.
+                      description: Name matches a declaration.
                       type: string
                     type:
-                      description: string, array or object.
+                      description: Type is string, array or object.
                       type: string
                     value:
-                      description: A string, an array of strings or an object of strings.
+                      description: Value is a string, or an array or object of strings.
                       x-kubernetes-preserve-unknown-fields: true
                   required:
                   - name
@@ -6777,73 +6759,73 @@ spec:
                   type: object
                 type: array
               retriesStatus:
-                description: The status of each attempt that failed and was tried
-                  again, oldest first.
+                description: RetriesStatus holds the status of each earlier failed
+                  attempt, oldest first.
                 items:
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
                 type: array
               sidecars:
-                description: How each sidecar fares.
+                description: Sidecars reports the state of each sidecar.
                 items:
-                  description: SidecarState is where one sidecar stands.
+                  description: SidecarState is the observed state of a sidecar.
                   properties:
                     container:
-                      description: Its container in the pod.
+                      description: Container is the container's name in the pod.
                       type: string
                     imageID:
-                      description: The image that ran, with its digest.
+                      description: ImageID identifies the image that ran, by digest.
                       type: string
                     name:
-                      description: The sidecar, as the task names it.
+                      description: Name identifies the sidecar.
                       type: string
                     running:
-                      description: The container runs, and since when.
+                      description: Running is set while the container runs.
                       properties:
                         startedAt:
-                          description: When it began.
+                          description: The container started at this time.
                           format: date-time
                           type: string
                       type: object
                     terminated:
-                      description: The container has ended, and how.
+                      description: Terminated is set after the container exits.
                       properties:
                         containerID:
-                          description: The ID of the container.
+                          description: This ID identifies the container.
                           type: string
                         exitCode:
-                          description: What the process ended with.
+                          description: The process exited with this code.
                           format: int32
                           type: integer
                         finishedAt:
-                          description: When it ended.
+                          description: The container exited at this time.
                           format: date-time
                           type: string
                         message:
-                          description: Its last words.
+                          description: This is the container's termination message.
                           type: string
                         reason:
-                          description: Why it ended, in one word.
+                          description: The reason is a one-word cause of the exit.
                           type: string
                         signal:
-                          description: The signal that ended it, if one did.
+                          description: This signal ended the process.
                           format: int32
                           type: integer
                         startedAt:
-                          description: When it began.
+                          description: The container started at this time.
                           format: date-time
                           type: string
                       required:
                       - exitCode
                       type: object
                     waiting:
-                      description: The container has not started, and why.
+                      description: Waiting is set until the container starts.
                       properties:
                         message:
-                          description: What there is to say of it.
+                          description: The message gives details.
                           type: string
                         reason:
-                          description: Why it waits, in one word.
+                          description: The reason is a one-word cause of the wait.
                           type: string
                       type: object
                   type: object
@@ -6851,123 +6833,125 @@ spec:
               spanContext:
                 additionalProperties:
                   type: string
-                description: The trace that the run belongs to.
+                description: SpanContext identifies the run's trace.
                 type: object
               startTime:
-                description: When the current attempt began.
+                description: StartTime is when the current attempt started.
                 format: date-time
                 type: string
               steps:
-                description: How each step fares, in the order of the task.
+                description: Steps reports the state of each step, in order.
                 items:
-                  description: StepState is where one step stands.
+                  description: StepState is the observed state of a step.
                   properties:
                     container:
-                      description: Its container in the pod.
+                      description: Container is the container's name in the pod.
                       type: string
                     imageID:
-                      description: The image that ran, with its digest.
+                      description: ImageID identifies the image that ran, by digest.
                       type: string
                     inputs:
-                      description: What the step took, as it told.
+                      description: Inputs lists the artifacts that the step consumed.
                       items:
-                        description: 'Artifact is a thing that a step took or made:
-                          under one name, one or several places where it can be found.'
+                        description: Artifact is a named input or output of a step,
+                          with one or more locations.
                         properties:
                           buildOutput:
-                            description: Whether this is what the build was for.
+                            description: BuildOutput marks the artifact as a primary
+                              product of the build.
                             type: boolean
                           name:
-                            description: What the thing is called.
+                            description: Name identifies the artifact.
                             type: string
                           values:
-                            description: Where it can be found.
+                            description: Values lists the artifact's locations.
                             items:
-                              description: ArtifactValue is one place where an artifact
-                                can be found.
+                              description: ArtifactValue is one location of an artifact.
                               properties:
                                 digest:
                                   additionalProperties:
                                     type: string
-                                  description: Its digests, by algorithm.
+                                  description: Digest maps algorithms to hashes.
                                   type: object
                                 uri:
-                                  description: Its address.
+                                  description: URI locates the artifact.
                                   type: string
                               type: object
                             type: array
                         type: object
                       type: array
                     name:
-                      description: The step, as the task names it.
+                      description: Name identifies the step.
                       type: string
                     outputs:
-                      description: What the step made, as it told.
+                      description: Outputs lists the artifacts that the step produced.
                       items:
-                        description: 'Artifact is a thing that a step took or made:
-                          under one name, one or several places where it can be found.'
+                        description: Artifact is a named input or output of a step,
+                          with one or more locations.
                         properties:
                           buildOutput:
-                            description: Whether this is what the build was for.
+                            description: BuildOutput marks the artifact as a primary
+                              product of the build.
                             type: boolean
                           name:
-                            description: What the thing is called.
+                            description: Name identifies the artifact.
                             type: string
                           values:
-                            description: Where it can be found.
+                            description: Values lists the artifact's locations.
                             items:
-                              description: ArtifactValue is one place where an artifact
-                                can be found.
+                              description: ArtifactValue is one location of an artifact.
                               properties:
                                 digest:
                                   additionalProperties:
                                     type: string
-                                  description: Its digests, by algorithm.
+                                  description: Digest maps algorithms to hashes.
                                   type: object
                                 uri:
-                                  description: Its address.
+                                  description: URI locates the artifact.
                                   type: string
                               type: object
                             type: array
                         type: object
                       type: array
                     provenance:
-                      description: Where the step's StepAction came from.
+                      description: Provenance records the source of the step's StepAction.
                       properties:
                         featureFlags:
-                          description: The feature flags at the time of the run, by
-                            name.
+                          description: FeatureFlags holds the flag values that the
+                            run used.
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         refSource:
-                          description: Where a resolver found the definition.
+                          description: RefSource is where a resolver fetched the definition.
                           properties:
                             digest:
                               additionalProperties:
                                 type: string
-                              description: Its digests, by algorithm.
+                              description: Digest maps algorithms to hashes.
                               type: object
                             entryPoint:
-                              description: The file or object inside it.
+                              description: EntryPoint is the file or object within
+                                the source.
                               type: string
                             uri:
-                              description: The repository, registry or address.
+                              description: URI locates the repository, registry or
+                                file.
                               type: string
                           type: object
                       type: object
                     results:
-                      description: What the step left as results.
+                      description: Results lists the values that the step produced.
                       items:
-                        description: TaskRunResult is a result with its value.
+                        description: TaskRunResult is an output value.
                         properties:
                           name:
-                            description: The declared name.
+                            description: Name matches a declaration.
                             type: string
                           type:
-                            description: string, array or object.
+                            description: Type is string, array or object.
                             type: string
                           value:
-                            description: A string, an array of strings or an object
+                            description: Value is a string, or an array or object
                               of strings.
                             x-kubernetes-preserve-unknown-fields: true
                         required:
@@ -6976,63 +6960,62 @@ spec:
                         type: object
                       type: array
                     running:
-                      description: The container runs, and since when.
+                      description: Running is set while the container runs.
                       properties:
                         startedAt:
-                          description: When it began.
+                          description: The container started at this time.
                           format: date-time
                           type: string
                       type: object
                     terminated:
-                      description: The container has ended, and how.
+                      description: Terminated is set after the container exits.
                       properties:
                         containerID:
-                          description: The ID of the container.
+                          description: This ID identifies the container.
                           type: string
                         exitCode:
-                          description: What the process ended with.
+                          description: The process exited with this code.
                           format: int32
                           type: integer
                         finishedAt:
-                          description: When it ended.
+                          description: The container exited at this time.
                           format: date-time
                           type: string
                         message:
-                          description: Its last words.
+                          description: This is the container's termination message.
                           type: string
                         reason:
-                          description: Why it ended, in one word.
+                          description: The reason is a one-word cause of the exit.
                           type: string
                         signal:
-                          description: The signal that ended it, if one did.
+                          description: This signal ended the process.
                           format: int32
                           type: integer
                         startedAt:
-                          description: When it began.
+                          description: The container started at this time.
                           format: date-time
                           type: string
                       required:
                       - exitCode
                       type: object
                     terminationReason:
-                      description: 'Completed, Continued, Error, Skipped, TimeoutExceeded
-                        or Cancelled: more exact than the container''s own reason.'
+                      description: TerminationReason is Completed, Continued, Error,
+                        Skipped, TimeoutExceeded or Cancelled.
                       type: string
                     waiting:
-                      description: The container has not started, and why.
+                      description: Waiting is set until the container starts.
                       properties:
                         message:
-                          description: What there is to say of it.
+                          description: The message gives details.
                           type: string
                         reason:
-                          description: Why it waits, in one word.
+                          description: The reason is a one-word cause of the wait.
                           type: string
                       type: object
                   type: object
                 type: array
               taskSpec:
-                description: 'The task as it was run: fetched, and with its variables
-                  replaced.'
+                description: TaskSpec is the resolved task, with variables substituted.
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
             type: object
@@ -7063,15 +7046,14 @@ spec:
     name: v1beta1
     schema:
       openAPIV3Schema:
-        description: 'TaskRun executes a Task once: it gives the task its parameters
-          and workspaces, and its status tells what came of it. This is v1beta1, which
-          is served for what there is of it; v1 explains the fields.'
+        description: TaskRun executes a Task once, with the given parameters and workspaces.
+          Version v1beta1 is served for compatibility. See v1 for the field descriptions.
         properties:
           apiVersion:
-            description: The group and version of the kind.
+            description: This is the object's API group and version.
             type: string
           kind:
-            description: The kind.
+            description: This is the object's kind.
             type: string
           metadata:
             type: object

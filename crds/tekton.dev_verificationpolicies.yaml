@@ -22,68 +22,69 @@ spec:
           that resolvers fetch for runs in its namespace.
         properties:
           apiVersion:
-            description: The group and version of the kind.
+            description: This is the object's API group and version.
             type: string
           kind:
-            description: The kind.
+            description: This is the object's kind.
             type: string
           metadata:
             type: object
           spec:
-            description: Which sources need a signature, and from which keys.
+            description: Spec defines which sources must be signed, and by which keys.
             properties:
               authorities:
-                description: The accepted signers. One of them must have signed the
-                  resource.
+                description: Authorities lists the accepted signers. One of them must
+                  have signed the resource.
                 items:
                   description: Authority is a signer.
                   properties:
                     key:
-                      description: The signer's public key.
+                      description: Key is the signer's public key.
                       properties:
                         data:
-                          description: The key in PEM format.
+                          description: Data is the key in PEM format.
                           type: string
                         hashAlgorithm:
-                          description: 'The signature''s hash function: sha224, sha256
-                            (the default), sha384 or sha512.'
+                          description: HashAlgorithm is sha224, sha256 (default),
+                            sha384 or sha512.
                           type: string
                         kms:
-                          description: 'The URI of a key in a key management service.
-                            Not supported: verification fails.'
+                          description: KMS is a key management service URI. It is
+                            not supported, so verification fails.
                           type: string
                         secretRef:
-                          description: A Secret whose only entry is the key in PEM
-                            format.
+                          description: SecretRef selects a Secret whose only entry
+                            is the key in PEM format.
                           properties:
                             name:
-                              description: The name of the Secret.
+                              description: Name identifies the Secret.
                               type: string
                             namespace:
-                              description: The namespace of the Secret. Defaults to
-                                that of the policy.
+                              description: Namespace is the Secret's namespace. It
+                                defaults to the policy's namespace.
                               type: string
                           type: object
                       type: object
                     name:
-                      description: The name used in error messages.
+                      description: Name identifies the signer in error messages.
                       type: string
                   required:
                   - name
                   type: object
                 type: array
               mode:
-                description: 'What a failed verification does: enforce (the default)
-                  fails the run, warn only sets a condition.'
+                description: Mode is enforce (default) to fail an unverified run,
+                  or warn to only set a condition.
                 type: string
               resources:
-                description: The sources that the policy applies to.
+                description: Resources selects the sources that the policy applies
+                  to.
                 items:
                   description: ResourcePattern selects resources by their source.
                   properties:
                     pattern:
-                      description: A regular expression that must match the whole
-                        refSource.uri, without a leading "git+".
+                      description: Pattern is a regular expression for the whole refSource.uri,
+                        without a leading "git+".
                       type: string
                   required:
                   - pattern

@@ -2,7 +2,7 @@ package crds
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// Names that belong to VerificationPolicies.
+// These constants identify the API of VerificationPolicies.
 const (
 	KindVerificationPolicy       = "VerificationPolicy"
 	ResourceVerificationPolicies = "verificationpolicies"
@@ -23,24 +23,23 @@ type VerificationPolicy struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	// Which sources need a signature, and from which keys.
+	// Spec defines which sources must be signed, and by which keys.
 	Spec VerificationPolicySpec `json:"spec"`
 }
 
 // VerificationPolicySpec assigns public keys to sources.
 type VerificationPolicySpec struct {
-	// The sources that the policy applies to.
+	// Resources selects the sources that the policy applies to.
 	Resources []ResourcePattern `json:"resources"`
-	// The accepted signers. One of them must have signed the resource.
+	// Authorities lists the accepted signers. One of them must have signed the resource.
 	Authorities []Authority `json:"authorities"`
-	// What a failed verification does: enforce (the default) fails the run, warn only sets a condition.
+	// Mode is enforce (default) to fail an unverified run, or warn to only set a condition.
 	Mode VerificationMode `json:"mode,omitempty"`
 }
 
 // VerificationMode specifies whether a failed verification fails the run.
 type VerificationMode string
 
-// The modes of a VerificationPolicy.
 const (
 	VerificationEnforce VerificationMode = "enforce"
 	VerificationWarn    VerificationMode = "warn"
@@ -48,34 +47,34 @@ const (
 
 // ResourcePattern selects resources by their source.
 type ResourcePattern struct {
-	// A regular expression that must match the whole refSource.uri, without a leading "git+".
+	// Pattern is a regular expression for the whole refSource.uri, without a leading "git+".
 	Pattern string `json:"pattern"`
 }
 
 // Authority is a signer.
 type Authority struct {
-	// The name used in error messages.
+	// Name identifies the signer in error messages.
 	Name string `json:"name"`
-	// The signer's public key.
+	// Key is the signer's public key.
 	Key *KeyRef `json:"key,omitempty"`
 }
 
 // KeyRef specifies a public key through exactly one of secretRef, data and kms.
 type KeyRef struct {
-	// A Secret whose only entry is the key in PEM format.
+	// SecretRef selects a Secret whose only entry is the key in PEM format.
 	SecretRef *KeySecretRef `json:"secretRef,omitempty"`
-	// The key in PEM format.
+	// Data is the key in PEM format.
 	Data string `json:"data,omitempty"`
-	// The URI of a key in a key management service. Not supported: verification fails.
+	// KMS is a key management service URI. It is not supported, so verification fails.
 	KMS string `json:"kms,omitempty"`
-	// The signature's hash function: sha224, sha256 (the default), sha384 or sha512.
+	// HashAlgorithm is sha224, sha256 (default), sha384 or sha512.
 	HashAlgorithm string `json:"hashAlgorithm,omitempty"`
 }
 
 // KeySecretRef names the Secret that holds a public key.
 type KeySecretRef struct {
-	// The name of the Secret.
+	// Name identifies the Secret.
 	Name string `json:"name,omitempty"`
-	// The namespace of the Secret. Defaults to that of the policy.
+	// Namespace is the Secret's namespace. It defaults to the policy's namespace.
 	Namespace string `json:"namespace,omitempty"`
 }

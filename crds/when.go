@@ -1,27 +1,25 @@
 package crds
 
-// WhenOperator relates the input of a WhenExpression to its values.
+// WhenOperator compares the input of a WhenExpression with its values.
 type WhenOperator string
 
-// The operators of a WhenExpression.
 const (
 	WhenIn    WhenOperator = "in"
 	WhenNotIn WhenOperator = "notin"
 )
 
-// WhenExpression is a condition: an input that is, or is not, one of some
-// values; or an expression in CEL.
+// WhenExpression is a membership test or a CEL expression.
 type WhenExpression struct {
-	// The text to look for; may be a variable.
+	// Input is the string to test. It may use variables.
 	Input string `json:"input,omitempty"`
-	// in or notin.
+	// Operator is "in" or "notin".
 	// +kubebuilder:validation:Enum="";in;notin
 	Operator WhenOperator `json:"operator,omitempty"`
-	// What to look among. An array parameter may stand for several: $(params.<name>[*]).
+	// Values are compared with input. $(params.NAME[*]) expands an array.
 	Values []string `json:"values,omitempty"`
-	// An expression instead of the other three. Needs the feature flag enable-cel-in-whenexpression.
+	// CEL replaces the other fields. It requires enable-cel-in-whenexpression.
 	CEL string `json:"cel,omitempty"`
 }
 
-// WhenExpressions hold if each of them does; none at all hold.
+// WhenExpressions is true if every expression in it is true. An empty list is true.
 type WhenExpressions []WhenExpression

@@ -6,7 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/json" // looks at capitals, as the reader of the cache does
 )
 
-func TestAMountPathInSmallLettersIsRead(t *testing.T) {
+func TestWorkspaceUsageAcceptsLowercaseMountPath(t *testing.T) {
 	var task Task
 	if err := json.Unmarshal([]byte(`{"spec":{"steps":[{"workspaces":[{"name":"w","mountpath":"/w"}]}]}}`), &task); err != nil {
 		t.Fatal(err)

@@ -1,12 +1,11 @@
 package crds
 
-// Sources are the kinds of volume that the binding has, as their fields are called: one
-// of a binding that is right.
+// Sources returns the JSON names of the volume sources that are set. A valid binding has one.
 func (b *WorkspaceBinding) Sources() []string {
-	var named []string
+	var names []string
 	add := func(set bool, name string) {
 		if set {
-			named = append(named, name)
+			names = append(names, name)
 		}
 	}
 	add(b.VolumeClaimTemplate != nil, "volumeClaimTemplate")
@@ -16,10 +15,10 @@ func (b *WorkspaceBinding) Sources() []string {
 	add(b.Secret != nil, "secret")
 	add(b.Projected != nil, "projected")
 	add(b.CSI != nil, "csi")
-	return named
+	return names
 }
 
-// Path is where steps see the workspace, if nothing else is said at the step.
+// Path returns the workspace's mount path for steps that do not override it.
 func (d *WorkspaceDeclaration) Path() string {
 	if d.MountPath != "" {
 		return d.MountPath

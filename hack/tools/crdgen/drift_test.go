@@ -12,7 +12,7 @@ var folder = filepath.Join("..", "..", "..", "crds")
 
 // The files beside the types are what the types make: nobody has edited the one
 // and forgotten the other, and no file has outlived its type.
-func TestDefinitionsAreWhatTheTypesMake(t *testing.T) {
+func TestCheckedInCRDsAreUpToDate(t *testing.T) {
 	made, err := Generate(folder)
 	if err != nil {
 		t.Fatal(err)
@@ -57,7 +57,7 @@ func TestGenerateIsDeterministic(t *testing.T) {
 	}
 }
 
-func TestGenerateSaysWhatItCouldNotLoad(t *testing.T) {
+func TestGenerateReportsLoadErrors(t *testing.T) {
 	if _, err := Generate(t.TempDir()); err == nil {
 		t.Error("a folder without Go files made definitions")
 	}

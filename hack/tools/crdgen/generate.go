@@ -16,8 +16,7 @@ import (
 
 const header = "# Made from the Go types of this folder by `make crds`; edit those.\n"
 
-// Generate returns the content of each CustomResourceDefinition file, by name.
-// folder is that of package crds.
+// Generate returns the content of each CRD file by name. folder holds package crds.
 func Generate(folder string) (map[string][]byte, error) {
 	definitions, err := definitions(folder)
 	if err != nil {
@@ -53,7 +52,7 @@ func definitions(folder string) ([]apiextensionsv1.CustomResourceDefinition, err
 	for _, kind := range kinds {
 		parser.NeedCRDFor(kind, nil)
 		definition := parser.CustomResourceDefinitions[kind]
-		if err := finish(&definition); err != nil {
+		if err := postProcess(&definition); err != nil {
 			return nil, fmt.Errorf("%s: %w", kind, err)
 		}
 		found = append(found, definition)
@@ -89,8 +88,7 @@ func newParser() (*crd.Parser, error) {
 	return parser, nil
 }
 
-// encode writes a definition as YAML, without the empty status that the Go type
-// insists on.
+// encode returns a CRD as YAML, without its empty status.
 func encode(definition apiextensionsv1.CustomResourceDefinition) ([]byte, error) {
 	object, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&definition)
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 
 // What the rules of a definition refuse, at which field; and beside it what looks
 // like that and is accepted, because Tekton accepts it.
-func TestRules(t *testing.T) {
+func TestCELRulesRejectInvalidFields(t *testing.T) {
 	const steps = `steps: [{name: a, image: busybox}]`
 	cases := map[string][]struct{ name, spec, field string }{
 		"Task": {
@@ -118,7 +118,7 @@ func wantAt(t *testing.T, wrong field.ErrorList, path string) {
 }
 
 // Who executes a run is settled when it is made.
-func TestManagedByDoesNotChange(t *testing.T) {
+func TestManagedByIsImmutable(t *testing.T) {
 	for kind, ref := range map[string]string{"TaskRun": "taskRef", "PipelineRun": "pipelineRef"} {
 		s := newServer(t, filepath.Join(folder, "tekton.dev_"+strings.ToLower(kind)+"s.yaml"))
 		of := func(managedBy string) map[string]any {
@@ -139,7 +139,7 @@ func TestManagedByDoesNotChange(t *testing.T) {
 // An object that is stored already, by an older version of these definitions or out
 // of a backup, breaks every rule and can be worked with all the same: the controller
 // writes its status, to say what is wrong, and a user its labels and finalizers.
-func TestAStoredObjectStaysUpdatable(t *testing.T) {
+func TestInvalidStoredObjectStaysUpdatable(t *testing.T) {
 	for kind, spec := range map[string]string{
 		"TaskRun": `taskRef: {name: a, resolver: git, params: []}, taskSpec: {steps: [{name: A_B, script: x, command: [y], ref: {name: r}, image: i}]},
 			statusMessage: x, retries: -1, timeout: -1m, status: x, workspaces: [{name: w}]`,
@@ -169,7 +169,7 @@ func TestAStoredObjectStaysUpdatable(t *testing.T) {
 
 // v1beta1 takes what the catalog has, with fields that v1 has not, and refuses what is
 // of the wrong type where the two agree.
-func TestV1Beta1IsLoose(t *testing.T) {
+func TestV1Beta1SchemaAllowsExtraFields(t *testing.T) {
 	cases := map[string][]struct{ name, spec, field string }{
 		"Task": {
 			{"accepted: resources of old", `resources: {inputs: [{name: s, type: git}]}, steps: [{image: i, resources: {limits: {cpu: 1}}, ports: [{containerPort: 1}]}]`, ""},

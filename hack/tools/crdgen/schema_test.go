@@ -15,7 +15,7 @@ import (
 
 // A wrong type in the YAML is refused, and the message names the field: the
 // user of kubectl needs no controller to be told.
-func TestWrongTypesAreRefusedByName(t *testing.T) {
+func TestTypeErrorsNameTheField(t *testing.T) {
 	cases := []struct{ name, spec, field string }{
 		{"steps is text", `taskSpec: {steps: "x"}`, "spec.taskSpec.steps"},
 		{"a step is text", `taskSpec: {steps: ["x"]}`, "spec.taskSpec.steps[0]"},
@@ -60,7 +60,7 @@ func TestWrongTypesAreRefusedByName(t *testing.T) {
 }
 
 // What users write is accepted, and no field of it is unknown.
-func TestWhatUsersWriteIsAccepted(t *testing.T) {
+func TestValidInputIsAccepted(t *testing.T) {
 	cases := []struct{ name, spec string }{
 		{"parameters of each kind", `taskRef: {name: t}, params: [{name: s, value: x}, {name: a, value: [x, y]}, {name: o, value: {k: v}}]`},
 		{"parameters without quotes", `taskRef: {name: t}, params: [{name: port, value: 5}, {name: b, value: true}, {name: e, value: ""}]`},
@@ -93,7 +93,7 @@ func TestWhatUsersWriteIsAccepted(t *testing.T) {
 }
 
 // The examples that set every field of the types lose none of them on the server.
-func TestEveryFieldIsKept(t *testing.T) {
+func TestNoKnownFieldIsPruned(t *testing.T) {
 	for example, definition := range map[string]string{
 		"everything.yaml":                   "tekton.dev_taskruns.yaml",
 		"everything-pipelinerun.yaml":       "tekton.dev_pipelineruns.yaml",
@@ -113,7 +113,7 @@ func TestEveryFieldIsKept(t *testing.T) {
 
 // What is wrong in a PipelineRun is refused by name, too, and what Tekton takes is
 // taken.
-func TestPipelineRunsAreHeldToTheirTypes(t *testing.T) {
+func TestPipelineRunSchemaChecksTypes(t *testing.T) {
 	cases := []struct{ name, spec, field string }{
 		{"tasks is an object", `pipelineSpec: {tasks: {a: b}}`, "spec.pipelineSpec.tasks"},
 		{"a step of a task is text", `pipelineSpec: {tasks: [{name: a, taskSpec: {steps: [x]}}]}`, "spec.pipelineSpec.tasks[0].taskSpec.steps[0]"},
@@ -198,7 +198,7 @@ func TestFieldInputsPassTheSchemas(t *testing.T) {
 
 // A status keeps copies of specs whole, with fields that this version of the
 // types does not know.
-func TestCopiesInStatusAreKeptWhole(t *testing.T) {
+func TestSpecCopiesInStatusAreNotPruned(t *testing.T) {
 	taskRuns := newServer(t, filepath.Join(folder, "tekton.dev_taskruns.yaml"))
 	object := taskRun(t, `taskRef: {name: x}`)
 	status := decode(t, `{

@@ -80,7 +80,7 @@ func (s server) update(now, old map[string]any) field.ErrorList {
 }
 
 // The API server itself takes the definitions.
-func TestServerAcceptsTheDefinitions(t *testing.T) {
+func TestAPIServerAcceptsCRDs(t *testing.T) {
 	for _, file := range definitionFiles(t) {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			definition := internalDefinition(t, file)

@@ -10,9 +10,9 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// Claim 2, from the side of a user: YAML with every field decodes with nothing
+// Guarantee 2, from the side of a user: YAML with every field decodes with nothing
 // left over, uses every field of ours, and comes out as it went in.
-func TestEverythingDecodesAndComesBack(t *testing.T) {
+func TestEveryFieldRoundTrips(t *testing.T) {
 	examples := map[string]any{
 		"everything.yaml":                   &TaskRun{},
 		"everything-pipelinerun.yaml":       &PipelineRun{},

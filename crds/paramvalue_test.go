@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// Claim 3: a value keeps the kind it came in; other JSON becomes its own text.
-func TestParamValueKeepsItsKind(t *testing.T) {
+// Guarantee 3: a value keeps the kind it came in; other JSON becomes its own text.
+func TestParamValueKeepsItsType(t *testing.T) {
 	cases := []struct {
 		name string
 		json string
@@ -55,7 +55,7 @@ func TestParamValueKeepsItsKind(t *testing.T) {
 
 // A list of results is decoded into one slice again and again: what an element
 // held before must not show through.
-func TestParamValueIsReplacedWhole(t *testing.T) {
+func TestParamValueUnmarshalReplacesPreviousValue(t *testing.T) {
 	value := NewObject(map[string]string{"old": "x"})
 	if err := json.Unmarshal([]byte(`{"new":"y"}`), &value); err != nil {
 		t.Fatal(err)
@@ -84,7 +84,7 @@ func TestParamValueZeroIsTheEmptyString(t *testing.T) {
 	}
 }
 
-func TestParamValueRefusesWhatItCannotWriteOrRead(t *testing.T) {
+func TestParamValueRejectsInvalidJSONAndUnknownType(t *testing.T) {
 	if _, err := json.Marshal(ParamValue{Type: "set"}); err == nil {
 		t.Error("wrote a value of no known type")
 	}

@@ -13,7 +13,7 @@ import (
 // `kubectl explain` has words for every field, Kubernetes' own too. Of a PipelineRun
 // not all fit: there, all have them that lie outside the pipeline given in it, down to
 // those of volumes and affinities.
-func TestEveryFieldHasWords(t *testing.T) {
+func TestEveryFieldHasDescription(t *testing.T) {
 	for _, file := range definitionFiles(t) {
 		text, err := os.ReadFile(file)
 		if err != nil {
@@ -35,7 +35,7 @@ func TestEveryFieldHasWords(t *testing.T) {
 
 func wantWords(t *testing.T, file, path string, props apiextensionsv1.JSONSchemaProps) {
 	t.Helper()
-	if strings.ContainsAny(props.Description, mark) {
+	if strings.ContainsAny(props.Description, externalMarker) {
 		t.Errorf("%s: %s is marked: %q", file, path, props.Description)
 	}
 	large := file == "tekton.dev_pipelineruns.yaml" && (strings.HasPrefix(path, ".spec.pipelineSpec.") || strings.Count(path, ".") > 4)
@@ -53,30 +53,30 @@ func wantWords(t *testing.T, file, path string, props apiextensionsv1.JSONSchema
 	}
 }
 
-func TestWordsOfATypeWinOverThoseOfTheField(t *testing.T) {
-	w, err := readWords("# about it\n*\nname The name.\n\nVolume\nname What mounts call it.\n")
+func TestTypeDescriptionOverridesWildcard(t *testing.T) {
+	w, err := parseDescriptions("# about it\n*\nname The name.\n\nVolume\nname What mounts call it.\n")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for typeName, want := range map[string]string{"Volume": "What mounts call it.", "EnvVar": "The name."} {
-		if got, _ := w.of(typeName, "name"); got != want {
+		if got, _ := w.lookup(typeName, "name"); got != want {
 			t.Errorf("%s: %q", typeName, got)
 		}
 	}
-	if got, _ := w.of("Volume", "other"); got != "" {
+	if got, _ := w.lookup("Volume", "other"); got != "" {
 		t.Errorf("of a field that is not there: %q", got)
 	}
 }
 
-func TestWordsThatAreThereTwiceAreAnError(t *testing.T) {
-	if _, err := readWords("Volume\nname One.\nname Two.\n"); err == nil {
+func TestDuplicateDescriptionIsAnError(t *testing.T) {
+	if _, err := parseDescriptions("Volume\nname One.\nname Two.\n"); err == nil {
 		t.Error("the second won")
 	}
 }
 
-func TestAFieldWithoutWordsIsAnError(t *testing.T) {
+func TestMissingDescriptionIsAnError(t *testing.T) {
 	props := apiextensionsv1.JSONSchemaProps{Properties: map[string]apiextensionsv1.JSONSchemaProps{"new": {}}}
-	if err := (words{}).describe("Volume", &props, map[string]bool{}); err == nil || !strings.Contains(err.Error(), "Volume.new") {
+	if err := (descriptionTable{}).describe("Volume", &props, map[string]bool{}); err == nil || !strings.Contains(err.Error(), "Volume.new") {
 		t.Errorf("got %v", err)
 	}
 }

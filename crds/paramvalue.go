@@ -8,54 +8,43 @@ import (
 	"strings"
 )
 
-// ParamType says which of the three kinds a parameter or a result is.
+// ParamType is the type of a parameter or result. If empty, it is inferred from the value.
 type ParamType string
 
-// The kinds of a parameter or a result. The empty ParamType means: not said,
-// take it from the value, else string.
 const (
 	ParamTypeString ParamType = "string"
 	ParamTypeArray  ParamType = "array"
 	ParamTypeObject ParamType = "object"
 )
 
-// ParamValue is the value of a parameter or of a result: a string, an array of
-// strings, or an object whose values are strings.
+// ParamValue is a string, an array of strings or an object of strings. The zero value is "".
 //
-// Its JSON is the bare value. What comes in as a JSON string, as an array of
-// strings, or as an object of strings keeps its kind. Everything else (a number,
-// a boolean, a mixed or nested array or object) becomes a string that holds that
-// JSON text as it stands, which is how Tekton takes it: `value: 5` in YAML means
-// "5", and `value: [1,2]` means "[1,2]". null is the empty string.
-//
-// The zero ParamValue is the empty string.
+// Its JSON form is the bare value. As in Tekton, any other JSON decodes to a string that holds its
+// source text: 5 becomes "5" and [1,2] becomes "[1,2]". JSON null becomes "".
 type ParamValue struct {
-	// Type says which of the fields below holds the value; empty means StringVal.
+	// Type selects the field that holds the value. Empty selects StringVal.
 	Type      ParamType
 	StringVal string
 	ArrayVal  []string
 	ObjectVal map[string]string
 }
 
-// NewString returns s as a value.
+// NewString returns a string value.
 func NewString(s string) ParamValue {
 	return ParamValue{Type: ParamTypeString, StringVal: s}
 }
 
-// NewArray returns a value that is an array of these elements, which may be none.
-// The value keeps the slice.
+// NewArray returns an array value. It does not copy the slice.
 func NewArray(elements ...string) ParamValue {
 	return ParamValue{Type: ParamTypeArray, ArrayVal: elements}
 }
 
-// NewObject returns a value that is an object with these keys. The value keeps
-// the map.
+// NewObject returns an object value. It does not copy the map.
 func NewObject(keys map[string]string) ParamValue {
 	return ParamValue{Type: ParamTypeObject, ObjectVal: keys}
 }
 
-// Equal tells whether two values are of one kind and hold the same; a nil array
-// or map equals an empty one.
+// Equal reports whether v and w have the same type and content. Nil equals empty.
 func (v ParamValue) Equal(w ParamValue) bool {
 	if v.kind() != w.kind() {
 		return false
@@ -77,8 +66,7 @@ func (v ParamValue) kind() ParamType {
 	return v.Type
 }
 
-// UnmarshalJSON never fails on well-formed JSON; see ParamValue for what becomes
-// of it. It replaces the whole value: nothing of an earlier one remains.
+// UnmarshalJSON replaces the whole value. It accepts all well-formed JSON; see ParamValue.
 func (v *ParamValue) UnmarshalJSON(raw []byte) error {
 	if array, ok := decodeAs[[]string](raw, '['); ok {
 		*v = NewArray(array...)
@@ -88,7 +76,7 @@ func (v *ParamValue) UnmarshalJSON(raw []byte) error {
 		*v = NewObject(object)
 		return nil
 	}
-	text, err := decodeText(raw)
+	text, err := decodeString(raw)
 	if err != nil {
 		return fmt.Errorf("parameter value: %w", err)
 	}
@@ -96,17 +84,16 @@ func (v *ParamValue) UnmarshalJSON(raw []byte) error {
 	return nil
 }
 
-// decodeAs reads raw as a T if it opens with that byte and is one.
-func decodeAs[T any](raw []byte, opens byte) (value T, ok bool) {
-	if len(raw) == 0 || raw[0] != opens {
+// decodeAs decodes raw as a T if raw starts with firstByte.
+func decodeAs[T any](raw []byte, firstByte byte) (value T, ok bool) {
+	if len(raw) == 0 || raw[0] != firstByte {
 		return value, false
 	}
 	return value, json.Unmarshal(raw, &value) == nil
 }
 
-// decodeText reads a JSON string, or takes other JSON as its own text. That text
-// is made valid UTF-8, as the decoder makes strings, since it will be written as one.
-func decodeText(raw []byte) (string, error) {
+// decodeString decodes a JSON string. For other JSON, it returns the source as valid UTF-8.
+func decodeString(raw []byte) (string, error) {
 	var text string
 	if json.Unmarshal(raw, &text) == nil {
 		return text, nil
@@ -117,8 +104,7 @@ func decodeText(raw []byte) (string, error) {
 	return strings.ToValidUTF8(string(raw), "\uFFFD"), nil
 }
 
-// MarshalJSON writes the bare value. An array or object without elements is
-// written as [] or {}, never as null, so that it keeps its kind.
+// MarshalJSON encodes the bare value. A nil array or object becomes [] or {} to keep its type.
 func (v ParamValue) MarshalJSON() ([]byte, error) {
 	switch v.kind() {
 	case ParamTypeString:

@@ -12,61 +12,55 @@ import (
 	"sigs.k8s.io/controller-tools/pkg/loader"
 )
 
-// parseAndTrim makes the schemas of our kinds and of all types they use, and
-// trims those of other people's packages while it is still known whose is whose:
-// flattening, later, makes one tree of them.
-func parseAndTrim(parser *crd.Parser, ours *loader.Package, kinds []schema.GroupKind) error {
-	words, err := readWords(wordsText)
+// parseAndTrim builds the schemas of all kinds and trims those of external types. It must run
+// before flattening, which discards the package of each type.
+func parseAndTrim(parser *crd.Parser, crdsPackage *loader.Package, kinds []schema.GroupKind) error {
+	table, err := parseDescriptions(descriptionsText)
 	if err != nil {
 		return err
 	}
 	used := map[string]bool{}
-	parser.Schemata[crd.TypeIdent{Package: ours, Name: "ParamValue"}] = anyJSON()
+	parser.Schemata[crd.TypeIdent{Package: crdsPackage, Name: "ParamValue"}] = anyJSON()
 	for _, kind := range kinds {
-		parser.NeedSchemaFor(crd.TypeIdent{Package: ours, Name: kind.Kind})
+		parser.NeedSchemaFor(crd.TypeIdent{Package: crdsPackage, Name: kind.Kind})
 	}
 	for ident, props := range parser.Schemata {
-		if ident.Package == ours {
+		if ident.Package == crdsPackage {
 			continue
 		}
-		crd.EditSchema(&props, visitor(bare))
+		crd.EditSchema(&props, visitor(trimExternal))
 		if ident.Name == "ObjectMeta" {
 			allowNullCreation(&props)
 		}
-		if err := words.describe(ident.Name, &props, used); err != nil {
+		if err := table.describe(ident.Name, &props, used); err != nil {
 			return err
 		}
 		parser.Schemata[ident] = props
 	}
-	for _, key := range slices.Sorted(maps.Keys(words)) {
+	for _, key := range slices.Sorted(maps.Keys(table)) {
 		if !used[key] {
-			return fmt.Errorf("words.txt has %s, which no type has", key)
+			return fmt.Errorf("descriptions.txt lists %s, which no type uses", key)
 		}
 	}
 	return nil
 }
 
-// allowNullCreation lets `creationTimestamp: null` pass in the metadata of a
-// template: kubectl and many generators print it, and users paste it.
+// allowNullCreation accepts `creationTimestamp: null`, which users paste from kubectl output.
 func allowNullCreation(metadata *apiextensionsv1.JSONSchemaProps) {
 	metadata.Properties["creationTimestamp"] = apiextensionsv1.JSONSchemaProps{
 		Type: "string", Format: "date-time", Nullable: true,
 	}
 }
 
-// anyJSON is the schema of a ParamValue. It cannot be narrowed to the three
-// kinds that it means: a structural schema has one type or none, and numbers and
-// booleans, which users write without quotes, are taken as their text.
+// anyJSON returns the schema of a ParamValue. A structural schema cannot express a union type.
 func anyJSON() apiextensionsv1.JSONSchemaProps {
 	preserve := true
 	return apiextensionsv1.JSONSchemaProps{XPreserveUnknownFields: &preserve}
 }
 
-// bare leaves of a foreign schema what decides whether a value is well-formed.
-// Words are dropped for size, and words.txt has shorter ones. Defaults are, because the API server would write
-// them into every stored object. List types are, because a map keyed by name
-// refuses duplicates, which a list of environment variables may hold.
-func bare(props *apiextensionsv1.JSONSchemaProps) {
+// trimExternal removes descriptions (too large), defaults (the API server would store them in every
+// object) and list types (a list map rejects duplicate environment variables).
+func trimExternal(props *apiextensionsv1.JSONSchemaProps) {
 	props.Description = ""
 	props.Default = nil
 	props.XListType = nil
@@ -74,22 +68,22 @@ func bare(props *apiextensionsv1.JSONSchemaProps) {
 	props.XMapType = nil
 }
 
-// finish gives the definition what its types cannot say.
-func finish(definition *apiextensionsv1.CustomResourceDefinition) error {
+// postProcess applies the changes that Go types and markers cannot express.
+func postProcess(definition *apiextensionsv1.CustomResourceDefinition) error {
 	crd.FixTopLevelMetadata(*definition)
-	reversion(definition)
-	regroup(definition)
+	setVersions(definition)
+	setGroup(definition)
 	for i := range definition.Spec.Versions {
 		root := definition.Spec.Versions[i].Schema.OpenAPIV3Schema
 		crd.EditSchema(root, visitor(loosenArray))
 		crd.EditSchema(root, visitor(allowEmptyProperty))
 		crd.EditSchema(root, visitor(reflow))
-		boundRules(root, 0)
+		dropCostlyRules(root, 0)
 		preserveUnknownFields(definition.Spec.Names.Kind, root)
 	}
 	serveBeta(definition)
-	listAlpha(definition)
-	return fitWords(definition)
+	addUnservedAlpha(definition)
+	return fitDescriptions(definition)
 }
 
 // preserveUnknownFields keeps the API server from pruning a spec, so that package
@@ -108,10 +102,8 @@ func preserveUnknownFields(kind string, root *apiextensionsv1.JSONSchemaProps) {
 	root.Properties["spec"] = spec
 }
 
-// reversion gives kinds that have not reached the version of the package their
-// own versions, the stored one first. Those of one kind differ in nothing but
-// their names.
-func reversion(definition *apiextensionsv1.CustomResourceDefinition) {
+// setVersions sets the versions of kinds that are not v1. The first is the storage version.
+func setVersions(definition *apiextensionsv1.CustomResourceDefinition) {
 	var names []string
 	switch definition.Spec.Names.Kind {
 	case "StepAction":
@@ -123,18 +115,17 @@ func reversion(definition *apiextensionsv1.CustomResourceDefinition) {
 	default:
 		return
 	}
-	one := definition.Spec.Versions[0]
+	template := definition.Spec.Versions[0]
 	definition.Spec.Versions = nil
 	for i, name := range names {
-		version := *one.DeepCopy()
+		version := *template.DeepCopy()
 		version.Name, version.Storage = name, i == 0
 		definition.Spec.Versions = append(definition.Spec.Versions, version)
 	}
 }
 
-// regroup gives a ResolutionRequest the group that Tekton's resolvers watch, which
-// is not that of the package.
-func regroup(definition *apiextensionsv1.CustomResourceDefinition) {
+// setGroup moves ResolutionRequest to the API group that Tekton's resolvers watch.
+func setGroup(definition *apiextensionsv1.CustomResourceDefinition) {
 	if definition.Spec.Names.Kind != "ResolutionRequest" {
 		return
 	}
@@ -142,7 +133,7 @@ func regroup(definition *apiextensionsv1.CustomResourceDefinition) {
 	definition.Name = definition.Spec.Names.Plural + "." + definition.Spec.Group
 }
 
-// reflow makes one line of a comment that was broken to fit the source.
+// reflow joins the lines of each paragraph of a description.
 func reflow(props *apiextensionsv1.JSONSchemaProps) {
 	paragraphs := strings.Split(props.Description, "\n\n")
 	for i := range paragraphs {
@@ -151,8 +142,7 @@ func reflow(props *apiextensionsv1.JSONSchemaProps) {
 	props.Description = strings.Join(paragraphs, "\n\n")
 }
 
-// loosenArray gives an array whose field is marked Schemaless items of any
-// content: a structural schema wants every array to say what it holds.
+// loosenArray gives a Schemaless array the items schema that a structural schema requires.
 func loosenArray(props *apiextensionsv1.JSONSchemaProps) {
 	if props.Type != "array" || props.Items != nil {
 		return
@@ -175,7 +165,7 @@ func allowEmptyProperty(props *apiextensionsv1.JSONSchemaProps) {
 // visitor calls a function for every node of a schema.
 type visitor func(*apiextensionsv1.JSONSchemaProps)
 
-// Visit is called with nil when the children of a node are done.
+// Visit implements crd.SchemaVisitor. props is nil after a node's children.
 func (v visitor) Visit(props *apiextensionsv1.JSONSchemaProps) crd.SchemaVisitor {
 	if props != nil {
 		v(props)
