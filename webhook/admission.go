@@ -14,27 +14,27 @@ import (
 	"millrace/crds"
 )
 
-// asked is what an AdmissionReview asks, as far as it matters here.
-type asked struct {
-	kind   schema.GroupVersionKind
-	name   string
-	update bool
-	object []byte
-	old    []byte // of an update
-	beta   bool   // the client sent v1beta1, which the API server converted to v1
-	strict bool   // the client asked for strict field validation
+// admissionRequest holds the parts of an AdmissionReview that the webhook uses.
+type admissionRequest struct {
+	kind         schema.GroupVersionKind
+	name         string
+	isUpdate     bool
+	object       []byte
+	oldObject    []byte // set only for an update
+	fromV1Beta1  bool   // the client sent v1beta1, which the API server converted to v1
+	strictFields bool   // the client requested strict field validation
 }
 
-// A decision is the answer. Nothing in it is to allow.
+// A decision is the outcome of admission. The zero value allows the request.
 type decision struct {
-	patch    []operation
+	patch    []patchOperation
 	errs     field.ErrorList
-	refused  *metav1.Status // for what is not about a field
+	failure  *metav1.Status // a rejection that is not about a field
 	warnings []string
 }
 
-// admission answers an AdmissionReview. The error is a *refusal.
-func admission(body []byte, decide func(asked) decision) (any, error) {
+// handleAdmission responds to an AdmissionReview. Any error is an *httpError.
+func handleAdmission(body []byte, decide func(admissionRequest) decision) (any, error) {
 	var review admissionv1.AdmissionReview
 	if err := decodeReview(body, admissionv1.SchemeGroupVersion.String(), "AdmissionReview", &review, &review.TypeMeta); err != nil {
 		return nil, err
@@ -44,79 +44,78 @@ func admission(body []byte, decide func(asked) decision) (any, error) {
 		return nil, badRequest("the review has no request")
 	}
 	var d decision
-	if a, matters := question(request); matters {
-		d = decide(a)
+	if req, needsDecision := parseRequest(request); needsDecision {
+		d = decide(req)
 	}
-	review.Request, review.Response = nil, response(request, d)
+	review.Request, review.Response = nil, buildResponse(request, d)
 	return review, nil
 }
 
-// question is what is to be decided, if anything is.
-func question(r *admissionv1.AdmissionRequest) (a asked, matters bool) {
-	a = asked{
-		kind: schema.GroupVersionKind(r.Kind), name: r.Name, update: r.Operation == admissionv1.Update,
-		object: r.Object.Raw, old: r.OldObject.Raw,
-		beta: r.Kind.Version == crds.Version && r.RequestKind != nil && r.RequestKind.Version == "v1beta1",
+// parseRequest reports whether the request needs a decision. Deletes and subresources do not.
+func parseRequest(r *admissionv1.AdmissionRequest) (req admissionRequest, needsDecision bool) {
+	req = admissionRequest{
+		kind: schema.GroupVersionKind(r.Kind), name: r.Name, isUpdate: r.Operation == admissionv1.Update,
+		object: r.Object.Raw, oldObject: r.OldObject.Raw,
+		fromV1Beta1: r.Kind.Version == crds.Version && r.RequestKind != nil && r.RequestKind.Version == "v1beta1",
 	}
 	var options metav1.CreateOptions // UpdateOptions has the same fields
-	a.strict = json.Unmarshal(r.Options.Raw, &options) == nil && options.FieldValidation == metav1.FieldValidationStrict
-	return a, r.SubResource == "" && (a.update || r.Operation == admissionv1.Create)
+	req.strictFields = json.Unmarshal(r.Options.Raw, &options) == nil && options.FieldValidation == metav1.FieldValidationStrict
+	return req, r.SubResource == "" && (req.isUpdate || r.Operation == admissionv1.Create)
 }
 
-func response(r *admissionv1.AdmissionRequest, d decision) *admissionv1.AdmissionResponse {
+func buildResponse(r *admissionv1.AdmissionRequest, d decision) *admissionv1.AdmissionResponse {
 	out := &admissionv1.AdmissionResponse{UID: r.UID, Allowed: true}
 	for _, w := range d.warnings {
-		out.Warnings = append(out.Warnings, short(w))
+		out.Warnings = append(out.Warnings, truncateWarning(w))
 	}
 	switch {
-	case d.refused != nil:
-		out.Allowed, out.Result = false, d.refused
+	case d.failure != nil:
+		out.Allowed, out.Result = false, d.failure
 	case len(d.errs) > 0:
 		invalid := apierrors.NewInvalid(schema.GroupKind{Group: r.Kind.Group, Kind: r.Kind.Kind}, r.Name, d.errs)
 		out.Allowed, out.Result = false, &invalid.ErrStatus
 	case len(d.patch) > 0:
 		kind := admissionv1.PatchTypeJSONPatch
-		out.Patch, out.PatchType = encode(d.patch), &kind
+		out.Patch, out.PatchType = mustMarshal(d.patch), &kind
 	}
 	return out
 }
 
-// short is a warning as long as API servers show it: they cut what has more than 256
-// characters, and count them as we do.
-func short(warning string) string {
-	const most = 255
-	if utf8.RuneCountInString(warning) <= most {
+// truncateWarning keeps a warning within the API server's limit of 256 characters.
+func truncateWarning(warning string) string {
+	const maxRunes = 255
+	if utf8.RuneCountInString(warning) <= maxRunes {
 		return warning
 	}
-	return string([]rune(warning)[:most-1]) + "…"
+	return string([]rune(warning)[:maxRunes-1]) + "…"
 }
 
-// badObject refuses what cannot be judged.
-func badObject(message string) decision {
-	return decision{refused: &metav1.Status{Status: metav1.StatusFailure, Reason: metav1.StatusReasonBadRequest, Code: http.StatusBadRequest, Message: message}}
+// rejectBadRequest rejects a request that cannot be validated.
+func rejectBadRequest(message string) decision {
+	return decision{failure: &metav1.Status{Status: metav1.StatusFailure, Reason: metav1.StatusReasonBadRequest, Code: http.StatusBadRequest, Message: message}}
 }
 
-// outline is what is looked at before an object is decoded as a whole.
-type outline struct {
+// partialObject holds the fields that are read before an object is fully decoded.
+type partialObject struct {
 	Metadata struct {
 		DeletionTimestamp *metav1.Time `json:"deletionTimestamp"`
 	} `json:"metadata"`
 	Spec json.RawMessage `json:"spec"`
 }
 
-// settled tells whether there is nothing to decide: the object is on its way out, or
-// the update leaves its spec as it is, to the byte. What is being created is on no way
-// out, whatever it says: an API server takes that off it, in part only after we were asked.
-func (a asked) settled() bool {
-	if !a.update {
+// canSkip reports whether an update is to a terminating object or leaves the spec's bytes
+// unchanged. A create is never skipped, because a client can send a deletionTimestamp that the API
+// server clears only after admission.
+func (req admissionRequest) canSkip() bool {
+	if !req.isUpdate {
 		return false
 	}
-	var now, old outline
-	if json.Unmarshal(a.object, &now) != nil {
-		return false // which is for others to say
+	var updated, old partialObject
+	if json.Unmarshal(req.object, &updated) != nil {
+		return false // validation reports the error
 	}
-	if now.Metadata.DeletionTimestamp != nil {
+	if updated.Metadata.DeletionTimestamp != nil {
 		return true
 	}
-	return json.Unmarshal(a.old, &old) == nil && len(now.Spec) > 0 && string(now.Spec) == string(old.Spec)
+	return json.Unmarshal(req.oldObject, &old) == nil && len(updated.Spec) > 0 && string(updated.Spec) == string(old.Spec)
 }

@@ -11,21 +11,21 @@ import (
 // Admit defaults and validates the JSON of a new object as the two webhooks do, without a
 // server. The caller must first convert a v1beta1 Task, Pipeline, TaskRun or PipelineRun to v1.
 func Admit(kind schema.GroupVersionKind, object []byte, o validation.Options) (errs field.ErrorList, warnings []string) {
-	k, err := kinds().find(kind)
+	k, err := newKindTable().find(kind)
 	if err != nil {
 		return field.ErrorList{field.Invalid(field.NewPath("kind"), kind.Kind, "no such kind in "+kind.GroupVersion().String()+": check kind and apiVersion")}, nil
 	}
 	// Defaults never make a valid object invalid, and applying them is the slowest step.
-	if d := k.validate(asked{kind: kind, object: object}, o); len(d.errs) == 0 {
+	if d := k.validate(admissionRequest{kind: kind, object: object}, o); len(d.errs) == 0 {
 		return nil, d.warnings
 	}
-	d := k.byDefault(asked{kind: kind, object: object}, o)
+	d := k.applyDefaults(admissionRequest{kind: kind, object: object}, o)
 	if len(d.errs) > 0 {
 		return d.errs, nil
 	}
 	warnings = d.warnings
 	if len(d.patch) > 0 {
-		defaults, err := jsonpatch.DecodePatch(encode(d.patch))
+		defaults, err := jsonpatch.DecodePatch(mustMarshal(d.patch))
 		if err == nil {
 			object, err = defaults.Apply(object)
 		}
@@ -33,6 +33,6 @@ func Admit(kind schema.GroupVersionKind, object []byte, o validation.Options) (e
 			return field.ErrorList{field.InternalError(field.NewPath("spec"), err)}, nil
 		}
 	}
-	d = k.validate(asked{kind: kind, object: object}, o)
+	d = k.validate(admissionRequest{kind: kind, object: object}, o)
 	return d.errs, append(warnings, d.warnings...)
 }

@@ -55,7 +55,7 @@ func latencies(b *testing.B, path, body string) {
 	}
 }
 
-func BenchmarkAdmissionAtTheCaps(b *testing.B) {
+func BenchmarkAdmissionOfLargestObject(b *testing.B) {
 	run := caps()
 	cancelled := strings.Replace(run, `"spec":{`, `"spec":{"status":"Cancelled",`, 1)
 	for _, path := range []string{PathDefault, PathValidate} {

@@ -13,8 +13,7 @@ import (
 	"millrace/crds/conversion"
 )
 
-// conversionVersion is that of the reviews: apiextensions.k8s.io/v1, whose module is
-// large, and holds nothing else that is needed.
+// write the certificate in use back to the Secret
 const conversionVersion = "apiextensions.k8s.io/v1"
 
 type conversionReview struct {
@@ -36,10 +35,9 @@ type conversionResponse struct {
 	Result           metav1.Status     `json:"result"`
 }
 
-// convert answers a ConversionReview, with objects of no more bytes than the limit: what
-// an annotation holds is compressed, and of few kilobytes come millions. The error is a
-// *refusal.
-func convert(body []byte, limit int64) (any, error) {
+// handleConversion responds to a ConversionReview. limit bounds the converted objects' total bytes,
+// because compressed annotations can expand greatly. Any error is an *httpError.
+func handleConversion(body []byte, limit int64) (any, error) {
 	var review conversionReview
 	if err := decodeReview(body, conversionVersion, "ConversionReview", &review, &review.TypeMeta); err != nil {
 		return nil, err
@@ -48,25 +46,25 @@ func convert(body []byte, limit int64) (any, error) {
 	if request == nil {
 		return nil, badRequest("the review has no request")
 	}
-	answer := &conversionResponse{UID: request.UID, ConvertedObjects: []json.RawMessage{}, Result: metav1.Status{Status: metav1.StatusSuccess}}
-	review.Request, review.Response = nil, answer
+	resp := &conversionResponse{UID: request.UID, ConvertedObjects: []json.RawMessage{}, Result: metav1.Status{Status: metav1.StatusSuccess}}
+	review.Request, review.Response = nil, resp
 	for i, raw := range request.Objects {
-		request.Objects[i] = nil // a list is large, and one of two copies is enough
+		request.Objects[i] = nil // frees the input early, since lists are large
 		converted, err := convertOne(raw, request.DesiredAPIVersion)
 		if limit -= int64(len(converted)); err == nil && limit < 0 {
 			err = errors.New("the converted objects are too large: request fewer at once")
 		}
 		if err != nil {
-			answer.ConvertedObjects = []json.RawMessage{}
-			answer.Result = metav1.Status{Status: metav1.StatusFailure, Reason: metav1.StatusReasonInvalid, Code: http.StatusUnprocessableEntity, Message: fmt.Sprintf("object %d: %v", i, err)}
+			resp.ConvertedObjects = []json.RawMessage{}
+			resp.Result = metav1.Status{Status: metav1.StatusFailure, Reason: metav1.StatusReasonInvalid, Code: http.StatusUnprocessableEntity, Message: fmt.Sprintf("object %d: %v", i, err)}
 			break
 		}
-		answer.ConvertedObjects = append(answer.ConvertedObjects, converted)
+		resp.ConvertedObjects = append(resp.ConvertedObjects, converted)
 	}
 	return review, nil
 }
 
-// convertOne converts an object. The error names it, if it has a name.
+// convertOne converts one object. A conversion error names the object.
 func convertOne(raw []byte, to string) ([]byte, error) {
 	var object map[string]any
 	if err := apijson.Unmarshal(raw, &object); err != nil {

@@ -25,7 +25,7 @@ func betaTask(name string) string {
 	return `{"apiVersion":"tekton.dev/v1beta1","kind":"Task","metadata":{"name":"` + name + `","uid":"1"},"spec":{"steps":[{"image":"x","resources":{"limits":{"cpu":"1"}}}]}}`
 }
 
-func TestObjectsAreConvertedInTheirOrder(t *testing.T) {
+func TestConversionKeepsObjectOrder(t *testing.T) {
 	r := conversionOf(t, "tekton.dev/v1", betaTask("a"), betaTask("b"))
 	if r.Result.Status != "Success" || len(r.ConvertedObjects) != 2 {
 		t.Fatalf("got %+v", r)
@@ -41,7 +41,7 @@ func TestObjectsAreConvertedInTheirOrder(t *testing.T) {
 	}
 }
 
-func TestAConversionFailsAsAWhole(t *testing.T) {
+func TestOneBadObjectFailsWholeConversion(t *testing.T) {
 	for name, other := range map[string]string{
 		"another kind": `{"apiVersion":"tekton.dev/v1beta1","kind":"Pod","metadata":{"name":"p","namespace":"ci"}}`,
 		"no object":    `7`,
@@ -57,7 +57,7 @@ func TestAConversionFailsAsAWhole(t *testing.T) {
 }
 
 // A page of kubectl's, which has 500 objects, comes in one review.
-func TestAPageOfObjectsIsConvertedAtOnce(t *testing.T) {
+func TestFullPageConvertsInOneReview(t *testing.T) {
 	objects := make([]string, 500)
 	for i := range objects {
 		objects[i] = strings.Replace(betaTask("a"), `"image":"x"`, `"image":"x","script":"`+strings.Repeat("y", 20_000)+`"`, 1)

@@ -16,39 +16,34 @@ import (
 	"millrace/crds/validation"
 )
 
-// The paths, as webhook configurations and CRDs name them.
+// These URL paths must match the webhook configurations and CRDs.
 const (
 	PathDefault  = "/default"
 	PathValidate = "/validate"
 	PathConvert  = "/convert"
 )
 
-// Config of a Handler. Its zero value works.
+// Config configures NewHandler. The zero value is usable.
 type Config struct {
-	// Options are what the administrator has said, at the moment of the call; each
-	// request asks once. Default: Tekton's defaults.
+	// Options returns the current settings, once per request. Nil means Tekton's defaults.
 	Options func() validation.Options
-	// Limit is how many bytes an AdmissionReview may have. Default: 3 MiB, which is
-	// what an API server takes itself.
+	// Limit is the maximum size of an AdmissionReview. The default is the API server's 3 MiB.
 	Limit int64
-	// ConversionLimit is that of a ConversionReview. Default: 32 MiB: a list of 500
-	// objects, which is a page of kubectl's, comes in one.
+	// ConversionLimit is the maximum size of a ConversionReview. The default, 32 MiB, fits a
+	// kubectl page of 500 objects.
 	ConversionLimit int64
-	// AtOnce is how many small AdmissionReviews are worked on at once, an eighth of it how
-	// many large ones, and as many ConversionReviews besides; others wait. It bounds the
-	// memory that requests take, and one kind does not wait behind another. A review is
-	// small with less than 32 KiB. Default: 16.
+	// AtOnce limits concurrent AdmissionReviews under 32 KiB, to bound memory. Larger ones and
+	// ConversionReviews each have a separate limit of AtOnce/8. The default is 16.
 	AtOnce int
-	// Trace gets the news. Default: nobody.
+	// Trace holds optional hooks.
 	Trace Trace
 }
 
-// Trace is told what happens; every func may be nil. They are called by the goroutine
-// that serves the request.
+// Trace holds hooks that run on the request's goroutine. Any of them may be nil.
 type Trace struct {
-	// Answered: a request was, with that HTTP status.
+	// Answered is called after each response, with its HTTP status code.
 	Answered func(path string, code int, took time.Duration)
-	// HandshakeFailed: somebody and the server did not come to terms about TLS.
+	// HandshakeFailed is called when a TLS handshake fails.
 	HandshakeFailed func()
 }
 
@@ -74,43 +69,41 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
-// NewHandler serves the three paths.
+// NewHandler returns a handler for PathDefault, PathValidate and PathConvert.
 func NewHandler(cfg Config) http.Handler {
 	cfg = cfg.withDefaults()
-	kinds := kinds()
-	few := max(1, cfg.AtOnce/8)
-	small, large, conversions := make(chan struct{}, cfg.AtOnce), make(chan struct{}, few), make(chan struct{}, few)
+	kinds := newKindTable()
+	maxLarge := max(1, cfg.AtOnce/8)
+	small, large, conversions := make(chan struct{}, cfg.AtOnce), make(chan struct{}, maxLarge), make(chan struct{}, maxLarge)
 	mux := http.NewServeMux()
-	add := func(path string, limit int64, small, large chan struct{}, answer func([]byte) (any, error)) {
-		mux.Handle(path, &endpoint{path: path, limit: limit, small: small, large: large, trace: cfg.Trace, answer: answer})
+	add := func(path string, limit int64, small, large chan struct{}, handle func([]byte) (any, error)) {
+		mux.Handle(path, &endpoint{path: path, maxBytes: limit, smallSlots: small, largeSlots: large, trace: cfg.Trace, handle: handle})
 	}
 	add(PathDefault, cfg.Limit, small, large, func(body []byte) (any, error) {
-		return admission(body, func(a asked) decision { return kinds.byDefault(a, cfg.Options()) })
+		return handleAdmission(body, func(req admissionRequest) decision { return kinds.applyDefaults(req, cfg.Options()) })
 	})
 	add(PathValidate, cfg.Limit, small, large, func(body []byte) (any, error) {
-		return admission(body, func(a asked) decision { return kinds.validate(a, cfg.Options()) })
+		return handleAdmission(body, func(req admissionRequest) decision { return kinds.validate(req, cfg.Options()) })
 	})
-	add(PathConvert, cfg.ConversionLimit, conversions, conversions, func(body []byte) (any, error) { return convert(body, cfg.ConversionLimit) })
+	add(PathConvert, cfg.ConversionLimit, conversions, conversions, func(body []byte) (any, error) { return handleConversion(body, cfg.ConversionLimit) })
 	return mux
 }
 
-// An endpoint is what the paths have in common: who may ask, how much, and what
-// happens when it goes wrong.
+// An endpoint serves one path, with size limits, concurrency limits and panic recovery.
 type endpoint struct {
-	path   string
-	limit  int64
-	small  chan struct{} // has one for each small request that is worked on
-	large  chan struct{} // has one for each other that is, or that is being read
-	trace  Trace
-	answer func(body []byte) (any, error) // the error is a *refusal
+	path       string
+	maxBytes   int64
+	smallSlots chan struct{} // semaphore for small requests
+	largeSlots chan struct{} // semaphore for large requests, held while the body is read
+	trace      Trace
+	handle     func(body []byte) (any, error) // any error is an *httpError
 }
 
-// small is how much of a request is read before it has a slot: who sends slowly, or
-// nothing at all, keeps nobody else from being answered.
-const small = 32 << 10
+// smallRequestBytes are read before a request takes a slot, so slow clients cannot block others.
+const smallRequestBytes = 32 << 10
 
 func (e *endpoint) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	began := time.Now()
+	start := time.Now()
 	code, body := e.respond(w, r)
 	w.Header().Set("Content-Type", "application/json")
 	if code == http.StatusMethodNotAllowed {
@@ -120,45 +113,44 @@ func (e *endpoint) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if _, err := w.Write(body); err != nil {
 		klog.FromContext(r.Context()).V(2).Info("Client disconnected before the webhook responded", "path", e.path, "err", err)
 	}
-	e.trace.Answered(e.path, code, time.Since(began))
+	e.trace.Answered(e.path, code, time.Since(start))
 }
 
-// respond makes the answer. A panic in it is one answer, and no more.
+// respond builds the response. A panic fails only this request.
 func (e *endpoint) respond(w http.ResponseWriter, r *http.Request) (code int, body []byte) {
 	defer func() {
 		if cause := recover(); cause != nil {
 			klog.FromContext(r.Context()).Error(fmt.Errorf("panic: %v", cause), "Webhook request failed", "path", e.path, "stack", string(debug.Stack()))
-			code, body = status(http.StatusInternalServerError, metav1.StatusReasonInternalError, "internal webhook error: see the controller's log")
+			code, body = statusResponse(http.StatusInternalServerError, metav1.StatusReasonInternalError, "internal webhook error: see the controller's log")
 		}
 	}()
-	raw, err := posted(w, r, e.limit)
+	raw, err := requestBody(w, r, e.maxBytes)
 	if err != nil {
-		return asRefusal(err).status()
+		return asHTTPError(err).response()
 	}
 	var review bytes.Buffer
-	if err := read(&review, io.LimitReader(raw, small)); err != nil {
-		return asRefusal(err).status()
+	if err := readBody(&review, io.LimitReader(raw, smallRequestBytes)); err != nil {
+		return asHTTPError(err).response()
 	}
-	slots := e.small
-	if review.Len() == small {
-		slots = e.large
+	slots := e.smallSlots
+	if review.Len() == smallRequestBytes {
+		slots = e.largeSlots
 	}
-	if begin(r.Context(), slots) != nil {
-		return status(http.StatusServiceUnavailable, metav1.StatusReasonServiceUnavailable, "too many requests at once")
+	if acquireSlot(r.Context(), slots) != nil {
+		return statusResponse(http.StatusServiceUnavailable, metav1.StatusReasonServiceUnavailable, "too many requests at once")
 	}
 	defer func() { <-slots }()
-	if err := read(&review, raw); err != nil {
-		return asRefusal(err).status()
+	if err := readBody(&review, raw); err != nil {
+		return asHTTPError(err).response()
 	}
-	answer, err := e.answer(review.Bytes())
+	result, err := e.handle(review.Bytes())
 	if err != nil {
-		return asRefusal(err).status()
+		return asHTTPError(err).response()
 	}
-	return http.StatusOK, encode(answer)
+	return http.StatusOK, mustMarshal(result)
 }
 
-// begin waits for a slot.
-func begin(ctx context.Context, slots chan<- struct{}) error {
+func acquireSlot(ctx context.Context, slots chan<- struct{}) error {
 	select {
 	case slots <- struct{}{}:
 		return nil
@@ -167,9 +159,9 @@ func begin(ctx context.Context, slots chan<- struct{}) error {
 	}
 }
 
-// status is an answer that is not a review.
-func status(code int, reason metav1.StatusReason, message string) (int, []byte) {
-	return code, encode(metav1.Status{
+// statusResponse encodes a failure as a metav1.Status.
+func statusResponse(code int, reason metav1.StatusReason, message string) (int, []byte) {
+	return code, mustMarshal(metav1.Status{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"},
 		Status:   metav1.StatusFailure, Reason: reason, Code: int32(code), Message: strconv.Itoa(code) + ": " + message,
 	})

@@ -77,13 +77,13 @@ const (
 	bad  = `{"apiVersion":"tekton.dev/v1","kind":"TaskRun","metadata":{"name":"build"},"spec":{"taskSpec":{"steps":[{"name":"UPPER","image":"busybox"},{"image":"busybox","command":["a"],"script":"b"}]}}}`
 )
 
-func TestAnObjectInOrderPasses(t *testing.T) {
+func TestValidObjectIsAllowed(t *testing.T) {
 	if r := ask(t, NewHandler(Config{}), PathValidate, review{object: good}); !r.Allowed || r.Result != nil || len(r.Patch) > 0 {
 		t.Errorf("got %+v", r)
 	}
 }
 
-func TestARefusalNamesItsFields(t *testing.T) {
+func TestRejectionListsInvalidFields(t *testing.T) {
 	r := ask(t, NewHandler(Config{}), PathValidate, review{object: bad})
 	if r.Allowed || r.Result == nil || r.Result.Code != http.StatusUnprocessableEntity || r.Result.Reason != metav1.StatusReasonInvalid || r.Result.Status != metav1.StatusFailure {
 		t.Fatalf("got %+v", r)
@@ -103,7 +103,7 @@ func TestARefusalNamesItsFields(t *testing.T) {
 	}
 }
 
-func TestOptionsAreAskedForAtEachRequest(t *testing.T) {
+func TestOptionsAreReadPerRequest(t *testing.T) {
 	var o validation.Options
 	h := NewHandler(Config{Options: func() validation.Options { return o }})
 	const enum = `{"metadata":{"name":"t"},"spec":{"params":[{"name":"p","enum":["a"]}],"steps":[{"image":"x","command":["echo","$(params.p)"]}]}}`
@@ -120,7 +120,7 @@ func TestOptionsAreAskedForAtEachRequest(t *testing.T) {
 	}
 }
 
-func TestWhatIsNoReviewIsAnsweredWithAStatus(t *testing.T) {
+func TestMalformedRequestGetsStatusResponse(t *testing.T) {
 	h := NewHandler(Config{Limit: 4096})
 	request := func(method, media, body string) *http.Request {
 		r := httptest.NewRequest(method, PathValidate, strings.NewReader(body))
@@ -158,7 +158,7 @@ func TestWhatIsNoReviewIsAnsweredWithAStatus(t *testing.T) {
 	}
 }
 
-func TestTheLimitIsThatOfAnAPIServer(t *testing.T) {
+func TestDefaultSizeLimitMatchesAPIServer(t *testing.T) {
 	h := NewHandler(Config{})
 	large := review{kind: "Task", object: `{"spec":{"description":"` + strings.Repeat("x", 3<<20-2000) + `","steps":[{"image":"x"}]}}`}.body()
 	if len(large) > 3<<20 {
@@ -172,7 +172,7 @@ func TestTheLimitIsThatOfAnAPIServer(t *testing.T) {
 	}
 }
 
-func TestAKindThatNobodyKnowsIsRefused(t *testing.T) {
+func TestUnknownKindIsRejected(t *testing.T) {
 	for _, r := range []review{{kind: "Pod", group: "core"}, {version: "v1beta1"}, {kind: "CustomRun"}} {
 		r.object = good
 		for _, path := range []string{PathDefault, PathValidate} {
@@ -184,7 +184,7 @@ func TestAKindThatNobodyKnowsIsRefused(t *testing.T) {
 	}
 }
 
-func TestAPanicIsTheAnswerToOneRequest(t *testing.T) {
+func TestPanicFailsOnlyOneRequest(t *testing.T) {
 	angry := true
 	codes := map[int]int{}
 	h := NewHandler(Config{
@@ -209,7 +209,7 @@ func TestAPanicIsTheAnswerToOneRequest(t *testing.T) {
 	}
 }
 
-func TestWhatNeedsNoDecisionPasses(t *testing.T) {
+func TestDeletesAndSubresourcesAreAllowed(t *testing.T) {
 	deleting := strings.Replace(bad, `"name":"build"`, `"name":"build","deletionTimestamp":"2026-11-30T09:00:00Z"`, 1)
 	labelled := strings.Replace(bad, `"name":"build"`, `"name":"build","labels":{"a":"b"}`, 1)
 	for name, r := range map[string]review{
@@ -227,7 +227,7 @@ func TestWhatNeedsNoDecisionPasses(t *testing.T) {
 	}
 }
 
-func TestAnUpdateMayKeepWhatWasWrong(t *testing.T) {
+func TestUpdateMayKeepExistingErrors(t *testing.T) {
 	h := NewHandler(Config{})
 	changed := strings.Replace(bad, `"spec":{`, `"spec":{"status":"TaskRunCancelled",`, 1)
 	r := ask(t, h, PathValidate, review{operation: admissionv1.Update, object: changed, old: bad})
@@ -240,7 +240,7 @@ func TestAnUpdateMayKeepWhatWasWrong(t *testing.T) {
 	}
 }
 
-func TestTheSpecOfAStartedRunStays(t *testing.T) {
+func TestStartedRunSpecIsImmutable(t *testing.T) {
 	started := strings.Replace(good, `"spec"`, `"status":{"startTime":"2026-11-30T09:00:00Z","conditions":[{"type":"Succeeded","status":"Unknown"}]},"spec"`, 1)
 	defaulted := strings.Replace(started, `"spec":{`, `"spec":{"serviceAccountName":"default",`, 1)
 	cancelled := strings.Replace(started, `"spec":{`, `"spec":{"status":"TaskRunCancelled",`, 1)
@@ -259,7 +259,7 @@ func TestTheSpecOfAStartedRunStays(t *testing.T) {
 	}
 }
 
-func TestAPatchChangesWhatDefaultsChangeAndNothingElse(t *testing.T) {
+func TestPatchContainsOnlyDefaults(t *testing.T) {
 	// A field outside spec that no type knows, an empty list, a number in another spelling, and a name
 	// that a JSON pointer has to escape: they stay as they are.
 	const odd = `{"kind":"TaskRun","metadata":{"name":"build","labels":{"a/b~c":"1"},"annotations":{}},"inTheFuture":{"n":12345678901234567890},"spec":{
@@ -279,7 +279,7 @@ func TestAPatchChangesWhatDefaultsChangeAndNothingElse(t *testing.T) {
 	decode(t, odd, &want)
 	decode(t, patched, &got)
 	defaulting.Defaults{}.TaskRun(&want)
-	if a, b := encode(want), encode(got); !bytes.Equal(a, b) {
+	if a, b := mustMarshal(want), mustMarshal(got); !bytes.Equal(a, b) {
 		t.Errorf("patched: %s\nwant:    %s", b, a)
 	}
 	if r = ask(t, h, PathDefault, review{object: patched}); len(r.Patch) > 0 || r.PatchType != nil {
@@ -310,7 +310,7 @@ func TestEveryKindHasDefaultsAndRules(t *testing.T) {
 }
 
 // Chains passes over a run that says it was signed, so nobody may create one that does.
-func TestARunIsNotCreatedSigned(t *testing.T) {
+func TestChainsAnnotationsAreRemovedOnCreate(t *testing.T) {
 	h := NewHandler(Config{})
 	const metadata = `"metadata":{"name":"build","annotations":{%s"chains.tekton.dev/signed":"true","chains.tekton.dev/record":"a/b"}}`
 	object := func(kind, more string) string {
@@ -348,7 +348,7 @@ func TestARunIsNotCreatedSigned(t *testing.T) {
 	}
 }
 
-func TestWhatDoesNotFitItsTypeIsForTheSchemaToSayFirst(t *testing.T) {
+func TestDefaultingLeavesTypeErrorsToSchema(t *testing.T) {
 	h := NewHandler(Config{})
 	r := review{object: `{"metadata":{"name":"x"},"spec":{"retries":"many"}}`}
 	if got := ask(t, h, PathDefault, r); !got.Allowed || len(got.Patch) > 0 {
@@ -359,12 +359,12 @@ func TestWhatDoesNotFitItsTypeIsForTheSchemaToSayFirst(t *testing.T) {
 	}
 }
 
-func TestAWarningIsAsLongAsItIsShown(t *testing.T) {
+func TestLongWarningIsTruncated(t *testing.T) {
 	long := "$(params.p)" + strings.Repeat("ä", 400)
-	if got := short(long); utf8.RuneCountInString(got) != 255 || !strings.HasSuffix(got, "ä…") {
+	if got := truncateWarning(long); utf8.RuneCountInString(got) != 255 || !strings.HasSuffix(got, "ä…") {
 		t.Errorf("%d characters: %s", utf8.RuneCountInString(got), got)
 	}
-	if got := short("as it is"); got != "as it is" {
+	if got := truncateWarning("as it is"); got != "as it is" {
 		t.Error(got)
 	}
 	inline := `{"metadata":{"name":"t"},"spec":{"params":[{"name":"p"}],"steps":[{"image":"x","script":"echo $(params.p)"}]}}`
@@ -375,7 +375,7 @@ func TestAWarningIsAsLongAsItIsShown(t *testing.T) {
 
 // A field of an older version that v1 has none for is kept, and its author is told that
 // it does nothing.
-func TestFieldsOfAnOlderVersionAreWarnedOf(t *testing.T) {
+func TestBetaOnlyFieldsCauseWarnings(t *testing.T) {
 	kept := strings.Replace(good, `"name":"build"}`, `"name":"build","annotations":{"tekton.dev/v1beta1Kept":"{\"kind\":\"TaskRun\",\"fields\":[{\"at\":[\"spec\",\"taskSpec\",\"steps\",{\"index\":0,\"of\":1}],\"is\":{\"tty\":true}}]}"}}`, 1)
 	got := ask(t, NewHandler(Config{}), PathValidate, review{object: kept})
 	if !got.Allowed || len(got.Warnings) != 1 || !strings.HasPrefix(got.Warnings[0], "spec.taskSpec.steps[0].tty: ") {

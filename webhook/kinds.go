@@ -21,27 +21,27 @@ import (
 	"millrace/crds/validation"
 )
 
-// A kind is what is known of one: how a decision about it is made.
-type kind struct {
-	versions  []string // in which it may come; a webhook configuration has the API server convert others
-	byDefault func(a asked, o validation.Options) decision
-	validate  func(a asked, o validation.Options) decision
+// A kindHandler defaults and validates one kind.
+type kindHandler struct {
+	versions      []string // accepted versions; the API server converts others first
+	applyDefaults func(req admissionRequest, o validation.Options) decision
+	validate      func(req admissionRequest, o validation.Options) decision
 }
 
-type kindTable map[schema.GroupKind]kind
+type kindTable map[schema.GroupKind]kindHandler
 
-func kinds() kindTable {
+func newKindTable() kindTable {
 	tekton := func(name string) schema.GroupKind { return schema.GroupKind{Group: crds.Group, Kind: name} }
 	return kindTable{
-		tekton(crds.KindTask):        of(defaulting.Defaults.Task, validation.Task, nil, crds.Version),
-		tekton(crds.KindTaskRun):     ofRun(defaultTaskRun, validateTaskRun, validation.TaskRunUpdate, crds.Version),
-		tekton(crds.KindPipeline):    of(defaulting.Defaults.Pipeline, validation.Pipeline, nil, crds.Version),
-		tekton(crds.KindPipelineRun): ofRun(defaultPipelineRun, validatePipelineRun, validation.PipelineRunUpdate, crds.Version),
-		tekton(crds.KindStepAction):  of(defaulting.Defaults.StepAction, validation.StepAction, nil, crds.VersionStepActions, "v1alpha1"),
-		tekton(crds.KindCustomRun):   of(defaulting.Defaults.CustomRun, validation.CustomRun, nil, crds.VersionCustomRuns),
-		{Group: crds.GroupResolution, Kind: crds.KindResolutionRequest}: of(
+		tekton(crds.KindTask):        newKindHandler(defaulting.Defaults.Task, validation.Task, nil, crds.Version),
+		tekton(crds.KindTaskRun):     newRunHandler(defaultTaskRun, validateTaskRun, validation.TaskRunUpdate, crds.Version),
+		tekton(crds.KindPipeline):    newKindHandler(defaulting.Defaults.Pipeline, validation.Pipeline, nil, crds.Version),
+		tekton(crds.KindPipelineRun): newRunHandler(defaultPipelineRun, validatePipelineRun, validation.PipelineRunUpdate, crds.Version),
+		tekton(crds.KindStepAction):  newKindHandler(defaulting.Defaults.StepAction, validation.StepAction, nil, crds.VersionStepActions, "v1alpha1"),
+		tekton(crds.KindCustomRun):   newKindHandler(defaulting.Defaults.CustomRun, validation.CustomRun, nil, crds.VersionCustomRuns),
+		{Group: crds.GroupResolution, Kind: crds.KindResolutionRequest}: newKindHandler(
 			defaulting.Defaults.ResolutionRequest, validation.ResolutionRequest, nil, crds.VersionResolution),
-		tekton(crds.KindVerificationPolicy): of(
+		tekton(crds.KindVerificationPolicy): newKindHandler(
 			func(defaulting.Defaults, *crds.VerificationPolicy) {}, validation.VerificationPolicy, nil, crds.VersionVerificationPolicies),
 	}
 }
@@ -72,94 +72,92 @@ func defaultPipelineRun(d defaulting.Defaults, run *crds.PipelineRun) {
 	}
 }
 
-// of makes a kind of its rules.
-func of[T any](
-	fill func(defaulting.Defaults, *T),
-	judge func(*T, validation.Options) (field.ErrorList, []string),
-	judgeUpdate func(now, old *T, o validation.Options) field.ErrorList,
+// newKindHandler builds a kindHandler from a kind's defaulting and validation functions.
+func newKindHandler[T any](
+	setDefaults func(defaulting.Defaults, *T),
+	validate func(*T, validation.Options) (field.ErrorList, []string),
+	validateUpdate func(current, old *T, o validation.Options) field.ErrorList,
 	versions ...string,
-) kind {
-	return kindOf(func(a asked, d defaulting.Defaults, object *T) { fill(d, object) }, judge, judgeUpdate, versions)
+) kindHandler {
+	return buildKindHandler(func(req admissionRequest, d defaulting.Defaults, object *T) { setDefaults(d, object) }, validate, validateUpdate, versions)
 }
 
-// ofRun makes one of those that Tekton's Chains annotates once it is done
-// with them: nobody creates one that says so already. Chains updates it, as may
-// whoever has the right to.
-func ofRun[T any, P interface {
+// newRunHandler also removes Tekton Chains annotations on create, so no run starts out as signed.
+func newRunHandler[T any, P interface {
 	*T
 	metav1.Object
 }](
-	fill func(defaulting.Defaults, *T),
-	judge func(*T, validation.Options) (field.ErrorList, []string),
-	judgeUpdate func(now, old *T, o validation.Options) field.ErrorList,
+	setDefaults func(defaulting.Defaults, *T),
+	validate func(*T, validation.Options) (field.ErrorList, []string),
+	validateUpdate func(current, old *T, o validation.Options) field.ErrorList,
 	versions ...string,
-) kind {
-	return kindOf(func(a asked, d defaulting.Defaults, object *T) {
-		fill(d, object)
-		if !a.update {
+) kindHandler {
+	return buildKindHandler(func(req admissionRequest, d defaulting.Defaults, object *T) {
+		setDefaults(d, object)
+		if !req.isUpdate {
 			maps.DeleteFunc(P(object).GetAnnotations(), func(name, _ string) bool { return crds.IsReservedAnnotation(name) })
 			dropManagedFields(P(object))
 		}
-	}, judge, judgeUpdate, versions)
+	}, validate, validateUpdate, versions)
 }
 
-// kindOf is what the others are. The type of the object is known in here alone.
-func kindOf[T any](
-	fill func(asked, defaulting.Defaults, *T),
-	judge func(*T, validation.Options) (field.ErrorList, []string),
-	judgeUpdate func(now, old *T, o validation.Options) field.ErrorList,
+// buildKindHandler hides the object's type T behind a kindHandler.
+func buildKindHandler[T any](
+	setDefaults func(admissionRequest, defaulting.Defaults, *T),
+	validate func(*T, validation.Options) (field.ErrorList, []string),
+	validateUpdate func(current, old *T, o validation.Options) field.ErrorList,
 	versions []string,
-) kind {
-	return kind{
+) kindHandler {
+	return kindHandler{
 		versions: versions,
-		byDefault: func(a asked, o validation.Options) decision {
-			now, before := normalizeRequest[T](a)
-			object, err := decodeObject[T](now.raw)
-			if err != nil || len(now.Rejected) > 0 {
-				return decision{errs: slices.Concat(now.Rejected, now.Malformed)}
+		applyDefaults: func(req admissionRequest, o validation.Options) decision {
+			current, before := normalizeRequest[T](req)
+			object, err := decodeObject[T](current.raw)
+			if err != nil || len(current.Rejected) > 0 {
+				return decision{errs: slices.Concat(current.Rejected, current.Malformed)}
 			}
-			typed := encode(object)
-			fill(a, o.Defaults, object)
-			defaulted := encode(object)
-			rewrites, err := patch(a.object, a.object, now.raw)
+			typed := mustMarshal(object)
+			setDefaults(req, o.Defaults, object)
+			defaulted := mustMarshal(object)
+			rewrites, err := createPatch(req.object, req.object, current.raw)
 			if err != nil {
 				return decision{}
 			}
-			defaults, err := patch(now.raw, typed, defaulted)
+			defaults, err := createPatch(current.raw, typed, defaulted)
 			if err != nil {
 				return decision{}
 			}
-			d := decision{patch: append(rewrites, defaults...), warnings: now.Warnings}
-			if a.update && judgeUpdate != nil { // only runs have rules for updates
+			d := decision{patch: append(rewrites, defaults...), warnings: current.Warnings}
+			if req.isUpdate && validateUpdate != nil { // only runs have rules for updates
 				d.patch = append(d.patch, keepSpec[T](defaulted, before)...)
 			}
 			return d
 		},
-		validate: func(a asked, o validation.Options) (d decision) {
-			now, before := normalizeRequest[T](a)
-			if len(now.Malformed) > 0 {
-				return decision{errs: slices.Concat(now.Rejected, now.Malformed)}
+		validate: func(req admissionRequest, o validation.Options) (d decision) {
+			current, before := normalizeRequest[T](req)
+			if len(current.Malformed) > 0 {
+				return decision{errs: slices.Concat(current.Rejected, current.Malformed)}
 			}
-			object, err := decodeObject[T](now.raw)
+			object, err := decodeObject[T](current.raw)
 			if err != nil {
-				return decision{errs: append(now.Rejected, misfit(err))}
+				return decision{errs: append(current.Rejected, toFieldError(err))}
 			}
-			d.errs, d.warnings = judge(object, o)
-			d.errs = slices.Concat(now.Rejected, conversion.Removed(now.raw), d.errs)
-			d.warnings = slices.Concat(now.Warnings, d.warnings, conversion.WithoutEffect(now.raw))
-			if !a.update {
+			d.errs, d.warnings = validate(object, o)
+			d.errs = slices.Concat(current.Rejected, conversion.Removed(current.raw), d.errs)
+			d.warnings = slices.Concat(current.Warnings, d.warnings, conversion.WithoutEffect(current.raw))
+			if !req.isUpdate {
 				return d
 			}
 			old, err := decodeObject[T](before.raw)
-			if err != nil { // what is stored is no object of this kind: any that is one may take its place
+			if err != nil { // the stored object is undecodable, so any valid object may replace it
 				return d
 			}
 			if len(d.errs) > 0 {
-				errs, _ := judge(old, o)
-				d.forgive(append(errs, conversion.Removed(a.old)...))
+				errs, _ := validate(old, o)
+				d.demoteExistingErrors(append(errs, conversion.Removed(req.oldObject)...))
 			}
-			if judgeUpdate != nil {
-				d.errs = append(d.errs, judgeUpdate(object, old, o)...)
+			if validateUpdate != nil {
+				d.errs = append(d.errs, validateUpdate(object, old, o)...)
 			}
 			return d
 		},
@@ -167,8 +165,8 @@ func kindOf[T any](
 }
 
 func decodeObject[T any](raw []byte) (*T, error) {
-	if n := values(raw); n > mostValues {
-		return nil, fmt.Errorf("the object has %d values and the limit is %d: split it into smaller objects", n, mostValues)
+	if n := countJSONValues(raw); n > maxJSONValues {
+		return nil, fmt.Errorf("the object has %d values and the limit is %d: split it into smaller objects", n, maxJSONValues)
 	}
 	object := new(T)
 	return object, kjson.Unmarshal(raw, object)
@@ -176,88 +174,86 @@ func decodeObject[T any](raw []byte) (*T, error) {
 
 // keepSpec returns a patch that restores the old spec if the new one, as its type encodes it,
 // is the same. A Go client adds empty fields to the spec of a run that it only labels.
-func keepSpec[T any](encoded []byte, old normalized) []operation {
+func keepSpec[T any](encoded []byte, old normalizedObject) []patchOperation {
 	object, err := decodeObject[T](old.raw)
-	if err != nil || len(old.Unknown) > 0 || !bytes.Equal(specOf(encode(object)), specOf(encoded)) {
+	if err != nil || len(old.Unknown) > 0 || !bytes.Equal(specOf(mustMarshal(object)), specOf(encoded)) {
 		return nil
 	}
-	return []operation{{"add", "/spec", specOf(old.raw)}}
+	return []patchOperation{{"add", "/spec", specOf(old.raw)}}
 }
 
-// mostValues is how many an object may have to be looked at: of the largest that a store
-// takes (1.5 MiB) each has thirty bytes then. We are asked before the schema is looked at,
-// and a list of empty steps has three bytes for each, which in memory has hundreds.
-const mostValues = 50_000
+// maxJSONValues bounds decoding memory. Mutating admission runs before schema validation, and an
+// empty step takes 3 bytes of JSON but hundreds in memory. At etcd's 1.5 MiB limit, this allows one
+// value per 30 bytes.
+const maxJSONValues = 50_000
 
-// values counts what is in JSON: one, and one more for each comma that is in no text.
-func values(raw []byte) int {
-	n, text := 1, false
+// countJSONValues estimates the number of values by counting commas outside strings.
+func countJSONValues(raw []byte) int {
+	n, inString := 1, false
 	for i := 0; i < len(raw); i++ {
 		switch c := raw[i]; {
 		case c == '"':
-			text = !text
-		case c == '\\' && text:
+			inString = !inString
+		case c == '\\' && inString:
 			i++
-		case c == ',' && !text:
+		case c == ',' && !inString:
 			n++
 		}
 	}
 	return n
 }
 
-// forgive makes warnings of the errors that an object had before its update, which
-// somebody who wants to change something else of it is not to blame for.
-func (d *decision) forgive(before field.ErrorList) {
-	had := map[string]bool{}
+// demoteExistingErrors turns errors that predate an update into warnings.
+func (d *decision) demoteExistingErrors(before field.ErrorList) {
+	existing := map[string]bool{}
 	for _, e := range before {
-		had[e.Error()] = true
+		existing[e.Error()] = true
 	}
 	d.errs = slices.DeleteFunc(d.errs, func(e *field.Error) bool {
-		if had[e.Error()] {
+		if existing[e.Error()] {
 			d.warnings = append(d.warnings, "already invalid before this update: "+e.Error())
 		}
-		return had[e.Error()]
+		return existing[e.Error()]
 	})
 }
 
-// find looks a kind up.
-func (t kindTable) find(gvk schema.GroupVersionKind) (kind, error) {
+func (t kindTable) find(gvk schema.GroupVersionKind) (kindHandler, error) {
 	k, known := t[gvk.GroupKind()]
 	if !known || !slices.Contains(k.versions, gvk.Version) {
-		return kind{}, fmt.Errorf("this webhook does not support %s: remove it from the webhook configuration", gvk)
+		return kindHandler{}, fmt.Errorf("this webhook does not support %s: remove it from the webhook configuration", gvk)
 	}
 	return k, nil
 }
 
-// byDefault answers with the patch that fills in defaults. It rejects unknown fields and
-// malformed durations, quantities and strings; other type errors are left to schema validation.
-func (t kindTable) byDefault(a asked, o validation.Options) decision {
-	k, err := t.find(a.kind)
+// applyDefaults returns the defaulting patch. It rejects unknown fields and malformed durations,
+// quantities and strings, and leaves other type errors to schema validation.
+func (t kindTable) applyDefaults(req admissionRequest, o validation.Options) decision {
+	k, err := t.find(req.kind)
 	if err != nil {
-		return badObject(err.Error())
+		return rejectBadRequest(err.Error())
 	}
-	if a.settled() {
+	if req.canSkip() {
 		return decision{}
 	}
-	return k.byDefault(a, o)
+	return k.applyDefaults(req, o)
 }
 
-func (t kindTable) validate(a asked, o validation.Options) decision {
-	k, err := t.find(a.kind)
+func (t kindTable) validate(req admissionRequest, o validation.Options) decision {
+	k, err := t.find(req.kind)
 	if err != nil {
-		return badObject(err.Error())
+		return rejectBadRequest(err.Error())
 	}
-	if a.settled() {
+	if req.canSkip() {
 		return decision{}
 	}
-	return k.validate(a, o)
+	return k.validate(req, o)
 }
 
-// misfit is what is wrong with JSON that is not that of the type.
-func misfit(err error) *field.Error {
-	if wrong := (*json.UnmarshalTypeError)(nil); errors.As(err, &wrong) && wrong.Field != "" {
-		parts := strings.Split(wrong.Field, ".")
-		return field.TypeInvalid(field.NewPath(parts[0], parts[1:]...), wrong.Value, "must be "+wrong.Type.String())
+// toFieldError converts a decoding error to a field error.
+func toFieldError(err error) *field.Error {
+	if typeErr := (*json.UnmarshalTypeError)(nil); errors.As(err, &typeErr) && typeErr.Field != "" {
+		parts := strings.Split(typeErr.Field, ".")
+		return field.TypeInvalid(field.NewPath(parts[0], parts[1:]...), typeErr.Value, "must be "+typeErr.Type.String())
 	}
 	return field.Invalid(field.NewPath("spec"), field.OmitValueType{}, err.Error())
 }

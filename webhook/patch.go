@@ -11,64 +11,62 @@ import (
 	"strings"
 )
 
-// An operation is one of a JSON patch (RFC 6902).
-type operation struct {
+// A patchOperation is one operation of a JSON patch (RFC 6902).
+type patchOperation struct {
 	Op    string `json:"op"`
 	Path  string `json:"path"`
 	Value any    `json:"value,omitempty"`
 }
 
-// patch leads from an object as it came to what it is to be. Before and after are that
-// object as its type spells it, without and with the change: so a field that the type
-// does not know, or spells in another way, is in neither difference, and stays.
-func patch(came, before, after []byte) ([]operation, error) {
+// createPatch returns a patch that applies the difference between before and after to original.
+// Both are encoded from the Go type, so fields that the type drops or reformats stay untouched.
+func createPatch(original, before, after []byte) ([]patchOperation, error) {
 	if bytes.Equal(before, after) {
 		return nil, nil
 	}
 	var trees [3]any
-	for i, raw := range [][]byte{came, before, after} {
+	for i, raw := range [][]byte{original, before, after} {
 		decoder := json.NewDecoder(bytes.NewReader(raw))
-		decoder.UseNumber() // which keeps large ones as they are
+		decoder.UseNumber() // preserves large numbers
 		if err := decoder.Decode(&trees[i]); err != nil {
 			return nil, fmt.Errorf("read an object: %w", err)
 		}
 	}
 	var p patcher
-	p.differ(trees[0], trees[1], trees[2])
+	p.diff(trees[0], trees[1], trees[2])
 	return p.operations, nil
 }
 
 type patcher struct {
-	path       []string // where differ is
-	operations []operation
+	path       []string // the current JSON pointer, as segments
+	operations []patchOperation
 }
 
 func (p *patcher) add(op string, value any) {
-	p.operations = append(p.operations, operation{op, "/" + strings.Join(p.path, "/"), value})
+	p.operations = append(p.operations, patchOperation{op, "/" + strings.Join(p.path, "/"), value})
 }
 
-// at goes a step down for as long as f runs.
-func (p *patcher) at(name string, f func()) {
-	p.path = append(p.path, escape(name))
+// descend appends name to the path while f runs.
+func (p *patcher) descend(name string, f func()) {
+	p.path = append(p.path, escapePointer(name))
 	f()
 	p.path = p.path[:len(p.path)-1]
 }
 
-// differ walks the three trees together, as far as they have the same shape. The value
-// that came is there: one that is not is added as a whole, one step above.
-func (p *patcher) differ(came, before, after any) {
+// diff walks the three trees while their shapes match. original exists; the parent adds it if not.
+func (p *patcher) diff(original, before, after any) {
 	switch after := after.(type) {
 	case map[string]any:
-		c, is := came.(map[string]any)
-		if b, too := before.(map[string]any); is && too {
-			p.members(c, b, after)
+		c, originalOK := original.(map[string]any)
+		if b, beforeOK := before.(map[string]any); originalOK && beforeOK {
+			p.diffObjects(c, b, after)
 			return
 		}
 	case []any:
-		c, is := came.([]any)
-		if b, too := before.([]any); is && too && len(c) == len(after) && len(b) == len(after) {
+		c, originalOK := original.([]any)
+		if b, beforeOK := before.([]any); originalOK && beforeOK && len(c) == len(after) && len(b) == len(after) {
 			for i := range after {
-				p.at(strconv.Itoa(i), func() { p.differ(c[i], b[i], after[i]) })
+				p.descend(strconv.Itoa(i), func() { p.diff(c[i], b[i], after[i]) })
 			}
 			return
 		}
@@ -78,25 +76,25 @@ func (p *patcher) differ(came, before, after any) {
 	}
 }
 
-func (p *patcher) members(came, before, after map[string]any) {
+func (p *patcher) diffObjects(original, before, after map[string]any) {
 	for _, name := range slices.Sorted(maps.Keys(after)) {
-		p.at(name, func() {
-			if had := came[name]; had != nil {
-				p.differ(had, before[name], after[name])
+		p.descend(name, func() {
+			if value := original[name]; value != nil {
+				p.diff(value, before[name], after[name])
 			} else if !reflect.DeepEqual(before[name], after[name]) {
 				p.add("add", after[name])
 			}
 		})
 	}
 	for _, name := range slices.Sorted(maps.Keys(before)) {
-		_, stays := after[name]
-		if _, has := came[name]; has && !stays {
-			p.at(name, func() { p.add("remove", nil) })
+		_, inAfter := after[name]
+		if _, inOriginal := original[name]; inOriginal && !inAfter {
+			p.descend(name, func() { p.add("remove", nil) })
 		}
 	}
 }
 
-// escape writes a name as a part of a JSON pointer (RFC 6901).
-func escape(name string) string {
+// escapePointer escapes a JSON pointer segment (RFC 6901).
+func escapePointer(name string) string {
 	return strings.ReplaceAll(strings.ReplaceAll(name, "~", "~0"), "/", "~1")
 }

@@ -215,7 +215,7 @@ func (a *apiServer) ask(replica door) (serving, authority string, err error) {
 // Over TLS: two replicas, two API servers of which one is late, and a new handshake for
 // each request. Lifetimes are seconds of a bubble's clock, so that half a minute has two
 // rotations, and requests come all the while.
-func TestNoRequestIsRefusedWhileCertificateAndAuthorityRotate(t *testing.T) {
+func TestNoRequestFailsDuringRotation(t *testing.T) {
 	synctest.Test(t, rotateUnderLoad)
 }
 

@@ -14,24 +14,19 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// linger is how long requests are answered after Serve was told to end: API servers
-// need some time to hear that this replica is going. (Its pod leaves the endpoints of
-// the Service at the same moment, and who routes by those follows a second later or two.)
-const linger = 5 * time.Second
+// shutdownDelay keeps the server running while its pod is removed from the Service's endpoints.
+const shutdownDelay = 5 * time.Second
 
-// Serve answers requests over TLS until ctx has ended and, after that, all that are in
-// hand or come in the next five seconds. It closes the listener.
+// Serve serves TLS until five seconds after ctx ends, then drains requests and closes listener.
 func Serve(ctx context.Context, listener net.Listener, handler http.Handler, certificate func(*tls.ClientHelloInfo) (*tls.Certificate, error), trace Trace) error {
-	// API servers speak HTTP/1.1 to webhooks, so as to reach all replicas (issue 75791 of
-	// kubernetes). Without HTTP/2 nobody has more than one request in a connection.
+	// API servers use HTTP/1.1 to spread load over replicas. It allows one request per connection.
 	var protocols http.Protocols
 	protocols.SetHTTP1(true)
 	server := &http.Server{
 		Handler:   handler,
 		Protocols: &protocols,
 		TLSConfig: &tls.Config{MinVersion: tls.VersionTLS13, GetCertificate: certificate},
-		// An API server sends its question at once, and gives a webhook 30 s at most.
-		// Whoever takes long to ask is not one.
+		// An API server sends its request immediately and waits at most 30 seconds.
 		ReadHeaderTimeout: 5 * time.Second,
 		ReadTimeout:       10 * time.Second,
 		MaxHeaderBytes:    16 << 10,
@@ -39,41 +34,40 @@ func Serve(ctx context.Context, listener net.Listener, handler http.Handler, cer
 		IdleTimeout:       2 * time.Minute,
 		ErrorLog:          log.New(&errorLog{klog.FromContext(ctx), trace}, "", 0),
 	}
-	defer server.Close() // of an early return; elsewhere it has ended already
+	defer server.Close() // needed only on an early return
 	served := make(chan error, 1)
-	go func() { served <- server.ServeTLS(limit(listener, mostConnections), "", "") }()
+	go func() { served <- server.ServeTLS(newLimitListener(listener, maxConnections), "", "") }()
 	select {
 	case err := <-served:
 		return fmt.Errorf("serve %s: %w", listener.Addr(), err)
 	case <-ctx.Done():
 	}
-	wait := time.NewTimer(linger)
+	wait := time.NewTimer(shutdownDelay)
 	defer wait.Stop()
 	select {
 	case err := <-served:
 		return fmt.Errorf("serve %s: %w", listener.Addr(), err)
 	case <-wait.C:
 	}
-	ending, cancel := context.WithTimeout(context.WithoutCancel(ctx), linger)
+	shutdownCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), shutdownDelay)
 	defer cancel()
-	err := server.Shutdown(ending)
+	err := server.Shutdown(shutdownCtx)
 	if errors.Is(err, context.DeadlineExceeded) {
 		err = server.Close()
 	}
-	if gone := <-served; !errors.Is(gone, http.ErrServerClosed) {
-		err = errors.Join(err, gone)
+	if serveErr := <-served; !errors.Is(serveErr, http.ErrServerClosed) {
+		err = errors.Join(err, serveErr)
 	}
 	return err
 }
 
-// errorLog is where net/http writes what it has no other place for: one line each.
+// errorLog sends net/http's error log to klog.
 type errorLog struct {
 	logger klog.Logger
 	trace  Trace
 }
 
-// Write implements io.Writer. Whoever scans ports fills this log, so it is quiet; that
-// an API server does not trust the certificate is counted.
+// Write logs at V(2), because port scans cause many errors, and reports failed handshakes.
 func (l *errorLog) Write(line []byte) (int, error) {
 	if strings.Contains(string(line), "TLS handshake error") && l.trace.HandshakeFailed != nil {
 		l.trace.HandshakeFailed()

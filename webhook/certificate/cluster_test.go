@@ -166,7 +166,7 @@ func (r *replica) settle() {
 		if err := r.step(); err != nil {
 			r.t.Fatal(err)
 		}
-		if r.wake.Sub(r.clock) > afterAWrite {
+		if r.wake.Sub(r.clock) > requeueAfterWrite {
 			return
 		}
 	}
@@ -201,7 +201,7 @@ func (r *replica) accepted(holder string, late time.Duration) bool {
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	return trusts(certificates(r.believed(holder, late)), &pair{cert: shown.Leaf}, service, r.clock)
+	return verifies(parseCertificates(r.believed(holder, late)), &keyPair{cert: shown.Leaf}, service, r.clock)
 }
 
 // somewhat is a random duration up to a limit.

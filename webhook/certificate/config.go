@@ -2,33 +2,26 @@ package certificate
 
 import "time"
 
-// Config of a Keeper. DNSName and SecretName must be set; the rest works at zero.
+// Config configures a Keeper. Only DNSName and SecretName are required.
 type Config struct {
-	// DNSName is what the API server calls the webhook by: service.namespace.svc.
+	// DNSName is the webhook's host name, SERVICE.NAMESPACE.svc.
 	DNSName string
-	// SecretName is that of the Secret, in the namespace of the install.
+	// SecretName names the Secret in the controller's namespace.
 	SecretName string
 
-	// ServingLifetime is how long a serving certificate is valid. It is replaced when
-	// a third of that is left. Default 7 days: there is no revocation, so a key that
-	// got out is of use for a week at most; and with the control plane away for two
-	// days nothing expires.
+	// ServingLifetime is a serving certificate's validity. Renewal starts with a third left. The
+	// default, 7 days, limits the use of a leaked key and survives a two-day outage.
 	ServingLifetime time.Duration
-	// AuthorityLifetime is how long an authority is trusted. It is replaced when half of
-	// that is left, and what it has signed does not outlive it. Default 28 days: short,
-	// since each replacement is what the next one is rehearsed by.
+	// AuthorityLifetime is a CA's validity. Rotation starts with half left. The default, 28 days,
+	// is short so that rotation is exercised regularly.
 	AuthorityLifetime time.Duration
-	// Propagation is how long an API server may take to obey a caBundle that was
-	// written. Default 5 minutes: they watch, and follow within a second when all is
-	// well; nothing is lost by waiting longer, up to a quarter of ServingLifetime: the
-	// certificate in use has to last until the next authority may sign.
+	// Propagation is how long API servers may take to load a new caBundle (default 5 minutes). Keep
+	// it under a quarter of ServingLifetime, so the current certificate outlasts the wait.
 	Propagation time.Duration
-	// Skew is by how much clocks of replicas and API servers may differ. Certificates
-	// are valid that much earlier, and authorities trusted that much longer, than
-	// their maker's clock says. Default: 1 hour.
+	// Skew is the tolerated clock skew (default 1 hour). Certificates are backdated by it, and
+	// expired CAs stay trusted for that long.
 	Skew time.Duration
-	// LookAgain is how often the Secret is read although nothing is due and no watch
-	// tells of anything. Default: 10 minutes.
+	// LookAgain is the resync period of the Secret (default 10 minutes).
 	LookAgain time.Duration
 }
 
@@ -50,7 +43,7 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
-// servingMargin is what is left of a serving certificate when it is replaced.
+// servingMargin is the remaining validity at which a serving certificate is renewed.
 func (c Config) servingMargin() time.Duration { return c.ServingLifetime / 3 }
 
-func (c Config) authorityMargin() time.Duration { return c.AuthorityLifetime / 2 }
+func (c Config) caMargin() time.Duration { return c.AuthorityLifetime / 2 }

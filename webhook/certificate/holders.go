@@ -11,15 +11,14 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// Resources of the holders.
+// These are the resources that can hold a caBundle.
 const (
 	ResourceMutating   = "mutatingwebhookconfigurations"
 	ResourceValidating = "validatingwebhookconfigurations"
 	ResourceCRDs       = "customresourcedefinitions"
 )
 
-// A CustomResourceDefinition is what matters here of one: how its versions are
-// converted. (Its module is large, and holds nothing else that is needed.)
+// A CustomResourceDefinition holds only a CRD's conversion settings, to avoid a large dependency.
 type CustomResourceDefinition struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata"`
@@ -37,19 +36,18 @@ type Conversion struct {
 	} `json:"webhook,omitempty"`
 }
 
-// Published are the Holders of a cluster. Configurations and CRDs are read through
-// caches, which tell whether there is one of that name.
+// Published implements Holders for a cluster, reading from informer caches.
 type Published struct {
-	Service types.NamespacedName // of the webhook: who names another is somebody else's
+	Service types.NamespacedName // the webhook's Service; entries for other Services are ignored
 
 	Configuration string   // the name of both webhook configurations
-	CRDs          []string // names of those that may be converted by us
+	CRDs          []string // names of the CRDs that may use the conversion webhook
 
 	Mutating   func(types.NamespacedName) (admissionv1.MutatingWebhookConfiguration, bool, error)
 	Validating func(types.NamespacedName) (admissionv1.ValidatingWebhookConfiguration, bool, error)
 	CRD        func(types.NamespacedName) (CustomResourceDefinition, bool, error)
 
-	Registration, Extensions rest.Interface // admissionregistration.k8s.io/v1, apiextensions.k8s.io/v1
+	Registration, Extensions rest.Interface // clients for admissionregistration.k8s.io/v1 and apiextensions.k8s.io/v1
 }
 
 // List implements Holders.
@@ -59,7 +57,7 @@ func (p Published) List() (holders []Holder, err error) {
 			holders = append(holders, Holder{resource, meta.Name, meta.ResourceVersion, bundles})
 		}
 	}
-	ofWebhook := func(i int) string { return fmt.Sprintf("/webhooks/%d/clientConfig/caBundle", i) }
+	bundlePath := func(i int) string { return fmt.Sprintf("/webhooks/%d/clientConfig/caBundle", i) }
 	name := types.NamespacedName{Name: p.Configuration}
 
 	mutating, _, err := p.Mutating(name)
@@ -68,7 +66,7 @@ func (p Published) List() (holders []Holder, err error) {
 	}
 	var bundles []Bundle
 	for i, w := range mutating.Webhooks {
-		bundles = p.append(bundles, w.ClientConfig, ofWebhook(i))
+		bundles = p.appendIfManaged(bundles, w.ClientConfig, bundlePath(i))
 	}
 	add(ResourceMutating, mutating.ObjectMeta, bundles)
 
@@ -78,31 +76,30 @@ func (p Published) List() (holders []Holder, err error) {
 	}
 	bundles = nil
 	for i, w := range validating.Webhooks {
-		bundles = p.append(bundles, w.ClientConfig, ofWebhook(i))
+		bundles = p.appendIfManaged(bundles, w.ClientConfig, bundlePath(i))
 	}
 	add(ResourceValidating, validating.ObjectMeta, bundles)
 
-	for _, each := range p.CRDs {
-		crd, _, err := p.CRD(types.NamespacedName{Name: each})
+	for _, crdName := range p.CRDs {
+		crd, _, err := p.CRD(types.NamespacedName{Name: crdName})
 		if err != nil {
-			return nil, fmt.Errorf("%s/%s: %w", ResourceCRDs, each, err)
+			return nil, fmt.Errorf("%s/%s: %w", ResourceCRDs, crdName, err)
 		}
 		if c := crd.Spec.Conversion; c != nil && c.Webhook != nil && c.Webhook.ClientConfig != nil {
-			add(ResourceCRDs, crd.ObjectMeta, p.append(nil, *c.Webhook.ClientConfig, "/spec/conversion/webhook/clientConfig/caBundle"))
+			add(ResourceCRDs, crd.ObjectMeta, p.appendIfManaged(nil, *c.Webhook.ClientConfig, "/spec/conversion/webhook/clientConfig/caBundle"))
 		}
 	}
 	return holders, nil
 }
 
-func (p Published) append(to []Bundle, c admissionv1.WebhookClientConfig, path string) []Bundle {
+func (p Published) appendIfManaged(to []Bundle, c admissionv1.WebhookClientConfig, path string) []Bundle {
 	if c.Service == nil || c.Service.Name != p.Service.Name || c.Service.Namespace != p.Service.Namespace {
 		return to
 	}
 	return append(to, Bundle{path, c.CABundle})
 }
 
-// Publish implements Holders. A JSON patch that sets the resourceVersion is refused
-// with a conflict where the object has another by then.
+// Publish implements Holders. The patch sets resourceVersion as a precondition.
 func (p Published) Publish(ctx context.Context, h Holder, bundle []byte) error {
 	type operation struct {
 		Op    string `json:"op"`
@@ -112,7 +109,7 @@ func (p Published) Publish(ctx context.Context, h Holder, bundle []byte) error {
 	patch := make([]operation, 0, 1+len(h.Bundles))
 	patch = append(patch, operation{"replace", "/metadata/resourceVersion", h.ResourceVersion})
 	for _, b := range h.Bundles {
-		patch = append(patch, operation{"add", b.Path, bundle}) // which JSON has in base64
+		patch = append(patch, operation{"add", b.Path, bundle}) // encoding/json writes []byte as base64
 	}
 	raw, err := json.Marshal(patch)
 	if err != nil {
@@ -122,6 +119,6 @@ func (p Published) Publish(ctx context.Context, h Holder, bundle []byte) error {
 	if h.Resource == ResourceCRDs {
 		client = p.Extensions
 	}
-	// MaxRetries: the caller decides when to try again.
+	// The caller decides when to retry.
 	return client.Patch(types.JSONPatchType).Resource(h.Resource).Name(h.Name).MaxRetries(0).Body(raw).Do(ctx).Error()
 }

@@ -58,7 +58,7 @@ func everything() Published {
 	}
 }
 
-func TestWhatIsSomebodyElsesIsLeftAlone(t *testing.T) {
+func TestOtherServicesBundlesAreIgnored(t *testing.T) {
 	got, err := everything().List()
 	must(t, err)
 	want := []Holder{
@@ -70,7 +70,7 @@ func TestWhatIsSomebodyElsesIsLeftAlone(t *testing.T) {
 	}
 }
 
-func TestABundleIsPublishedOnlyOverWhatWasSeen(t *testing.T) {
+func TestPublishUsesResourceVersionPrecondition(t *testing.T) {
 	var asked []string
 	code := http.StatusOK
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

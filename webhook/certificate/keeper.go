@@ -17,76 +17,68 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// Secrets are those of the namespace of the install, on the server: nothing here is
-// ever read from a cache.
+// Secrets accesses Secrets in the controller's namespace. It must not read from a cache.
 type Secrets interface {
 	Get(ctx context.Context, name string, opts metav1.GetOptions) (*corev1.Secret, error)
 	Create(ctx context.Context, secret *corev1.Secret, opts metav1.CreateOptions) (*corev1.Secret, error)
 	Update(ctx context.Context, secret *corev1.Secret, opts metav1.UpdateOptions) (*corev1.Secret, error)
 }
 
-// A Holder is an object whose caBundle tells the API server whom to trust.
+// A Holder is a webhook configuration or CRD that has a caBundle.
 type Holder struct {
 	Resource, Name  string
 	ResourceVersion string
-	// Bundles are PEM, in the order in which Publish is to replace them.
+	// Bundles lists the caBundles that Publish replaces.
 	Bundles []Bundle
 }
 
-// A Bundle is one caBundle of a Holder: a configuration has one for each webhook.
+// A Bundle is one caBundle of a Holder. A webhook configuration has one per webhook.
 type Bundle struct {
-	Path string // in the object, as a JSON pointer
+	Path string // JSON pointer to the caBundle field
 	PEM  []byte
 }
 
 func (h Holder) String() string { return h.Resource + "/" + h.Name }
 
-// Holders knows who holds a caBundle of ours.
+// Holders lists and updates the objects that hold this webhook's caBundle.
 type Holders interface {
-	// List is as the caches have it. What is not there, or is somebody else's, is not
-	// in it.
+	// List returns the cached holders that refer to this webhook's Service.
 	List() ([]Holder, error)
-	// Publish replaces the bundles of a Holder that is still as it was listed; else the
-	// error is a conflict (apierrors.IsConflict).
+	// Publish replaces a holder's bundles. It returns a conflict if h is out of date.
 	Publish(ctx context.Context, h Holder, bundle []byte) error
 }
 
-// A Keeper is one replica's part in keeping the certificate.
+// A Keeper rotates the certificate and supplies it to one replica.
 type Keeper struct {
 	cfg     Config
 	secrets Secrets
 	holders Holders
 
-	mu        sync.RWMutex
-	inUse     contents         // what this replica serves with: its serving certificate is nil at first
-	serving   *tls.Certificate // that of inUse
-	published bool             // has been, once, since the process began
+	mu            sync.RWMutex
+	inUse         certState        // the state that this replica serves; empty at first
+	serving       *tls.Certificate // inUse.serving in TLS form
+	everPublished bool             // all holders were up to date at least once since startup
 
-	now func() time.Time // time.Now, but for tests of clocks that are wrong
+	now func() time.Time // time.Now, replaced in clock skew tests
 
-	// The following are Reconcile's own.
-	lastPublished time.Time // as it was last read
-	since         time.Time // when it was first read so
+	// Only Reconcile uses these fields, so mu does not guard them.
+	lastPublishedAt time.Time // the Secret's publication time at the last read
+	publishedSeenAt time.Time // when this replica first read that value
 }
 
-// New makes a Keeper, and does nothing.
+// New returns a Keeper. It does no I/O.
 func New(cfg Config, secrets Secrets, holders Holders) *Keeper {
 	return &Keeper{cfg: cfg.withDefaults(), secrets: secrets, holders: holders, now: time.Now}
 }
 
-// afterAWrite is when the Secret is looked at again after it was written, even if no
-// watch tells of it.
-const afterAWrite = time.Second
+// requeueAfterWrite is the delay before rereading the Secret, in case no watch event arrives.
+const requeueAfterWrite = time.Second
 
-// Reconcile looks, and does what there is to do. It returns after how much time to
-// call it again without news; an error is one of the API server's, wrapped, and after
-// a conflict it is to be called again soon.
+// Reconcile performs the next rotation step and returns the delay until the next call. Retry soon
+// after a conflict. It must not be called concurrently.
 //
-// The holders are looked at first, then the Secret, and that on the server: so the
-// Secret is not older than what any holder has, and a holder that is behind it is
-// written only if nobody has written it since that look. Therefore no bundle goes
-// back to what it was, however slow a replica is. It must not be called by two
-// goroutines at once.
+// It lists the holders before it reads the Secret from the API server, so the Secret is at least as
+// new as any bundle. With the write preconditions, this keeps a slow replica from reverting one.
 func (k *Keeper) Reconcile(ctx context.Context) (time.Duration, error) {
 	holders, err := k.holders.List()
 	if err != nil {
@@ -100,131 +92,129 @@ func (k *Keeper) Reconcile(ctx context.Context) (time.Duration, error) {
 		return 0, fmt.Errorf("read Secret %s: %w", k.cfg.SecretName, err)
 	}
 	now := k.now()
-	s := k.look(read(secret), holders, now)
+	s := k.observe(parseSecret(secret), holders, now)
 	p := planFor(s, now, k.cfg)
-	klog.FromContext(ctx).V(4).Info("certificate", "plan", p.String(), "until", p.wake)
-	if p.adopt {
-		k.adopt(s.contents)
+	klog.FromContext(ctx).V(4).Info("certificate", "plan", p.String(), "until", p.requeueAt)
+	if p.adoptServing {
+		k.startServing(s.certState)
 	}
-	if len(s.behind) == 0 && s.usable(now, k.cfg) {
-		k.reached()
+	if len(s.staleHolders) == 0 && s.usable(now, k.cfg) {
+		k.markPublished()
 	}
 	if p.changesSecret() {
-		changed, err := k.change(ctx, s, p, now)
+		changed, err := k.applyPlan(ctx, s, p, now)
 		if err != nil {
 			return 0, err
 		}
-		return afterAWrite, k.write(ctx, secret, changed)
+		return requeueAfterWrite, k.writeSecret(ctx, secret, changed)
 	}
-	if len(p.publish) == 0 {
-		return p.wake.Sub(now), nil
+	if len(p.publishTo) == 0 {
+		return p.requeueAt.Sub(now), nil
 	}
-	if err := k.publish(ctx, s, holders); err != nil {
+	if err := k.publishBundles(ctx, s, holders); err != nil {
 		return 0, err
 	}
-	if p.forget {
-		s.published = time.Time{}
-		return afterAWrite, k.write(ctx, secret, s.contents)
+	if p.clearPublishedAt {
+		s.publishedAt = time.Time{}
+		return requeueAfterWrite, k.writeSecret(ctx, secret, s.certState)
 	}
-	return afterAWrite, nil
+	return requeueAfterWrite, nil
 }
 
-// look puts together what is known.
-func (k *Keeper) look(c contents, holders []Holder, now time.Time) seen {
-	if k.since.IsZero() || !c.published.Equal(k.lastPublished) {
-		k.lastPublished, k.since = c.published, now
+func (k *Keeper) observe(c certState, holders []Holder, now time.Time) observation {
+	if k.publishedSeenAt.IsZero() || !c.publishedAt.Equal(k.lastPublishedAt) {
+		k.lastPublishedAt, k.publishedSeenAt = c.publishedAt, now
 	}
 	k.mu.RLock()
 	defer k.mu.RUnlock()
-	s := seen{contents: c, inUse: k.inUse, since: k.since}
+	s := observation{certState: c, inUse: k.inUse, publishedSeenAt: k.publishedSeenAt}
 	for _, h := range holders {
-		behind, lacking := compare(h, c.trusted)
-		if behind {
-			s.behind = append(s.behind, h.String())
+		stale, missingCA := compareBundles(h, c.trusted)
+		if stale {
+			s.staleHolders = append(s.staleHolders, h.String())
 		}
-		s.lacking = s.lacking || lacking
-		s.known = union(s.known, k.cfg.ours(h, now))
+		s.missingCA = s.missingCA || missingCA
+		s.holderCAs = mergeCAs(s.holderCAs, k.cfg.managedCAs(h, now))
 	}
 	return s
 }
 
-// ours are the authorities of a holder that may have been made by a Keeper, and have
-// not expired.
-func (c Config) ours(h Holder, now time.Time) (certs []*x509.Certificate) {
+// managedCAs returns a holder's unexpired CAs that a Keeper could have created.
+func (c Config) managedCAs(h Holder, now time.Time) (certs []*x509.Certificate) {
 	for _, b := range h.Bundles {
-		certs = union(certs, slices.DeleteFunc(authorities(b.PEM), func(cert *x509.Certificate) bool {
-			return cert.Subject.CommonName != authorityName || outlived(cert, now, c) || cert.NotAfter.After(now.Add(c.AuthorityLifetime+c.Skew))
+		certs = mergeCAs(certs, slices.DeleteFunc(parseCAs(b.PEM), func(cert *x509.Certificate) bool {
+			return cert.Subject.CommonName != caCommonName || isExpired(cert, now, c) || cert.NotAfter.After(now.Add(c.AuthorityLifetime+c.Skew))
 		}))
 	}
 	return certs
 }
 
-// compare tells whether a holder has other bundles than it should, and whether one of
-// the authorities is missing there.
-func compare(h Holder, trusted []*x509.Certificate) (behind, lacking bool) {
+// compareBundles reports whether a holder's bundles differ from trusted, and whether a CA is
+// missing.
+func compareBundles(h Holder, trusted []*x509.Certificate) (stale, missingCA bool) {
 	for _, b := range h.Bundles {
-		if bytes.Equal(b.PEM, bundle(trusted)) {
+		if bytes.Equal(b.PEM, encodeBundle(trusted)) {
 			continue
 		}
-		behind = true
-		has := certificates(b.PEM)
-		lacking = lacking || slices.ContainsFunc(trusted, func(c *x509.Certificate) bool {
-			return !slices.ContainsFunc(has, c.Equal)
+		stale = true
+		present := parseCertificates(b.PEM)
+		missingCA = missingCA || slices.ContainsFunc(trusted, func(c *x509.Certificate) bool {
+			return !slices.ContainsFunc(present, c.Equal)
 		})
 	}
-	return behind, lacking
+	return stale, missingCA
 }
 
-// change makes the contents that the plan wants in the Secret.
-func (k *Keeper) change(ctx context.Context, s seen, p plan, now time.Time) (c contents, err error) {
-	c = s.contents
-	if len(c.trusted) == 0 { // other replicas may serve with what those have signed
-		c.trusted = s.known
+// applyPlan returns the state to write to the Secret.
+func (k *Keeper) applyPlan(ctx context.Context, s observation, p plan, now time.Time) (c certState, err error) {
+	c = s.certState
+	if len(c.trusted) == 0 { // other replicas may still serve certificates from these CAs
+		c.trusted = s.holderCAs
 	}
-	if p.cover || p.rescue {
-		c.trusted = union(s.inUse.trusted, c.trusted)
-		c.published = time.Time{}
+	if p.restoreCAs || p.restoreServing {
+		c.trusted = mergeCAs(s.inUse.trusted, c.trusted)
+		c.publishedAt = time.Time{}
 	}
-	if p.rescue {
+	if p.restoreServing {
 		c.serving = s.inUse.serving
 	}
-	if p.leave {
-		c.trusted = slices.DeleteFunc(slices.Clone(c.trusted), func(cert *x509.Certificate) bool { return outlived(cert, now, k.cfg) })
+	if p.pruneExpired {
+		c.trusted = slices.DeleteFunc(slices.Clone(c.trusted), func(cert *x509.Certificate) bool { return isExpired(cert, now, k.cfg) })
 	}
-	if p.authority {
-		if c.signer, err = newAuthority(now, k.cfg); err != nil {
+	if p.addCA {
+		if c.signer, err = newCA(now, k.cfg); err != nil {
 			return c, err
 		}
 		c.trusted = append(slices.Clone(c.trusted), c.signer.cert)
-		c.published = time.Time{}
+		c.publishedAt = time.Time{}
 	}
-	if p.serve {
-		if c.serving, err = issue(c.signer, now, k.cfg); err != nil {
+	if p.issueServing {
+		if c.serving, err = issueServingCert(c.signer, now, k.cfg); err != nil {
 			return c, err
 		}
 	}
-	if p.published {
-		c.published = now
+	if p.setPublishedAt {
+		c.publishedAt = now
 	}
 	klog.FromContext(ctx).V(1).Info("Updating the webhook certificate", "plan", p.String())
 	return c, nil
 }
 
-// union has the older ones first, so that the signer's stays the last.
-func union(older, trusted []*x509.Certificate) []*x509.Certificate {
-	only := slices.DeleteFunc(slices.Clone(older), func(c *x509.Certificate) bool {
+// mergeCAs puts the older CAs first, so the signing CA stays last.
+func mergeCAs(older, trusted []*x509.Certificate) []*x509.Certificate {
+	extra := slices.DeleteFunc(slices.Clone(older), func(c *x509.Certificate) bool {
 		return slices.ContainsFunc(trusted, c.Equal)
 	})
-	return append(only, trusted...)
+	return append(extra, trusted...)
 }
 
-// write creates the Secret, or updates it if it is as it was read.
-func (k *Keeper) write(ctx context.Context, secret *corev1.Secret, c contents) (err error) {
+// writeSecret creates the Secret, or updates it with a resourceVersion precondition.
+func (k *Keeper) writeSecret(ctx context.Context, secret *corev1.Secret, c certState) (err error) {
 	create := secret == nil
 	if create {
 		secret = &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: k.cfg.SecretName}, Type: corev1.SecretTypeTLS}
 	}
-	if err := c.write(secret); err != nil {
+	if err := c.writeTo(secret); err != nil {
 		return fmt.Errorf("write Secret %s: %w", k.cfg.SecretName, err)
 	}
 	if create {
@@ -238,37 +228,37 @@ func (k *Keeper) write(ctx context.Context, secret *corev1.Secret, c contents) (
 	return nil
 }
 
-// publish writes all that are behind, and does not stop at one that cannot be.
-func (k *Keeper) publish(ctx context.Context, s seen, holders []Holder) error {
+// publishBundles updates every stale holder, continuing after errors.
+func (k *Keeper) publishBundles(ctx context.Context, s observation, holders []Holder) error {
 	var failed []error
 	for _, h := range holders {
-		if !slices.Contains(s.behind, h.String()) {
+		if !slices.Contains(s.staleHolders, h.String()) {
 			continue
 		}
-		if err := k.holders.Publish(ctx, h, bundle(s.trusted)); err != nil {
+		if err := k.holders.Publish(ctx, h, encodeBundle(s.trusted)); err != nil {
 			failed = append(failed, fmt.Errorf("publish the caBundle of %s: %w", h, err))
 		}
 	}
 	return errors.Join(failed...)
 }
 
-func (k *Keeper) adopt(c contents) {
+func (k *Keeper) startServing(c certState) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.inUse.serving == nil || !k.inUse.serving.cert.Equal(c.serving.cert) {
-		k.serving = c.serving.forTLS()
+		k.serving = c.serving.tlsCertificate()
 	}
-	c.signer = nil // memory needs no key that the Secret has
+	c.signer = nil // do not keep the CA key in memory
 	k.inUse = c
 }
 
-func (k *Keeper) reached() {
+func (k *Keeper) markPublished() {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	k.published = true
+	k.everPublished = true
 }
 
-// Certificate is the one to present, for tls.Config's GetCertificate.
+// Certificate returns the serving certificate. Use it as tls.Config.GetCertificate.
 func (k *Keeper) Certificate(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 	k.mu.RLock()
 	defer k.mu.RUnlock()
@@ -278,7 +268,7 @@ func (k *Keeper) Certificate(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 	return k.serving, nil
 }
 
-// Expires is when the certificate in use does; zero while there is none.
+// Expires returns when the serving certificate expires, or zero if there is none.
 func (k *Keeper) Expires() time.Time {
 	k.mu.RLock()
 	defer k.mu.RUnlock()
@@ -288,8 +278,7 @@ func (k *Keeper) Expires() time.Time {
 	return k.serving.Leaf.NotAfter
 }
 
-// Ready is nil while this replica can serve: it has a certificate that has not expired
-// by anybody's clock, and has seen whom to trust published everywhere once.
+// Ready returns nil if the certificate is unexpired, allowing for Skew, and its CA was published.
 func (k *Keeper) Ready() error {
 	expires := k.Expires()
 	k.mu.RLock()
@@ -299,7 +288,7 @@ func (k *Keeper) Ready() error {
 		return errors.New("the webhook has no certificate yet")
 	case k.now().After(expires.Add(-k.cfg.Skew)):
 		return fmt.Errorf("the webhook's certificate expires at %s", expires)
-	case !k.published:
+	case !k.everPublished:
 		return errors.New("the webhook's caBundle is not published everywhere yet")
 	default:
 		return nil

@@ -17,7 +17,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-func TestTheFirstReplicaMakesWhatIsMissing(t *testing.T) {
+func TestFirstReplicaCreatesSecretAndBundles(t *testing.T) {
 	c := newCluster(t)
 	r := c.replica(Config{}, 0)
 	if err := r.Ready(); err == nil || !strings.Contains(err.Error(), "no certificate") {
@@ -42,7 +42,7 @@ func TestTheFirstReplicaMakesWhatIsMissing(t *testing.T) {
 	if refused := r.refused(0); len(refused) > 0 {
 		t.Errorf("refused by %v", refused)
 	}
-	if got := read(c.secret); got.signer == nil || got.serving == nil || len(got.trusted) != 1 || !got.published.Equal(c.clock) {
+	if got := parseSecret(c.secret); got.signer == nil || got.serving == nil || len(got.trusted) != 1 || !got.publishedAt.Equal(c.clock) {
 		t.Errorf("in the Secret: %+v", got)
 	}
 	if c.secret.Type != corev1.SecretTypeTLS {
@@ -53,7 +53,7 @@ func TestTheFirstReplicaMakesWhatIsMissing(t *testing.T) {
 	}
 }
 
-func TestTheSecondReplicaTakesWhatTheFirstHasMade(t *testing.T) {
+func TestSecondReplicaAdoptsExistingCertificate(t *testing.T) {
 	c := newCluster(t)
 	first, second := c.replica(Config{}, 0), c.replica(Config{}, 0)
 	first.settle()
@@ -66,7 +66,7 @@ func TestTheSecondReplicaTakesWhatTheFirstHasMade(t *testing.T) {
 	}
 }
 
-func TestOfTwoWhoBeginAtOnceOneWins(t *testing.T) {
+func TestConcurrentStartHasOneWinner(t *testing.T) {
 	c := newCluster(t)
 	one, two := c.replica(Config{}, 0), c.replica(Config{}, 0)
 	// Both find no Secret: the second one's look is from before the first one's write.
@@ -110,7 +110,7 @@ func must(t *testing.T, err error) {
 // The whole of it: replicas that are late, restarted, cut off and wrong about the time,
 // API servers that are late and wrong about it as well, and a Secret that is deleted
 // and spoilt, for three months. No ready replica is ever refused.
-func TestAClientThatTrustsWhatIsPublishedIsNeverRefused(t *testing.T) {
+func TestPublishedBundleAlwaysVerifiesServingCert(t *testing.T) {
 	for seed := range uint64(3) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { aQuarter(t, seed) })
 	}
@@ -179,7 +179,7 @@ func aQuarter(t *testing.T, seed uint64) {
 				spoil(random, c.secret)
 			case 4: // one that was kept somewhere comes back
 				old := c.secret.DeepCopy()
-				c.put(read(old).older(t))
+				c.put(parseSecret(old).older(t))
 			}
 		}
 		c.clock = soonest(random, c.clock, replicas)
@@ -205,15 +205,15 @@ func soonest(random *rand.Rand, now time.Time, replicas []*replica) time.Time {
 }
 
 // older makes a Secret of another authority, which nobody has published.
-func (c contents) older(t *testing.T) *corev1.Secret {
+func (c certState) older(t *testing.T) *corev1.Secret {
 	t.Helper()
 	cfg := Config{DNSName: service}.withDefaults()
-	signer, err := newAuthority(c.serving.cert.NotBefore, cfg)
+	signer, err := newCA(c.serving.cert.NotBefore, cfg)
 	must(t, err)
-	serving, err := issue(signer, c.serving.cert.NotBefore, cfg)
+	serving, err := issueServingCert(signer, c.serving.cert.NotBefore, cfg)
 	must(t, err)
 	s := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: secret}}
-	must(t, contents{[]*x509.Certificate{signer.cert}, signer, serving, c.published}.write(s))
+	must(t, certState{[]*x509.Certificate{signer.cert}, signer, serving, c.publishedAt}.writeTo(s))
 	return s
 }
 
@@ -221,7 +221,7 @@ func spoil(random *rand.Rand, s *corev1.Secret) {
 	if s == nil {
 		return
 	}
-	key := []string{keyBundle, keySigner, keyServing, keyServedKey}[random.IntN(4)]
+	key := []string{caBundleKey, caPrivateKeyKey, servingCertKey, servingPrivateKeyKey}[random.IntN(4)]
 	switch raw := s.Data[key]; random.IntN(3) {
 	case 0:
 		delete(s.Data, key)
@@ -232,7 +232,7 @@ func spoil(random *rand.Rand, s *corev1.Secret) {
 	}
 }
 
-func TestASlowReplicaDoesNotPublishWhatWasTrustedEarlier(t *testing.T) {
+func TestSlowReplicaDoesNotPublishStaleBundle(t *testing.T) {
 	c := newCluster(t)
 	fast, slow := c.replica(Config{}, 0), c.replica(Config{}, 0)
 	fast.settle()
@@ -247,40 +247,40 @@ func TestASlowReplicaDoesNotPublishWhatWasTrustedEarlier(t *testing.T) {
 		t.Errorf("the slow one wrote with what it knew: %v", err)
 	}
 	for _, h := range c.holders {
-		if n := len(certificates(h.Bundles[0].PEM)); n != 2 {
+		if n := len(parseCertificates(h.Bundles[0].PEM)); n != 2 {
 			t.Errorf("%s holds %d authorities, want both", h, n)
 		}
 	}
 }
 
-func TestADeletedSecretIsMadeAgainAroundTheCertificateInUse(t *testing.T) {
+func TestDeletedSecretIsRecreatedWithCurrentCert(t *testing.T) {
 	c := newCluster(t)
 	r, other := c.replica(Config{}, 0), c.replica(Config{}, 0)
 	r.settle()
 	other.settle()
-	before := read(c.secret)
+	before := parseSecret(c.secret)
 	c.secret = nil
 	r.settle()
-	got := read(c.secret)
+	got := parseSecret(c.secret)
 	if !got.serving.cert.Equal(before.serving.cert) || len(got.trusted) != 2 || got.signer.cert.Equal(before.signer.cert) {
 		t.Fatalf("after it was deleted the Secret has %d authorities, and another certificate: %t", len(got.trusted), !got.serving.cert.Equal(before.serving.cert))
 	}
 	c.clock = c.clock.Add(5 * time.Minute)
 	r.settle()
 	other.settle() // has seen it published for no time yet
-	if got = read(c.secret); got.serving.cert.Equal(before.serving.cert) || len(r.refused(0)) > 0 || len(other.refused(0)) > 0 {
+	if got = parseSecret(c.secret); got.serving.cert.Equal(before.serving.cert) || len(r.refused(0)) > 0 || len(other.refused(0)) > 0 {
 		t.Error("five minutes later nobody serves with one of the new authority, or the old one is refused")
 	}
 	c.clock = c.clock.Add(29 * 24 * time.Hour)
 	other.settle()
-	if got = read(c.secret); slices.ContainsFunc(got.trusted, before.signer.cert.Equal) {
+	if got = parseSecret(c.secret); slices.ContainsFunc(got.trusted, before.signer.cert.Equal) {
 		t.Error("the old authority is still trusted when it has expired")
 	}
 }
 
 // With nothing in memory and no Secret, other replicas may still serve with what the
 // API server trusts.
-func TestANewbornKeepsWhomTheHoldersTrust(t *testing.T) {
+func TestNewReplicaKeepsPublishedCAs(t *testing.T) {
 	c := newCluster(t)
 	old := c.replica(Config{}, 0)
 	old.settle()
@@ -294,24 +294,24 @@ func TestANewbornKeepsWhomTheHoldersTrust(t *testing.T) {
 		t.Errorf("the newborn is refused by %v", refused)
 	}
 	for _, foreign := range []Config{{DNSName: service, AuthorityLifetime: 10 * 365 * 24 * time.Hour}} {
-		authority, err := newAuthority(c.clock, foreign.withDefaults())
+		authority, err := newCA(c.clock, foreign.withDefaults())
 		must(t, err)
-		c.overwrite("tasks", bundle([]*x509.Certificate{authority.cert}))
+		c.overwrite("tasks", encodeBundle([]*x509.Certificate{authority.cert}))
 		c.secret = nil
 		third := c.replica(Config{}, 0)
 		third.settle()
-		if slices.ContainsFunc(read(c.secret).trusted, authority.cert.Equal) {
+		if slices.ContainsFunc(parseSecret(c.secret).trusted, authority.cert.Equal) {
 			t.Error("an authority that none of us can have made was taken over")
 		}
 	}
 }
 
-func TestABundleThatSomebodyOverwroteIsWrittenAgain(t *testing.T) {
+func TestOverwrittenBundleIsRestored(t *testing.T) {
 	c := newCluster(t)
 	r := c.replica(Config{}, 0)
 	r.settle()
 	want := c.believed("tasks", 0)
-	for name, pem := range map[string][]byte{"nothing": nil, "garbage": []byte("x"), "one too many": append(bytes.Clone(want), read(mustSecret(t, c)).older(t).Data[keyBundle]...)} {
+	for name, pem := range map[string][]byte{"nothing": nil, "garbage": []byte("x"), "one too many": append(bytes.Clone(want), parseSecret(mustSecret(t, c)).older(t).Data[caBundleKey]...)} {
 		c.overwrite("tasks", pem)
 		r.settle()
 		if got := c.believed("tasks", 0); !bytes.Equal(got, want) {
@@ -330,14 +330,14 @@ func mustSecret(t *testing.T, c *cluster) *corev1.Secret {
 
 // Whoever takes an authority out of a bundle while it is being introduced starts its
 // time again: not everybody has had it for as long as it looks.
-func TestAnInterruptedIntroductionStartsAgain(t *testing.T) {
+func TestRemovingNewCARestartsPropagationDelay(t *testing.T) {
 	c := newCluster(t)
 	r := c.replica(Config{}, 0)
 	r.settle()
 	c.pass(13, r)
 	old := c.believed("tasks", 0)
 	c.pass(1, r)
-	if len(read(c.secret).trusted) != 2 {
+	if len(parseSecret(c.secret).trusted) != 2 {
 		t.Fatal("no authority was introduced")
 	}
 	c.clock = c.clock.Add(4 * time.Minute)
@@ -345,17 +345,17 @@ func TestAnInterruptedIntroductionStartsAgain(t *testing.T) {
 	r.settle()
 	c.clock = c.clock.Add(2 * time.Minute)
 	r.settle()
-	if got := read(c.secret); got.serving.cert.CheckSignatureFrom(got.signer.cert) == nil {
+	if got := parseSecret(c.secret); got.serving.cert.CheckSignatureFrom(got.signer.cert) == nil {
 		t.Error("a certificate was made two minutes after its authority was published")
 	}
 	c.clock = c.clock.Add(3 * time.Minute)
 	r.settle()
-	if got := read(c.secret); got.serving.cert.CheckSignatureFrom(got.signer.cert) != nil {
+	if got := parseSecret(c.secret); got.serving.cert.CheckSignatureFrom(got.signer.cert) != nil {
 		t.Error("five minutes after that there is still none")
 	}
 }
 
-func TestAllThatExpiredWhileNobodyWasThereIsMadeAtOnce(t *testing.T) {
+func TestExpiredCertificatesAreReplacedImmediately(t *testing.T) {
 	c := newCluster(t)
 	c.replica(Config{}, 0).settle()
 	c.clock = c.clock.Add(365 * 24 * time.Hour)
@@ -364,12 +364,12 @@ func TestAllThatExpiredWhileNobodyWasThereIsMadeAtOnce(t *testing.T) {
 	if err := r.Ready(); err != nil {
 		t.Error(err)
 	}
-	if got := read(c.secret); len(got.trusted) != 1 || len(r.refused(0)) > 0 {
+	if got := parseSecret(c.secret); len(got.trusted) != 1 || len(r.refused(0)) > 0 {
 		t.Errorf("%d authorities, refused by %v", len(got.trusted), r.refused(0))
 	}
 }
 
-func TestAReplicaWhoseCertificateExpiresIsNotReady(t *testing.T) {
+func TestReplicaWithExpiringCertIsNotReady(t *testing.T) {
 	c := newCluster(t)
 	r := c.replica(Config{}, 0)
 	r.settle()
@@ -379,7 +379,7 @@ func TestAReplicaWhoseCertificateExpiresIsNotReady(t *testing.T) {
 	}
 }
 
-func TestAKeyInMemoryIsNotTheAuthoritys(t *testing.T) {
+func TestCAKeyIsNotKeptInMemory(t *testing.T) {
 	c := newCluster(t)
 	r := c.replica(Config{}, 0)
 	r.settle()

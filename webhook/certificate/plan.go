@@ -7,142 +7,138 @@ import (
 	"time"
 )
 
-// seen is what a replica knows when it plans.
-type seen struct {
-	contents
+// observation is the input to planning.
+type observation struct {
+	certState
 
-	inUse   contents  // what this replica serves with, and whom that was trusted by; may be empty
-	since   time.Time // when this replica first saw published as it is: clocks of two are never compared
-	behind  []string  // holders whose caBundle is another than ca.crt
-	lacking bool      // one of them lacks an authority, and not only has one too many
+	inUse           certState // the state that this replica serves; may be empty
+	publishedSeenAt time.Time // local time at which publishedAt was first seen, so clocks are never compared
+	staleHolders    []string  // holders whose caBundle differs from ca.crt
+	missingCA       bool      // some holder lacks a trusted CA
 
-	known []*x509.Certificate // authorities of ours that holders have
+	holderCAs []*x509.Certificate // managed CAs found in the holders
 }
 
-// A plan is what to do next. What changes the Secret comes first and alone: the
-// holders get what the Secret has, never what it is to have.
+// A plan is the next step. It updates the Secret or the holders, so only stored CAs are published.
 type plan struct {
-	cover     bool // those who vouch for the certificate in use are to be trusted again
-	rescue    bool // and that certificate goes back into the Secret
-	authority bool // a new one joins, and its key replaces the other's
-	serve     bool // a serving certificate of the youngest authority is made
-	leave     bool // expired authorities are taken out
-	published bool // every holder has all of ca.crt from now on
+	restoreCAs     bool // trust the CAs of the certificate in use again
+	restoreServing bool // write the certificate in use back to the Secret
+	addCA          bool // add a CA and replace the signing key
+	issueServing   bool // issue a serving certificate from the newest CA
+	pruneExpired   bool // remove expired CAs
+	setPublishedAt bool // record that every holder has all of ca.crt
 
-	publish []string
-	forget  bool // after that: they had not had it
+	publishTo        []string
+	clearPublishedAt bool // clear the publication time after publishing, because a CA was missing
 
-	adopt bool      // serve with what the Secret has
-	wake  time.Time // when there is something to do without any news
+	adoptServing bool      // start serving the Secret's certificate
+	requeueAt    time.Time // when to reconcile again without a watch event
 }
 
-// changesSecret tells whether the Secret is to be written, before all else.
+// changesSecret reports whether the Secret must be written before any holder.
 func (p plan) changesSecret() bool {
-	return p.cover || p.rescue || p.authority || p.serve || p.leave || p.published
+	return p.restoreCAs || p.restoreServing || p.addCA || p.issueServing || p.pruneExpired || p.setPublishedAt
 }
 
 func (p plan) String() string {
-	var words []string
+	var actions []string
 	for _, part := range []struct {
-		is   bool
-		what string
+		enabled     bool
+		description string
 	}{
-		{p.adopt, "serve the certificate from the Secret"},
-		{p.cover, "restore the CA of the certificate in use"},
-		{p.rescue, "restore the certificate in use"},
-		{p.authority, "add a new CA"},
-		{p.serve, "create a serving certificate"},
-		{p.leave, "expired authorities leave"},
-		{p.published, "published from now on"},
-		{len(p.publish) > 0, "publish to " + strings.Join(p.publish, ", ")},
-		{p.forget, "published no more"},
+		{p.adoptServing, "serve the certificate from the Secret"},
+		{p.restoreCAs, "restore the CA of the certificate in use"},
+		{p.restoreServing, "restore the certificate in use"},
+		{p.addCA, "add a new CA"},
+		{p.issueServing, "create a serving certificate"},
+		{p.pruneExpired, "expired authorities leave"},
+		{p.setPublishedAt, "published from now on"},
+		{len(p.publishTo) > 0, "publish to " + strings.Join(p.publishTo, ", ")},
+		{p.clearPublishedAt, "published no more"},
 	} {
-		if part.is {
-			words = append(words, part.what)
+		if part.enabled {
+			actions = append(actions, part.description)
 		}
 	}
-	if len(words) == 0 {
+	if len(actions) == 0 {
 		return "wait"
 	}
-	return strings.Join(words, "; ")
+	return strings.Join(actions, "; ")
 }
 
-// planFor decides. It is pure: what it says depends on its arguments alone.
-func planFor(s seen, now time.Time, c Config) (p plan) {
-	inUse := s.inUse.usable(now, c)
-	served, settled := s.usable(now, c), s.settled(now, c)
-	signs := s.signs(now, c)
+// planFor is a pure function that decides the next step.
+func planFor(s observation, now time.Time, c Config) (p plan) {
+	inUseUsable := s.inUse.usable(now, c)
+	secretUsable, propagated := s.usable(now, c), s.propagated(now, c)
+	canSign := s.canSign(now, c)
 
-	p.adopt = served && !s.same(s.inUse) && (!inUse || settled || s.serving.cert.Equal(s.inUse.serving.cert))
-	p.cover = inUse && !p.adopt && !contents{trusted: s.trusted, serving: s.inUse.serving}.usable(now, c)
-	p.rescue = inUse && !served && !(signs && settled)
-	p.authority = !signs
-	p.leave = slices.ContainsFunc(s.trusted, func(cert *x509.Certificate) bool { return outlived(cert, now, c) })
+	p.adoptServing = secretUsable && !s.sameCerts(s.inUse) && (!inUseUsable || propagated || s.serving.cert.Equal(s.inUse.serving.cert))
+	p.restoreCAs = inUseUsable && !p.adoptServing && !certState{trusted: s.trusted, serving: s.inUse.serving}.usable(now, c)
+	p.restoreServing = inUseUsable && !secretUsable && !(canSign && propagated)
+	p.addCA = !canSign
+	p.pruneExpired = slices.ContainsFunc(s.trusted, func(cert *x509.Certificate) bool { return isExpired(cert, now, c) })
 	switch {
-	case p.rescue: // the next one is made when its authority is published
-	case !served: // nobody can be served: there is nothing to wait for
-		p.serve = true
-	case signs && settled && s.due(now, c):
-		p.serve = true
+	case p.restoreServing: // issue a new certificate only after its CA is published
+	case !secretUsable: // there is no usable certificate, so do not wait for propagation
+		p.issueServing = true
+	case canSign && propagated && s.needsRenewal(now, c):
+		p.issueServing = true
 	}
-	p.published = !p.changesSecret() && len(s.behind) == 0 && s.published.IsZero()
+	p.setPublishedAt = !p.changesSecret() && len(s.staleHolders) == 0 && s.publishedAt.IsZero()
 	if !p.changesSecret() {
-		p.publish = s.behind
-		p.forget = s.lacking && !s.published.IsZero()
+		p.publishTo = s.staleHolders
+		p.clearPublishedAt = s.missingCA && !s.publishedAt.IsZero()
 	}
-	p.wake = s.next(now, c)
+	p.requeueAt = s.nextDeadline(now, c)
 	return p
 }
 
-// usable tells whether a client that trusts as the contents say is served. What
-// another replica has just made may not be valid yet by this one's clock.
-func (c contents) usable(now time.Time, cfg Config) bool {
-	return trusts(c.trusted, c.serving, cfg.DNSName, now) || trusts(c.trusted, c.serving, cfg.DNSName, now.Add(cfg.Skew))
+// usable reports whether the serving certificate verifies against the CAs, allowing for Skew.
+func (c certState) usable(now time.Time, cfg Config) bool {
+	return verifies(c.trusted, c.serving, cfg.DNSName, now) || verifies(c.trusted, c.serving, cfg.DNSName, now.Add(cfg.Skew))
 }
 
-// same tells whether others serve with the same, and are trusted by the same.
-func (c contents) same(other contents) bool {
+// sameCerts reports whether both states have the same serving certificate and CAs.
+func (c certState) sameCerts(other certState) bool {
 	return c.serving != nil && other.serving != nil && c.serving.cert.Equal(other.serving.cert) &&
 		slices.EqualFunc(c.trusted, other.trusted, (*x509.Certificate).Equal)
 }
 
-// signs tells whether the youngest authority has enough of its time left, and began
-// it by anybody's clock.
-func (c contents) signs(now time.Time, cfg Config) bool {
-	return c.signer != nil && c.signer.cert.NotAfter.Sub(now) > cfg.authorityMargin() && !c.signer.cert.NotBefore.After(now.Add(cfg.Skew))
+// canSign reports whether the newest CA is already valid and not yet due for rotation.
+func (c certState) canSign(now time.Time, cfg Config) bool {
+	return c.signer != nil && c.signer.cert.NotAfter.Sub(now) > cfg.caMargin() && !c.signer.cert.NotBefore.After(now.Add(cfg.Skew))
 }
 
-// due tells whether the serving certificate should be replaced: it nears its end, or
-// there is a younger authority than its own.
-func (c contents) due(now time.Time, cfg Config) bool {
+// needsRenewal reports whether the serving certificate nears expiry or has an outdated CA.
+func (c certState) needsRenewal(now time.Time, cfg Config) bool {
 	return c.serving.cert.CheckSignatureFrom(c.signer.cert) != nil || c.serving.cert.NotAfter.Sub(now) <= cfg.servingMargin()
 }
 
-// settled tells whether every API server has had the time to hear of all authorities.
-func (s seen) settled(now time.Time, c Config) bool {
-	return !s.lacking && !s.published.IsZero() && now.Sub(s.since) >= c.Propagation
+// propagated reports whether every API server has had time to load all CAs.
+func (s observation) propagated(now time.Time, c Config) bool {
+	return !s.missingCA && !s.publishedAt.IsZero() && now.Sub(s.publishedSeenAt) >= c.Propagation
 }
 
-// outlived tells whether an authority has expired by the slowest clock.
-func outlived(cert *x509.Certificate, now time.Time, c Config) bool {
+// isExpired reports whether a CA has expired, even by the slowest clock.
+func isExpired(cert *x509.Certificate, now time.Time, c Config) bool {
 	return now.After(cert.NotAfter.Add(c.Skew))
 }
 
-// next is the earliest moment at which the same look would give another plan.
-func (s seen) next(now time.Time, c Config) time.Time {
-	at := []time.Time{now.Add(c.LookAgain)}
+// nextDeadline returns the earliest time at which this observation could yield a different plan.
+func (s observation) nextDeadline(now time.Time, c Config) time.Time {
+	deadlines := []time.Time{now.Add(c.LookAgain)}
 	if s.signer != nil {
-		at = append(at, s.signer.cert.NotAfter.Add(-c.authorityMargin()))
+		deadlines = append(deadlines, s.signer.cert.NotAfter.Add(-c.caMargin()))
 	}
 	if s.serving != nil {
-		at = append(at, s.serving.cert.NotAfter.Add(-c.servingMargin()), s.serving.cert.NotAfter)
+		deadlines = append(deadlines, s.serving.cert.NotAfter.Add(-c.servingMargin()), s.serving.cert.NotAfter)
 	}
-	if !s.published.IsZero() {
-		at = append(at, s.since.Add(c.Propagation))
+	if !s.publishedAt.IsZero() {
+		deadlines = append(deadlines, s.publishedSeenAt.Add(c.Propagation))
 	}
 	for _, cert := range s.trusted {
-		at = append(at, cert.NotAfter.Add(c.Skew))
+		deadlines = append(deadlines, cert.NotAfter.Add(c.Skew))
 	}
-	at = slices.DeleteFunc(at, func(t time.Time) bool { return !t.After(now) })
-	return slices.MinFunc(at, time.Time.Compare)
+	deadlines = slices.DeleteFunc(deadlines, func(t time.Time) bool { return !t.After(now) })
+	return slices.MinFunc(deadlines, time.Time.Compare)
 }

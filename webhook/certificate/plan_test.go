@@ -17,24 +17,24 @@ type times struct {
 }
 
 // made makes contents, as they would be now. Nothing at all is nil.
-func made(t *testing.T, now time.Time, cfg Config, m *times) (s seen) {
+func made(t *testing.T, now time.Time, cfg Config, m *times) (s observation) {
 	t.Helper()
 	if m == nil {
 		return s
 	}
-	var pairs []*pair
+	var pairs []*keyPair
 	for _, age := range m.authorities {
-		p, err := newAuthority(now.Add(-age), cfg)
+		p, err := newCA(now.Add(-age), cfg)
 		must(t, err)
 		pairs = append(pairs, p)
 		s.trusted = append(s.trusted, p.cert)
 		s.signer = p
 	}
 	var err error
-	s.serving, err = issue(pairs[m.by], now.Add(-m.serving), cfg)
+	s.serving, err = issueServingCert(pairs[m.by], now.Add(-m.serving), cfg)
 	must(t, err)
 	if m.published > 0 {
-		s.published, s.since = now.Add(-m.published), now.Add(-m.published)
+		s.publishedAt, s.publishedSeenAt = now.Add(-m.published), now.Add(-m.published)
 	}
 	return s
 }
@@ -48,7 +48,7 @@ func TestPlans(t *testing.T) {
 		secret *times
 		memory *times
 		same   bool // this replica serves with what the Secret has
-		change func(*seen)
+		change func(*observation)
 		want   string
 	}{
 		{name: "nothing yet", want: "add a new CA; create a serving certificate"},
@@ -65,20 +65,20 @@ func TestPlans(t *testing.T) {
 		{name: "an old one has expired", secret: &times{authorities: []time.Duration{29 * day, 14*day - time.Hour}, serving: day, by: 1, published: 10 * day}, same: true, want: "expired authorities leave"},
 		{name: "and left", secret: steady, same: true, change: behind(false), want: "publish to crd"},
 		{name: "the Secret is gone", memory: steady, want: "restore the CA of the certificate in use; restore the certificate in use; add a new CA"},
-		{name: "the key of the authority is gone", secret: steady, same: true, change: func(s *seen) { s.signer = nil }, want: "add a new CA"},
-		{name: "the serving certificate is gone", secret: steady, same: true, change: func(s *seen) { s.serving = nil }, want: "create a serving certificate"},
-		{name: "and there is no other", secret: steady, change: func(s *seen) { s.serving = nil }, want: "create a serving certificate"},
-		{name: "another Secret has come in its place", secret: steady, memory: &times{authorities: []time.Duration{2 * day}, serving: 2 * day, published: 2 * day}, change: func(s *seen) { s.published = time.Time{} }, want: "restore the CA of the certificate in use"},
+		{name: "the key of the authority is gone", secret: steady, same: true, change: func(s *observation) { s.signer = nil }, want: "add a new CA"},
+		{name: "the serving certificate is gone", secret: steady, same: true, change: func(s *observation) { s.serving = nil }, want: "create a serving certificate"},
+		{name: "and there is no other", secret: steady, change: func(s *observation) { s.serving = nil }, want: "create a serving certificate"},
+		{name: "another Secret has come in its place", secret: steady, memory: &times{authorities: []time.Duration{2 * day}, serving: 2 * day, published: 2 * day}, change: func(s *observation) { s.publishedAt = time.Time{} }, want: "restore the CA of the certificate in use"},
 		{name: "nobody was here for a year", secret: &times{authorities: []time.Duration{365 * day}, serving: 365 * day, published: 365 * day}, want: "add a new CA; create a serving certificate; expired authorities leave"},
 		{name: "made by a clock that is a day ahead", secret: &times{authorities: []time.Duration{-day}, serving: -day, published: time.Hour}, want: "add a new CA; create a serving certificate"},
 		{name: "made by a clock that is a little ahead", secret: &times{authorities: []time.Duration{-90 * time.Minute}, serving: -90 * time.Minute, published: time.Hour}, want: "serve the certificate from the Secret"},
 	} {
 		s := made(t, now, cfg, c.secret)
 		if c.same {
-			s.inUse = s.contents
+			s.inUse = s.certState
 		}
 		if c.memory != nil {
-			s.inUse = made(t, now, cfg, c.memory).contents
+			s.inUse = made(t, now, cfg, c.memory).certState
 		}
 		if c.change != nil {
 			c.change(&s)
@@ -87,27 +87,27 @@ func TestPlans(t *testing.T) {
 		if p.String() != c.want {
 			t.Errorf("%s:\n got %s\nwant %s", c.name, p, c.want)
 		}
-		if !p.wake.After(now) || p.wake.Sub(now) > cfg.LookAgain {
-			t.Errorf("%s: wakes %s", c.name, p.wake)
+		if !p.requeueAt.After(now) || p.requeueAt.Sub(now) > cfg.LookAgain {
+			t.Errorf("%s: wakes %s", c.name, p.requeueAt)
 		}
 	}
 }
 
-func behind(lacking bool) func(*seen) {
-	return func(s *seen) { s.behind, s.lacking = []string{"crd"}, lacking }
+func behind(lacking bool) func(*observation) {
+	return func(s *observation) { s.staleHolders, s.missingCA = []string{"crd"}, lacking }
 }
 
-func TestAServingCertificateDoesNotOutliveItsAuthority(t *testing.T) {
+func TestServingCertDoesNotOutliveCA(t *testing.T) {
 	cfg := Config{DNSName: service}.withDefaults()
 	now := time.Now()
-	authority, err := newAuthority(now.Add(-27*day), cfg)
+	authority, err := newCA(now.Add(-27*day), cfg)
 	must(t, err)
-	p, err := issue(authority, now, cfg)
+	p, err := issueServingCert(authority, now, cfg)
 	must(t, err)
 	if !p.cert.NotAfter.Equal(authority.cert.NotAfter) {
 		t.Errorf("until %s, its authority until %s", p.cert.NotAfter, authority.cert.NotAfter)
 	}
-	if trusts([]*x509.Certificate{authority.cert}, p, "other."+service, now) {
+	if verifies([]*x509.Certificate{authority.cert}, p, "other."+service, now) {
 		t.Error("it is good for another name")
 	}
 }

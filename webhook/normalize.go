@@ -10,32 +10,32 @@ import (
 	"millrace/crds/fields"
 )
 
-// A normalized object is the JSON of an object after fields.Check, with its findings.
-type normalized struct {
+// A normalizedObject is the JSON of an object after fields.Check, with its findings.
+type normalizedObject struct {
 	fields.Report
 
 	raw []byte
 }
 
 // normalizeRequest normalizes the object of a request and, in an update, the old object.
-func normalizeRequest[T any](a asked) (now, old normalized) {
-	o := fields.Options{V1Beta1: a.beta, Strict: a.strict}
-	if a.update {
-		old = normalize[T](a.old, o)
+func normalizeRequest[T any](req admissionRequest) (current, old normalizedObject) {
+	o := fields.Options{V1Beta1: req.fromV1Beta1, Strict: req.strictFields}
+	if req.isUpdate {
+		old = normalize[T](req.oldObject, o)
 		o.ExistingRemoved = old.Removed
 		if o.Existing = old.Unknown; len(old.Unknown) > 0 {
-			old = normalize[T](a.old, o) // keep the same fields in both objects
+			old = normalize[T](req.oldObject, o) // keep the same fields in both objects
 		}
 	}
-	return normalize[T](a.object, o), old
+	return normalize[T](req.object, o), old
 }
 
 // normalize checks the spec of an object of type T, in the version that the client sent.
 // It finds nothing in input that is too large or not an object; decoding reports those.
-func normalize[T any](raw []byte, o fields.Options) normalized {
+func normalize[T any](raw []byte, o fields.Options) normalizedObject {
 	var object map[string]any
-	if values(raw) > mostValues || kjson.Unmarshal(raw, &object) != nil {
-		return normalized{raw: raw}
+	if countJSONValues(raw) > maxJSONValues || kjson.Unmarshal(raw, &object) != nil {
+		return normalizedObject{raw: raw}
 	}
 	if o.V1Beta1 {
 		sent, err := conversion.Convert(object, conversion.V1Beta1)
@@ -45,21 +45,21 @@ func normalize[T any](raw []byte, o fields.Options) normalized {
 	}
 	report := fields.Check(map[string]any{"spec": object["spec"]}, reflect.TypeFor[T](), o)
 	if !report.Changed {
-		return normalized{report, raw}
+		return normalizedObject{report, raw}
 	}
 	if o.V1Beta1 {
 		var err error
 		if object, err = conversion.Convert(object, conversion.V1); err != nil {
-			report.Rejected = append(report.Rejected, misfit(err))
-			return normalized{report, raw}
+			report.Rejected = append(report.Rejected, toFieldError(err))
+			return normalizedObject{report, raw}
 		}
 	}
-	return normalized{report, encode(object)}
+	return normalizedObject{report, mustMarshal(object)}
 }
 
 // specOf returns the spec of an object, or nil if raw is not an object.
 func specOf(raw []byte) json.RawMessage {
-	var object outline
+	var object partialObject
 	if json.Unmarshal(raw, &object) != nil {
 		return nil
 	}

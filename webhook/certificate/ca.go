@@ -11,37 +11,37 @@ import (
 	"time"
 )
 
-// A pair is a certificate and the key that belongs to it.
-type pair struct {
+// A keyPair is a certificate and its private key.
+type keyPair struct {
 	cert *x509.Certificate
 	key  *ecdsa.PrivateKey
 }
 
-const authorityName = "millrace-webhook-ca"
+const caCommonName = "millrace-webhook-ca"
 
-// newAuthority makes one that signs itself.
-func newAuthority(now time.Time, c Config) (*pair, error) {
+// newCA creates a self-signed CA.
+func newCA(now time.Time, c Config) (*keyPair, error) {
 	template := &x509.Certificate{
-		Subject:               pkix.Name{CommonName: authorityName},
+		Subject:               pkix.Name{CommonName: caCommonName},
 		NotBefore:             now.Add(-c.Skew),
 		NotAfter:              now.Add(c.AuthorityLifetime),
 		KeyUsage:              x509.KeyUsageCertSign,
 		BasicConstraintsValid: true,
 		IsCA:                  true,
-		MaxPathLenZero:        true, // it signs serving certificates, and no other authority
+		MaxPathLenZero:        true, // no intermediate CAs
 	}
-	p, err := signed(template, nil)
+	p, err := generateKeyPair(template, nil)
 	if err != nil {
 		return nil, fmt.Errorf("create the CA: %w", err)
 	}
 	return p, nil
 }
 
-// issue makes a serving certificate, which does not outlive its authority.
-func issue(by *pair, now time.Time, c Config) (*pair, error) {
+// issueServingCert creates a serving certificate that expires no later than its CA.
+func issueServingCert(issuer *keyPair, now time.Time, c Config) (*keyPair, error) {
 	end := now.Add(c.ServingLifetime)
-	if by.cert.NotAfter.Before(end) {
-		end = by.cert.NotAfter
+	if issuer.cert.NotAfter.Before(end) {
+		end = issuer.cert.NotAfter
 	}
 	template := &x509.Certificate{
 		Subject:     pkix.Name{CommonName: c.DNSName},
@@ -51,26 +51,26 @@ func issue(by *pair, now time.Time, c Config) (*pair, error) {
 		KeyUsage:    x509.KeyUsageDigitalSignature,
 		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
 	}
-	p, err := signed(template, by)
+	p, err := generateKeyPair(template, issuer)
 	if err != nil {
 		return nil, fmt.Errorf("create a serving certificate: %w", err)
 	}
 	return p, nil
 }
 
-// signed makes the key, and has the certificate signed by an authority or, without
-// one, by itself. RFC 5280 has serial numbers of 20 octets at most, and positive.
-func signed(template *x509.Certificate, by *pair) (*pair, error) {
+// generateKeyPair creates a key and a certificate, which is self-signed if issuer is nil.
+func generateKeyPair(template *x509.Certificate, issuer *keyPair) (*keyPair, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return nil, fmt.Errorf("generate a key: %w", err)
 	}
+	// RFC 5280 requires a positive serial number of at most 20 bytes.
 	if template.SerialNumber, err = rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 127)); err != nil {
 		return nil, fmt.Errorf("generate a serial number: %w", err)
 	}
 	parent, signer := template, key
-	if by != nil {
-		parent, signer = by.cert, by.key
+	if issuer != nil {
+		parent, signer = issuer.cert, issuer.key
 	}
 	der, err := x509.CreateCertificate(rand.Reader, template, parent, key.Public(), signer)
 	if err != nil {
@@ -80,5 +80,5 @@ func signed(template *x509.Certificate, by *pair) (*pair, error) {
 	if err != nil {
 		return nil, fmt.Errorf("parse the signed certificate: %w", err)
 	}
-	return &pair{cert, key}, nil
+	return &keyPair{cert, key}, nil
 }

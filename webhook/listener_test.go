@@ -17,9 +17,9 @@ func (crowd) Accept() (net.Conn, error) {
 
 func (crowd) Close() error { return nil }
 
-func TestACrowdWaitsOutside(t *testing.T) {
+func TestConnectionsOverLimitWait(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l := limit(crowd{}, 3)
+		l := newLimitListener(crowd{}, 3)
 		accepted := make(chan net.Conn, 10)
 		end := make(chan error)
 		go func() {

@@ -50,9 +50,9 @@ func admitReview(t *testing.T, document string, r review) string {
 	var object any
 	decode(t, r.object, &object) // to sort the keys
 	if len(warnings) > 0 {
-		return "warned: " + strings.Join(warnings, "\n") + "\n" + string(encode(object))
+		return "warned: " + strings.Join(warnings, "\n") + "\n" + string(mustMarshal(object))
 	}
-	return "stored: " + string(encode(object))
+	return "stored: " + string(mustMarshal(object))
 }
 
 func TestUnknownAndMiscasedFields(t *testing.T) {

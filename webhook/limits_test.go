@@ -16,7 +16,7 @@ import (
 
 // Whoever reaches the port can begin a request and not go on. In this bubble that would
 // be a deadlock if somebody else waited for it.
-func TestWhoSendsSlowlyKeepsNobodyWaiting(t *testing.T) {
+func TestSlowClientDoesNotBlockOthers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := NewHandler(Config{AtOnce: 1})
 		stuck := func(path string, sent int) (end func()) {
@@ -44,11 +44,11 @@ func TestWhoSendsSlowlyKeepsNobodyWaiting(t *testing.T) {
 		if r := ask(t, h, PathValidate, review{object: good}); !r.Allowed {
 			t.Errorf("got %+v", r)
 		}
-		large := strings.Replace(good, `"true"`, `"true`+strings.Repeat("#", small)+`"`, 1)
+		large := strings.Replace(good, `"true"`, `"true`+strings.Repeat("#", smallRequestBytes)+`"`, 1)
 		if r := ask(t, h, PathValidate, review{object: large}); !r.Allowed {
 			t.Errorf("a large one: %+v", r)
 		}
-		defer stuck(PathValidate, small+1)()
+		defer stuck(PathValidate, smallRequestBytes+1)()
 		if r := ask(t, h, PathValidate, review{object: good}); !r.Allowed {
 			t.Errorf("got %+v", r)
 		}
@@ -61,7 +61,7 @@ func TestWhoSendsSlowlyKeepsNobodyWaiting(t *testing.T) {
 
 // A step takes three bytes to send and hundreds to keep. The schema, which would refuse
 // them, is looked at after we are asked.
-func TestAMillionEmptyStepsTakeNoMemory(t *testing.T) {
+func TestTooManyValuesAreRejectedBeforeDecoding(t *testing.T) {
 	h := NewHandler(Config{})
 	for _, element := range []string{"{},", "null,", "{\"name\":\"a\\\",\"},"} {
 		bomb := review{object: strings.Replace(good, `"steps":[`, `"steps":[`+strings.Repeat(element, 3<<20/len(element)-1000), 1)}.body()
@@ -82,14 +82,14 @@ func TestAMillionEmptyStepsTakeNoMemory(t *testing.T) {
 			}
 		}
 	}
-	commas := strings.Replace(good, `"true"`, `"true #\"`+strings.Repeat(",", 2*mostValues)+`"`, 1)
+	commas := strings.Replace(good, `"true"`, `"true #\"`+strings.Repeat(",", 2*maxJSONValues)+`"`, 1)
 	if got := ask(t, h, PathValidate, review{object: commas}); !got.Allowed {
 		t.Errorf("commas in a script: %+v", got.Result)
 	}
 }
 
 // What a v1beta1 object had beside lies compressed in an annotation.
-func TestAPageOfBombsIsNotConverted(t *testing.T) {
+func TestDecompressionBombsAreRejected(t *testing.T) {
 	var packed bytes.Buffer
 	zip := gzip.NewWriter(&packed)
 	fmt.Fprintf(zip, `"%s"`, strings.Repeat("0", 1<<19)) //nolint:errcheck // into memory

@@ -9,9 +9,9 @@ import (
 	"time"
 )
 
-// What BenchmarkAdmissionAtTheCaps measures is bounded here, by what a user would notice:
+// What BenchmarkAdmissionOfLargestObject measures is bounded here, by what a user would notice:
 // a second. Of several the fastest counts, since a machine may have something else to do.
-func TestAdmissionAtTheCapsTakesNoSecond(t *testing.T) {
+func TestLargestObjectIsAdmittedWithinASecond(t *testing.T) {
 	h := NewHandler(Config{})
 	for _, path := range []string{PathDefault, PathValidate} {
 		fastest := time.Hour
