@@ -134,11 +134,11 @@ func checkUnchangedByEncoding(t *testing.T, o *wire.Object) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	again, err := wire.Scan(wire.JSON, raw)
+	rescan, err := wire.Scan(wire.JSON, raw)
 	if err != nil {
 		return // last of two names won, and it does not scan
 	}
-	if wire.Changed(o, again) {
+	if wire.Changed(o, rescan) {
 		t.Fatalf("changed by encoding it again:\n%s\n%s", o.Bytes(), raw)
 	}
 }

@@ -1,9 +1,18 @@
 package wire
 
 import (
+	"errors"
 	"fmt"
-	"strings"
+
+	"millrace/wire/internal/fieldpath"
+	"millrace/wire/internal/input"
+	"millrace/wire/internal/jsonscan"
+	"millrace/wire/internal/protoscan"
 )
+
+// ErrPath is the fault of a path that leads where the fields of a protobuf
+// object have no names for us: see Cut.
+var ErrPath = errors.New("wire: this path is not supported in protobuf; use a path under metadata, the whole status, or wire.JSON")
 
 // Cut is this object without those fields. They are taken out of the bytes,
 // with the comma that belongs to them; everything else stays as the server
@@ -27,35 +36,76 @@ func (o *Object) Cut(paths ...Path) (*Object, error) {
 			return nil, fmt.Errorf("cut %s: a path without names", o.key)
 		}
 	}
-	if len(paths) > mostPaths {
-		o, err := o.Cut(paths[:mostPaths]...)
+	if len(paths) > fieldpath.MaxPaths {
+		o, err := o.Cut(paths[:fieldpath.MaxPaths]...)
 		if err != nil {
 			return nil, err
 		}
-		return o.Cut(paths[mostPaths:]...)
+		return o.Cut(paths[fieldpath.MaxPaths:]...)
 	}
 	if o.format == Protobuf {
 		return o.cutProtobuf(paths)
 	}
-	inside := o.metaTo > 0 && withinMetadata(paths)
-	if !inside && len(o.head()) > 0 {
-		o = o.Own() // a path may lead to what is in the head
-	}
-	c := o.cutter()
-	c.paths = paths
-	steps := 0
-	if inside {
-		c.pos, steps = int(o.metaFrom)-len(o.head()), 1
-	}
-	if c.value(firstPaths(len(paths)), steps); c.err != nil {
-		return nil, fmt.Errorf("cut %s: %w", o.key, c.err)
-	}
-	return o.without(c.gone), nil
+	return o.cutJSON(paths)
 }
 
-// withinMetadata reports whether all paths lead into metadata: the common cuts
+func (o *Object) cutJSON(paths []Path) (*Object, error) {
+	metadataAt := 0
+	if o.metadataTo > 0 && allUnderMetadata(paths) {
+		metadataAt = int(o.metadataFrom) - len(o.prefix())
+	} else if len(o.prefix()) > 0 {
+		o = o.Own() // A path may name a field in the prefix.
+	}
+	var cutter *jsonscan.Cutter
+	var managedFields input.Range
+	if b := o.borrowedFrom; b != nil {
+		cutter, managedFields = &b.jsonCutter, b.managedFields
+	} else {
+		cutter = new(jsonscan.Cutter)
+	}
+	removed, err := cutter.Find(o.raw, internalPaths(paths), metadataAt, managedFields)
+	if err != nil {
+		return nil, fmt.Errorf("cut %s: %w", o.key, publicError(err))
+	}
+	if len(removed) == 0 {
+		return o, nil
+	}
+	stripped := o.withBytes(jsonscan.CopyWithout(o.prefix(), o.raw, removed))
+	stripped.metadataFrom, stripped.metadataTo = o.shiftedOffset(o.metadataFrom, removed), o.shiftedOffset(o.metadataTo, removed)
+	if stripped.metadataFrom == 0 || stripped.metadataTo == 0 {
+		stripped.metadataFrom, stripped.metadataTo = 0, 0
+	}
+	return stripped, nil
+}
+
+func (o *Object) cutProtobuf(paths []Path) (*Object, error) {
+	apiVersion, kind, body := o.protobufParts()
+	for _, p := range paths {
+		if !protoscan.CanResolve(apiVersion, kind, fieldpath.Path(p)) {
+			return nil, fmt.Errorf("cut %s out of %s: %w", p, o.key, ErrPath)
+		}
+	}
+	cutter := new(protoscan.Cutter)
+	if o.borrowedFrom != nil {
+		cutter = &o.borrowedFrom.protobufCutter
+	}
+	if raw := cutter.Cut(apiVersion, kind, body, internalPaths(paths)); raw != nil {
+		return o.withBytes(raw), nil
+	}
+	return o, nil
+}
+
+// withBytes returns an owned copy of o that holds the stripped bytes raw.
+func (o *Object) withBytes(raw []byte) *Object {
+	stripped := o.cloneMetadata()
+	stripped.raw = raw
+	stripped.bytesSaved += uint32(o.length() - len(raw))
+	return stripped
+}
+
+// allUnderMetadata reports whether all paths lead into metadata: the common cuts
 // need look at that part of the object only.
-func withinMetadata(paths []Path) bool {
+func allUnderMetadata(paths []Path) bool {
 	for _, p := range paths {
 		if len(p) < 2 || p[0] != "metadata" {
 			return false
@@ -64,128 +114,17 @@ func withinMetadata(paths []Path) bool {
 	return true
 }
 
-// cutter walks over an object and notes what has to go.
-type cutter struct {
-	lexer
-	paths   pathList
-	gone    []gap // ascending, without overlap
-	managed gap   // see loan
-}
-
-// cutter is one for the bytes of this object; of a lent one that of its loan,
-// which has cut others before.
-func (o *Object) cutter() *cutter {
-	if o.loan == nil {
-		return &cutter{lexer: lexer{data: o.raw}}
-	}
-	c := &o.loan.cutter
-	*c = cutter{lexer: lexer{data: o.raw}, gone: spare(c.gone), managed: o.loan.managed}
-	return c
-}
-
-// gap is a part of the bytes that goes away.
-type gap struct{ from, to int }
-
-// value passes over one value that the live paths lead into.
-func (c *cutter) value(live paths, steps int) {
-	switch c.peek() {
-	case '{':
-		c.members(live, steps)
-	case '[':
-		for more := c.enter('['); more; more = c.next('[') {
-			c.value(live, steps)
-		}
-	default:
-		c.skip()
-	}
-}
-
-// members passes over an object. A member that goes takes a comma with it: the
-// one before it if a member before it stays, else the one behind it.
-func (c *cutter) members(live paths, steps int) {
-	stays := false
-	comma := 0 // the one before this member
-	for more := c.enter('{'); more; {
-		c.peek()
-		from := c.pos
-		goes := c.member(live, steps)
-		to, behind := c.pos, 0
-		if more = c.next('{'); more {
-			behind = c.pos - 1
-			c.peek()
-		}
-		switch {
-		case !goes:
-			stays = true
-		case stays:
-			c.gone = append(c.gone, gap{comma, to})
-		case more:
-			c.gone = append(c.gone, gap{from, c.pos})
-		default:
-			c.gone = append(c.gone, gap{from, to})
-		}
-		comma = behind
-	}
-}
-
-// member passes over one member and reports whether it has to go.
-func (c *cutter) member(live paths, steps int) bool {
-	rest, goes := c.paths.below(live, steps, c.bytes(c.key()))
-	switch {
-	case !goes && rest != 0:
-		c.value(rest, steps+1)
-	case c.peek() != 0 && c.pos == c.managed.from:
-		c.pos = c.managed.to
-	default:
-		c.skip()
-	}
-	return goes
-}
-
-// without is this object with less bytes.
-func (o *Object) without(gone []gap) *Object {
-	if len(gone) == 0 {
-		return o
-	}
-	n := o.keep()
-	n.raw = remaining(o.head(), o.raw, gone)
-	n.saved += uint32(o.length() - len(n.raw))
-	n.metaFrom, n.metaTo = o.moved(o.metaFrom, gone), o.moved(o.metaTo, gone)
-	if n.metaFrom == 0 || n.metaTo == 0 {
-		n.metaFrom, n.metaTo = 0, 0
-	}
-	return n
-}
-
-// remaining is a copy of what is left.
-func remaining(head, raw []byte, gone []gap) []byte {
-	size := len(head) + len(raw)
-	for _, g := range gone {
-		size -= g.to - g.from
-	}
-	var b strings.Builder
-	b.Grow(size)
-	b.Write(head)
-	at := 0
-	for _, g := range gone {
-		b.Write(raw[at:g.from])
-		at = g.to
-	}
-	b.Write(raw[at:])
-	return built(&b)
-}
-
-// moved is where a position has gone to, 0 if it is gone.
-func (o *Object) moved(pos uint32, gone []gap) uint32 {
-	inRaw := int(pos) - len(o.head())
-	less := 0
-	for _, g := range gone {
-		if g.from < inRaw && inRaw < g.to {
+// shiftedOffset is where a position has gone to, 0 if it is gone.
+func (o *Object) shiftedOffset(pos uint32, removed []input.Range) uint32 {
+	inRaw := int(pos) - len(o.prefix())
+	shift := 0
+	for _, r := range removed {
+		if r.From < inRaw && inRaw < r.To {
 			return 0
 		}
-		if g.to <= inRaw {
-			less += g.to - g.from
+		if r.To <= inRaw {
+			shift += r.To - r.From
 		}
 	}
-	return pos - uint32(less)
+	return pos - uint32(shift)
 }

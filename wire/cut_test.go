@@ -89,7 +89,7 @@ func TestCutLeavesTheObjectItWasCutFromAlone(t *testing.T) {
 	if c.Size() >= o.Size() || c.Saved() == 0 {
 		t.Errorf("size %d after %d, saved %d", c.Size(), o.Size(), c.Saved())
 	}
-	if again := cut(t, c, managedFields, lastApplied); again != c {
+	if rescan := cut(t, c, managedFields, lastApplied); rescan != c {
 		t.Error("where there is nothing to cut, the result is not the object itself")
 	}
 }
@@ -177,8 +177,8 @@ func checkCut(t *testing.T, o *wire.Object) {
 		if got := generic(t, c.Bytes()); !reflect.DeepEqual(got, want) {
 			t.Fatalf("cut of\n%s\nis\n%s\nwant %v", o.Bytes(), c.Bytes(), want)
 		}
-		if again := cut(t, c, paths...); again != c {
-			t.Fatalf("a second cut of\n%s\nhas found something:\n%s", c.Bytes(), again.Bytes())
+		if rescan := cut(t, c, paths...); rescan != c {
+			t.Fatalf("a second cut of\n%s\nhas found something:\n%s", c.Bytes(), rescan.Bytes())
 		}
 		if _, err := wire.Scan(wire.JSON, c.Bytes()); err != nil {
 			t.Fatalf("a cut object does not scan: %v\n%s", err, c.Bytes())

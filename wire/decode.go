@@ -6,51 +6,9 @@ import (
 	"reflect"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/json"
+
+	"millrace/wire/internal/protoscan"
 )
-
-// DecodeError is an object that was scanned, and is kept, and does not fit the
-// type that somebody wants to read it as: stored under an older schema, or by
-// somebody with other types. It concerns that one object and that one reader.
-type DecodeError struct {
-	Key  types.NamespacedName
-	Type string // the Go type that was asked for
-	Err  error
-}
-
-func (e *DecodeError) Error() string {
-	return fmt.Sprintf("decode %s as %s: %v", e.Key, e.Type, e.Err)
-}
-
-func (e *DecodeError) Unwrap() error { return e.Err }
-
-// Decode makes a T of the object, with the decoder that Kubernetes uses: names
-// of fields are case-sensitive, unknown ones are ignored. The result is the
-// caller's alone: it may be changed at will, and nothing of it is shared with
-// the object. An error is a *DecodeError, and the result is then the zero T.
-//
-// If *T has the method DecodeJSON([]byte) error, that method decodes a JSON
-// object instead. It must not keep its argument.
-//
-// An object in protobuf needs a T, or *T, with the method Unmarshal([]byte)
-// error of generated types, such as corev1.Pod; there are none for custom
-// resources, nor for unstructured ones.
-func Decode[T any](o *Object) (T, error) {
-	var into, zero T
-	var err error
-	if o.format == Protobuf {
-		err = o.unmarshal(&into, reflect.ValueOf(&into).Elem())
-	} else if custom, ok := any(&into).(interface{ DecodeJSON(raw []byte) error }); ok {
-		err = custom.DecodeJSON(o.Bytes())
-	} else {
-		err = json.Unmarshal(o.Bytes(), &into)
-	}
-	if err != nil {
-		return zero, &DecodeError{Key: o.key, Type: reflect.TypeFor[T]().String(), Err: err}
-	}
-	return into, nil
-}
 
 // ErrNoUnmarshal means that a protobuf object was decoded into a type without protobuf support.
 var ErrNoUnmarshal = errors.New("the object is protobuf, and the type has no Unmarshal method; use a generated API type or wire.JSON")
@@ -66,7 +24,7 @@ func (o *Object) unmarshal(into any, value reflect.Value) error {
 	if !ok {
 		return ErrNoUnmarshal
 	}
-	apiVersion, kind, body := o.sealed()
+	apiVersion, kind, body := o.protobufParts()
 	// Generated types copy what they keep.
 	if err := t.Unmarshal(body); err != nil {
 		return fmt.Errorf("unmarshal: %w", err)
@@ -76,4 +34,12 @@ func (o *Object) unmarshal(into any, value reflect.Value) error {
 		t.GetObjectKind().SetGroupVersionKind(schema.FromAPIVersionAndKind(string(apiVersion), string(kind)))
 	}
 	return nil
+}
+
+// protobufParts returns the type and the body of a protobuf object.
+func (o *Object) protobufParts() (apiVersion, kind, body []byte) {
+	if b := o.borrowedFrom; b != nil {
+		return b.apiVersion, b.kind, o.raw
+	}
+	return protoscan.Unwrap(o.raw)
 }

@@ -1,7 +1,6 @@
 package wire
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -9,7 +8,16 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/json"
+
+	"millrace/wire/internal/input"
+	"millrace/wire/internal/jsonscan"
+	"millrace/wire/internal/metadata"
+	"millrace/wire/internal/protoscan"
 )
+
+// MaxFrame is the size limit, 16 MiB, of a watch event or list item. It bounds memory
+// use at about ten times etcd's default request limit.
+const MaxFrame = input.MaxFrame
 
 // EventType says what a watch event reports.
 type EventType string
@@ -55,24 +63,23 @@ type Event struct {
 	InitialEventsEnd bool
 }
 
-var errNoVersion = errors.New("no resourceVersion in a bookmark")
-
 // EventReader reads the frames of one watch stream: JSON objects, one after the
 // other, with or without white space in between; or protobuf, each frame with
 // its length before it. It is for one goroutine.
 type EventReader struct {
-	format Format
-	lex    lexer
-	meta   meta
-	loan   loan
-	lost   bool  // the last frame broke off somewhere: the next one begins after a line feed
-	err    error // what every further call returns
+	format      Format
+	lexer       jsonscan.Lexer // protobuf streams use only its Buffer
+	fields      metadata.Fields
+	current     objectBuffer
+	needsResync bool  // true after a JSON syntax error
+	err         error // terminal error, returned by every later call
 }
 
 // Events reads a watch stream. It reads nothing yet, and it never closes
 // anything.
 func (s *Scanner) Events(f Format, r io.Reader) *EventReader {
-	e := &EventReader{format: f, loan: loan{scanner: s}, meta: s.meta(), lex: lexer{feed: &feed{src: r}}}
+	e := &EventReader{format: f, current: objectBuffer{scanner: s}, fields: s.newFields()}
+	e.lexer.Buffer = input.FromReader(r)
 	if f != JSON && f != Protobuf {
 		e.err = ErrFormat
 	}
@@ -88,170 +95,141 @@ func (s *Scanner) Events(f Format, r io.Reader) *EventReader {
 // on with the one behind it. Any other error is the source's, or ErrTooLarge;
 // it comes again with every further call.
 func (e *EventReader) Next() (Event, error) {
-	e.loan.recall()
-	if e.err != nil {
+	e.current.invalidate()
+	switch {
+	case e.err != nil:
+		return Event{}, e.err
+	case e.format == Protobuf:
+		return e.nextProtobuf()
+	default:
+		return e.nextJSON()
+	}
+}
+
+func (e *EventReader) nextJSON() (Event, error) {
+	l, in := &e.lexer, &e.lexer.Buffer
+	if e.needsResync {
+		l.SkipLine()
+		e.needsResync = false
+	}
+	if !l.BeginEvent() {
+		if e.err = in.Err; !errors.Is(e.err, io.EOF) {
+			e.err = fmt.Errorf("read watch event: %w", e.err)
+		}
 		return Event{}, e.err
 	}
-	if e.format == Protobuf {
-		return e.delimited()
+	defer in.Release()
+	typeName, object := l.ScanEvent(&e.fields)
+	if in.Err != nil {
+		return Event{}, e.handleJSONError()
 	}
-	l := &e.lex
-	if e.lost {
-		e.resync()
+	t := eventType(in.Text(typeName))
+	if t == Error {
+		return Event{Type: t, Status: jsonStatus(in.Data[object.From:object.To])}, nil
 	}
-	if l.peek(); l.err != nil {
-		return Event{}, e.end()
-	}
-	l.begin()
-	l.depth = 0
-	return e.frame()
+	in.Reject(e.validateEvent(t))
+	o, err := e.current.borrowJSON(in, &e.fields, object, jsonscan.TypeMeta{})
+	return newEvent(t, o, err)
 }
 
-// end is reached when the source ends, or fails, before a frame has begun.
-func (e *EventReader) end() error {
-	e.err = e.lex.err
-	if !errors.Is(e.err, io.EOF) {
-		e.err = fmt.Errorf("read watch event: %w", e.err)
-	}
-	return e.err
-}
-
-// frame reads one frame; the lexer stands before it.
-func (e *EventReader) frame() (Event, error) {
-	l := &e.lex
-	defer e.settle()
-	e.meta.reset()
-	var kind, object span
-	if l.opens('{', "an object with type and object") {
-		for more := l.enter('{'); more; more = l.next('{') {
-			switch string(l.bytes(l.key())) {
-			case "type":
-				l.text(&kind)
-			case "object":
-				l.peek()
-				object.from = l.pos
-				l.object(&e.meta)
-				object.to = l.pos
-			default:
-				l.skip()
-			}
-		}
-	}
-	if l.err != nil {
-		return Event{}, e.broken()
-	}
-	return e.event(eventType(l.bytes(kind)), object)
-}
-
-// broken is reached when the source ends, or fails, or is no JSON, within a
-// frame.
-func (e *EventReader) broken() error {
-	l := &e.lex
-	var syntax *SyntaxError
-	switch {
-	case errors.As(l.err, &syntax):
-		err := l.scanError(&e.meta)
-		l.err, l.pos, e.lost = nil, 0, true
+// handleJSONError handles an error inside a frame. Only a syntax error is recoverable.
+func (e *EventReader) handleJSONError() error {
+	in := &e.lexer.Buffer
+	if _, ok := errors.AsType[*input.SyntaxError](in.Err); ok {
+		err := newScanError(in, &e.fields)
+		// Resync from the frame's start: a truncated frame may have run into the next one.
+		in.Err, in.Pos, e.needsResync = nil, 0, true
 		return err
-	case errors.Is(l.err, io.EOF):
-		e.err = io.ErrUnexpectedEOF
-	default:
-		e.err = fmt.Errorf("read watch event: %w", l.err)
+	}
+	e.err = io.ErrUnexpectedEOF
+	if !errors.Is(in.Err, io.EOF) {
+		e.err = fmt.Errorf("read watch event: %w", in.Err)
 	}
 	return e.err
 }
 
-// resync looks for the end of the line in which the broken frame began, and not
-// of the one in which that was noticed: half an object ends with its line, but
-// where a bracket is open, the next frame is read before it turns out to be none
-// of it. A server ends every frame with a line feed, and none can stand inside of
-// a JSON string.
-func (e *EventReader) resync() {
-	l := &e.lex
-	for {
-		if i := bytes.IndexByte(l.data[l.pos:], '\n'); i >= 0 {
-			l.pos += i + 1
-			e.lost = false
-			return
-		}
-		l.pos = len(l.data)
-		l.begin()
-		if !l.more() {
-			return
-		}
-	}
-}
-
-// settle gives the read buffer back if it has grown and is not needed.
-func (e *EventReader) settle() {
-	l := &e.lex
-	l.data = l.feed.settle(l.pos, l.data[l.pos:])
-	l.pos = 0
-}
-
-// event makes an Event of a frame that is JSON.
-func (e *EventReader) event(kind EventType, object span) (Event, error) {
-	if kind == Error {
-		return Event{Type: kind, Status: statusOf(e.lex.data[object.from:object.to])}, nil
-	}
-	if err := e.check(kind, object); err != nil && e.lex.bad == nil {
-		e.lex.bad = err
-	}
-	o, err := e.loan.json(&e.lex, &e.meta, object.from, object.to, typeMeta{})
-	return eventOf(kind, o, err)
-}
-
-// eventOf is the event that brings an object, or the error that came instead of
-// it.
-func eventOf(kind EventType, o *Object, err error) (Event, error) {
+func (e *EventReader) nextProtobuf() (Event, error) {
+	in := &e.lexer.Buffer
+	frame, err := protoscan.ReadFrame(in)
 	if err != nil {
+		e.err = err
 		return Event{}, err
 	}
-	ev := Event{Type: kind, Object: o}
-	if kind == Bookmark {
-		end, _ := o.Annotation(metav1.InitialEventsAnnotationKey)
-		ev.InitialEventsEnd = end == "true"
+	defer in.Release()
+	e.fields.Reset()
+	typeName, object, err := protoscan.ScanEvent(in.Data, frame)
+	if err != nil {
+		in.Reject(err)
+		return Event{}, newScanError(in, &e.fields)
 	}
-	return ev, nil
+	t := eventType(in.Text(typeName))
+	if t == Error {
+		return Event{Type: t, Status: protobufStatus(in, object)}, nil
+	}
+	envelope := protoscan.ScanEnveloped(in, &e.fields, object)
+	in.Reject(e.validateEvent(t))
+	o, err := e.current.borrowProtobuf(in, &e.fields, in.Text(envelope.APIVersion), in.Text(envelope.Kind), in.Text(envelope.Body))
+	return newEvent(t, o, err)
 }
 
-// check says what an event lacks. A key that is missing must not be passed over
-// in silence: the event would be lost while the resourceVersion moves on (issue
-// 76624 of kubernetes).
-func (e *EventReader) check(kind EventType, object span) error {
-	m := &e.meta
-	switch kind {
+// validateEvent checks the event's type and required fields. Skipping a bad event
+// silently would lose it while the resourceVersion advances.
+func (e *EventReader) validateEvent(t EventType) error {
+	switch t {
 	case Added, Modified, Deleted:
-		if object.to == 0 || m.name.to == m.name.from {
-			return errNameless
+		if e.fields.Name.Empty() {
+			return errMissingName
 		}
 	case Bookmark:
-		if object.to == 0 || m.version.to == m.version.from {
-			return errNoVersion
+		if e.fields.ResourceVersion.Empty() {
+			return errMissingResourceVersion
 		}
 	default:
-		return fmt.Errorf("unknown type %q of a watch event", kind)
+		return fmt.Errorf("unknown type %q of a watch event", t)
 	}
 	return nil
 }
 
-// statusOf decodes what an Error event carries. The server sends a Status by
-// convention only; whatever comes instead ends the stream all the same, so it
-// becomes the message of a Status.
-func statusOf(object []byte) *metav1.Status {
+func newEvent(t EventType, o *Object, err error) (Event, error) {
+	if err != nil {
+		return Event{}, err
+	}
+	event := Event{Type: t, Object: o}
+	if t == Bookmark {
+		end, _ := o.Annotation(metav1.InitialEventsAnnotationKey)
+		event.InitialEventsEnd = end == "true"
+	}
+	return event, nil
+}
+
+// maxQuotedPayload limits how much of a bad ERROR event appears in the Status message.
+const maxQuotedPayload = 512
+
+// jsonStatus decodes the payload of an ERROR event, which is a Status only by convention.
+func jsonStatus(object []byte) *metav1.Status {
 	var status metav1.Status
 	if err := json.Unmarshal(object, &status); err != nil || status.Status == "" {
-		const most = 512
-		return noStatus(fmt.Sprintf("%.*s", most, object))
+		return fallbackStatus(fmt.Sprintf("%.*s", maxQuotedPayload, object))
 	}
 	return &status
 }
 
-func noStatus(instead string) *metav1.Status {
+// protobufStatus also checks the envelope's kind, because other kinds can decode as a Status.
+func protobufStatus(in *input.Buffer, object input.Span) *metav1.Status {
+	var status metav1.Status
+	e, err := protoscan.OpenEnvelope(in.Data, object)
+	if err == nil && string(in.Text(e.Kind)) == "Status" && status.Unmarshal(in.Text(e.Body)) == nil && status.Status != "" {
+		status.Kind, status.APIVersion = "Status", string(in.Text(e.APIVersion))
+		return &status
+	}
+	return fallbackStatus(fmt.Sprintf("%.*q", maxQuotedPayload, in.Text(object)))
+}
+
+func fallbackStatus(payload string) *metav1.Status {
 	return &metav1.Status{
 		Status:  metav1.StatusFailure,
 		Reason:  metav1.StatusReasonUnknown,
 		Code:    http.StatusInternalServerError,
-		Message: "error event without a Status: " + instead,
+		Message: "error event without a Status: " + payload,
 	}
 }

@@ -1,13 +1,13 @@
 package wire
 
-// ChangedCanonically is Changed as it would be without the walk in lockstep.
+import "millrace/wire/internal/jsonscan"
+
+// ChangedCanonically is Changed without the fast path.
 func ChangedCanonically(a, b *Object, except ...Path) bool {
-	return canonicallyDiffer(a.raw, b.raw, except)
+	return jsonscan.DifferSorted(a.raw, b.raw, internalPaths(except))
 }
 
-// ChangedInLockstep is what the walk in lockstep says, and whether it says
-// anything.
+// ChangedInLockstep is the fast path of Changed alone.
 func ChangedInLockstep(a, b *Object, except ...Path) (changed, sure bool) {
-	found := alike(a.raw, b.raw, except)
-	return found == different, found != unsure
+	return jsonscan.DifferInOrder(a.raw, b.raw, internalPaths(except))
 }

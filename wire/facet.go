@@ -1,13 +1,12 @@
 package wire
 
 import (
-	"errors"
 	"fmt"
 	"reflect"
 	"slices"
-	"strings"
+	"unsafe"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"millrace/wire/internal/facet"
 )
 
 // Facet is a small value that a scan takes out of each object of a resource, so
@@ -17,34 +16,7 @@ import (
 //
 // A Facet may be copied and compared with any other; two that name the same are
 // the same to an Object.
-type Facet struct{ def *facet }
-
-// facet is what a Facet names.
-type facet struct {
-	text string
-	path []facetStep
-	// inProtobuf: the steps have the numbers of their fields, and the value is
-	// spelled so.
-	inProtobuf bool
-	spelled    spelling
-}
-
-// facetStep is one step on the way from the object to the value.
-type facetStep struct {
-	kind        stepKind
-	name, value string // of a member: its name; of an item: the member that it must have
-	number      int32  // of that member's field in protobuf; 0 if it is not known
-	inMap       bool   // name is a key of a protobuf map
-}
-
-type stepKind uint8
-
-const (
-	toMember stepKind = iota // the member of that name
-	toItem                   // the first item of a list that has this member with this value
-	toEvery                  // every item of a list
-	toNumber                 // the number of items of a list
-)
+type Facet struct{ def *facet.Definition }
 
 // NewFacet names a value by the way to it from the object's root, in the
 // notation of ParsePath, with three steps more, for lists:
@@ -61,21 +33,30 @@ const (
 // in protobuf. Other paths need NewFacetOf for that. It panics if the path
 // cannot be read: it is a constant of the program.
 func NewFacet(path string) Facet {
-	steps, err := parseFacet(path)
+	def, err := facet.Parse(path)
 	if err != nil {
 		panic(fmt.Sprintf("wire: facet %q: %v", path, err))
 	}
-	// Every built-in kind has its metadata in the same protobuf field.
-	numbered := &facet{text: path, path: slices.Clone(steps)}
-	if numbered.number(reflect.TypeFor[metav1.PartialObjectMetadata]()) == nil {
-		return Facet{numbered}
+	return Facet{def}
+}
+
+// NewFacetOf is NewFacet for objects in protobuf as well as in JSON: T is their
+// Go type, such as corev1.Pod, whose tags say which numbers the fields on the
+// way have. What a field is worth is the same in both formats.
+//
+// The value must be a string, an int32, an int64 or a bool. The only maps
+// on the path may be maps of strings, such as labels and annotations. It panics where that is not so.
+func NewFacetOf[T any](path string) Facet {
+	f := NewFacet(path)
+	if err := f.def.ResolveProtobuf(reflect.TypeFor[T]()); err != nil {
+		panic(fmt.Sprintf("wire: facet %q of %s: %v", path, reflect.TypeFor[T](), err))
 	}
-	return Facet{&facet{text: path, path: steps}}
+	return f
 }
 
 // Supports reports whether a scan can extract the facet from objects in that format.
 func (f Facet) Supports(format Format) bool {
-	return format != Protobuf || f.def == nil || f.def.inProtobuf
+	return format != Protobuf || f.def == nil || f.def.InProtobuf
 }
 
 // String is the path.
@@ -83,91 +64,140 @@ func (f Facet) String() string {
 	if f.def == nil {
 		return ""
 	}
-	return f.def.text
+	return f.def.Path
 }
 
-var (
-	errNoName    = errors.New("no name where one has to be")
-	errEveryOnce = errors.New("[] more than once, or before [#]")
-	errNumberEnd = errors.New("[#] is not at the end")
-	errItemEnd   = errors.New("it ends with an item, which is no value")
-)
-
-func parseFacet(text string) ([]facetStep, error) {
-	var steps []facetStep
-	for rest, atName := text, true; rest != ""; {
-		step, after, err := firstStep(rest, atName)
-		if err != nil {
-			return nil, err
-		}
-		steps = append(steps, step)
-		rest, atName = strings.CutPrefix(after, ".")
-		if !atName && rest != "" && rest[0] != '[' {
-			return nil, fmt.Errorf("want . or [ at %q", rest)
-		}
-		if atName && rest == "" {
-			return nil, errNoName
-		}
+func newFacetTree(facets []Facet) *facet.Tree {
+	if len(facets) == 0 {
+		return nil
 	}
-	return steps, checkSteps(steps)
+	defs := make([]*facet.Definition, len(facets))
+	for i, f := range facets {
+		defs[i] = f.def
+	}
+	return facet.NewTree(defs)
 }
 
-// firstStep takes one step. A bare name may stand at the beginning and behind a
-// point, what is in brackets anywhere.
-func firstStep(text string, atName bool) (step facetStep, rest string, err error) {
-	if quoted, ok := strings.CutPrefix(text, `["`); ok {
-		name, rest, ok := strings.Cut(quoted, `"]`)
-		if !ok || name == "" {
-			return step, "", fmt.Errorf(`want a name and "] behind %q`, `["`)
-		}
-		return facetStep{kind: toMember, name: name}, rest, nil
-	}
-	if atName {
-		end := strings.IndexAny(text, ".[")
-		if end < 0 {
-			end = len(text)
-		}
-		if end == 0 {
-			return step, "", errNoName
-		}
-		return facetStep{kind: toMember, name: text[:end]}, text[end:], nil
-	}
-	inner, rest, ok := strings.Cut(text[1:], "]")
-	if !ok {
-		return step, "", fmt.Errorf("%q is not closed by ]", text)
-	}
-	switch name, value, isItem := strings.Cut(inner, "="); {
-	case inner == "":
-		step.kind = toEvery
-	case inner == "#":
-		step.kind = toNumber
-	case isItem && name != "":
-		step = facetStep{kind: toItem, name: name, value: value}
-	default:
-		return step, "", fmt.Errorf("want [], [#], [name=value] or [\"name\"] at %q", text)
-	}
-	return step, rest, nil
+// Facet is the value of a facet, of several the first, "" if there is none.
+//
+// It is known if the object has come through a Scanner that has this facet; in
+// protobuf, one that Supports it. It is not known of any other object,
+// such as one that the function Scan has read. Nor is one known that has no room:
+// the facets of an object have 1 KiB together, and are given it in the order in which
+// the Scanner has them; of an object with more than a thousand values none is. Who is
+// told so decodes the object.
+func (o *Object) Facet(f Facet) (value string, known bool) {
+	return facet.FirstValue(o.findFacet(f))
 }
 
-// checkSteps says what is wrong with steps that can be read one by one.
-func checkSteps(steps []facetStep) error {
-	if len(steps) == 0 || steps[0].kind != toMember {
-		return errNoName
+// Facets is Facet of each of a list, in one pass: values[i] becomes that of list[i].
+// known tells whether all of them are.
+func (o *Object) Facets(list []Facet, values []string) (known bool) {
+	if o.borrowedFrom != nil {
+		return findFirstValues(o.borrowedFrom.facetTree(), o.borrowedFrom.encodedFacets, list, values, o.format)
 	}
-	everies := 0
-	for i, s := range steps {
-		last := i == len(steps)-1
-		if s.kind == toEvery || s.kind == toNumber {
-			everies++
-		}
-		switch {
-		case everies > 1:
-			return errEveryOnce
-		case s.kind == toNumber && !last:
-			return errNumberEnd
-		case s.kind == toItem && last:
-			return errItemEnd
+	return o.facets.firstValues(list, values, o.format)
+}
+
+// FacetValues is every value of a facet whose path has [] in it, in the order of
+// the list; of another facet the one there is. See Facet.
+func (o *Object) FacetValues(f Facet) (values []string, known bool) {
+	return facet.AllValues(o.findFacet(f))
+}
+
+// WithFacetsOf returns o with the facets of from. A transform that encodes an object
+// again uses it to keep the values that the API server sent, as Cut does.
+func (o *Object) WithFacetsOf(from *Object) *Object {
+	n := *o.Own()
+	n.facets = from.facets
+	if from.borrowedFrom != nil {
+		n.facets = from.borrowedFrom.scanner.internFacets(from.borrowedFrom.encodedFacets)
+	}
+	if from.format == Protobuf {
+		n.facets = n.facets.knownInProtobuf()
+	}
+	return &n
+}
+
+// findFacet is the facet's part of the object's facets.
+func (o *Object) findFacet(f Facet) (values string, known bool) {
+	if o.borrowedFrom != nil {
+		return o.borrowedFrom.facetTree().Find(o.borrowedFrom.encodedFacets, f.def, o.format == Protobuf)
+	}
+	return o.facets.find(f, o.format)
+}
+
+// facetValues is what an object has for all the facets of its Scanner. Objects that
+// have the same share one.
+type facetValues struct {
+	tree *facet.Tree
+	// encoded is, for each facet in the order of the tree, how many values there
+	// are, and each with its length before it.
+	encoded string
+}
+
+func (s *facetValues) find(f Facet, format Format) (values string, known bool) {
+	if s == nil {
+		return "", false
+	}
+	return s.tree.Find(s.encoded, f.def, format == Protobuf)
+}
+
+func (s *facetValues) firstValues(list []Facet, values []string, format Format) (known bool) {
+	if s == nil {
+		return false
+	}
+	return findFirstValues(s.tree, s.encoded, list, values, format)
+}
+
+// facetSize is the memory that they take.
+func (o *Object) facetSize() int {
+	if o.borrowedFrom != nil {
+		return (&facetValues{encoded: o.borrowedFrom.encodedFacets}).size()
+	}
+	return o.facets.size()
+}
+
+// size is the memory that they take; none are none.
+func (s *facetValues) size() int {
+	if s == nil || s.encoded == "" {
+		return 0
+	}
+	return int(unsafe.Sizeof(*s)) + len(s.encoded)
+}
+
+// all finds the first value of each of a list of facets.
+func findFirstValues(t *facet.Tree, encoded string, list []Facet, values []string, format Format) (known bool) {
+	if t == nil || encoded == "" {
+		return false
+	}
+	found := 0
+	for i, name := range t.Paths {
+		var first string
+		var known bool
+		first, known, encoded = facet.CutFacet(encoded)
+		for j := range list {
+			if known && list[j].def != nil && list[j].def.Path == name && (format != Protobuf || t.InProtobuf[i]) {
+				values[j] = first
+				found++
+			}
 		}
 	}
-	return nil
+	return found == len(list)
+}
+
+// knownInProtobuf marks the facets that a protobuf scan cannot extract as unknown,
+// so that they do not read as empty on a JSON object.
+func (s *facetValues) knownInProtobuf() *facetValues {
+	if s == nil || !slices.Contains(s.tree.InProtobuf, false) {
+		return s
+	}
+	return &facetValues{s.tree, s.tree.OnlyProtobuf(s.encoded)}
+}
+
+func (b *objectBuffer) facetTree() *facet.Tree {
+	if b.scanner == nil {
+		return nil
+	}
+	return b.scanner.facetTree
 }

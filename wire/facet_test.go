@@ -133,12 +133,12 @@ func TestFacetsAreAtHandWhileAnObjectIsPacked(t *testing.T) {
 	if packed == nil {
 		t.Fatal("it does not come back as it was")
 	}
-	again, err := packed.Object()
+	rescan, err := packed.Object()
 	if err != nil {
 		t.Fatal(err)
 	}
 	for f, want := range map[wire.Facet]string{phase: "Running true", none: " true", other: " false"} {
-		for _, ask := range []func(wire.Facet) (string, bool){packed.Facet, again.Facet} {
+		for _, ask := range []func(wire.Facet) (string, bool){packed.Facet, rescan.Facet} {
 			value, known := ask(f)
 			check(t, f.String(), fmt.Sprint(value, " ", known), want)
 		}

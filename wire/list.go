@@ -1,9 +1,13 @@
 package wire
 
 import (
-	"errors"
 	"fmt"
 	"io"
+
+	"millrace/wire/internal/input"
+	"millrace/wire/internal/jsonscan"
+	"millrace/wire/internal/metadata"
+	"millrace/wire/internal/protoscan"
 )
 
 // ListMeta is what a list says about itself.
@@ -12,9 +16,6 @@ type ListMeta struct {
 	Continue           string // the token of the next page; empty on the last one
 	RemainingItemCount int64  // how many items the next pages have; 0 when the server does not say
 }
-
-// errNoList is the fault of an answer that is not a list, such as a Table.
-var errNoList = errors.New("no items: the answer is not a list")
 
 // List reads one page of a list as it arrives: item is called for each object
 // before the next one is read, so what is held is one object and a read buffer,
@@ -35,139 +36,58 @@ var errNoList = errors.New("no items: the answer is not a list")
 // Items are normalised: where they lack kind and apiVersion (built-in kinds do)
 // these are added from the list's, if it has named them by then.
 func (s *Scanner) List(f Format, r io.Reader, item func(*Object, error) error) (ListMeta, error) {
-	p := page{loan: loan{scanner: s}, meta: s.meta(), lex: lexer{feed: &feed{src: r}}, item: item}
-	read := p.read
+	p := pageReader{current: objectBuffer{scanner: s}, fields: s.newFields(), onItem: item}
+	p.lexer.Buffer = input.FromReader(r)
+	var list metadata.List
 	switch f {
 	case JSON:
+		p.lexer.ScanList(&list, &p.fields, p.jsonItem)
 	case Protobuf:
-		read = p.readProtobuf
+		protoscan.ScanList(&p.lexer.Buffer, &list, &p.fields, p.protobufItem)
 	default:
 		return ListMeta{}, ErrFormat
 	}
-	if err := read(); err != nil {
-		return ListMeta{}, err
-	}
-	return p.about, nil
-}
-
-// page is one list on its way.
-type page struct {
-	lex     lexer
-	meta    meta
-	loan    loan
-	item    func(*Object, error) error
-	stopped bool  // item has returned an error, which is now the lexer's
-	left    int64 // in protobuf: bytes of the list that have not been read
-
-	about            ListMeta
-	kind, apiVersion string
-	found            bool // there are items, if only an empty list of them
-}
-
-func (p *page) read() error {
-	l := &p.lex
-	if l.opens('{', "a list") {
-		for more := l.enter('{'); more; more = l.next('{') {
-			p.member()
-		}
-	}
-	return p.end()
-}
-
-// end is what has become of a page that has been read.
-func (p *page) end() error {
-	l := &p.lex
-	switch {
+	switch in := &p.lexer.Buffer; {
 	case p.stopped:
-		return l.err
-	case l.err != nil:
-		return fmt.Errorf("read list: %w", whole(l.err))
-	case l.bad != nil:
-		return fmt.Errorf("read list: %w", l.bad)
-	case !p.found:
-		return fmt.Errorf("read list of kind %q: %w", p.kind, errNoList)
+		return ListMeta{}, in.Err
+	case in.Err != nil:
+		return ListMeta{}, fmt.Errorf("read list: %w", publicError(input.UnexpectedEOF(in.Err)))
+	case in.Invalid != nil:
+		return ListMeta{}, fmt.Errorf("read list: %w", publicError(in.Invalid))
+	case !list.HasItems:
+		return ListMeta{}, fmt.Errorf("read list of kind %q: %w", list.Kind, metadata.ErrNotList)
 	}
-	return nil
+	return ListMeta{ResourceVersion: list.ResourceVersion, Continue: list.Continue, RemainingItemCount: list.RemainingItemCount}, nil
 }
 
-func (p *page) member() {
-	switch l := &p.lex; string(l.bytes(l.key())) {
-	case "kind":
-		p.string(&p.kind)
-	case "apiVersion":
-		p.string(&p.apiVersion)
-	case "metadata":
-		p.metadata()
-	case "items":
-		p.items()
-	default:
-		l.skip()
-	}
+// pageReader turns the scanned items of one list page into Objects.
+type pageReader struct {
+	lexer   jsonscan.Lexer // protobuf lists use only its Buffer
+	fields  metadata.Fields
+	current objectBuffer
+	onItem  func(*Object, error) error
+	stopped bool // true if lexer.Err came from onItem
 }
 
-// string takes a string of the list's own, which must not be a span: positions
-// do not outlive the next item.
-func (p *page) string(to *string) {
-	var s span
-	if p.lex.text(&s); p.lex.err == nil && s.to > 0 {
-		*to = string(p.lex.bytes(s))
-	}
+func (p *pageReader) jsonItem(object input.Range, t jsonscan.TypeMeta) {
+	p.requireName()
+	p.deliver(p.current.borrowJSON(&p.lexer.Buffer, &p.fields, object, t))
 }
 
-func (p *page) metadata() {
-	l := &p.lex
-	if l.null() || !l.opens('{', "an object for metadata") {
-		return
-	}
-	for more := l.enter('{'); more; more = l.next('{') {
-		switch string(l.bytes(l.key())) {
-		case "resourceVersion":
-			p.string(&p.about.ResourceVersion)
-		case "continue":
-			p.string(&p.about.Continue)
-		case "remainingItemCount":
-			l.integer(&p.about.RemainingItemCount)
-		default:
-			l.skip()
-		}
+func (p *pageReader) protobufItem(apiVersion, kind, body []byte) {
+	p.requireName()
+	p.deliver(p.current.borrowProtobuf(&p.lexer.Buffer, &p.fields, apiVersion, kind, body))
+}
+
+func (p *pageReader) requireName() {
+	if p.fields.Name.Empty() {
+		p.lexer.Reject(errMissingName)
 	}
 }
 
-func (p *page) items() {
-	l := &p.lex
-	p.found = true
-	if l.null() || !l.opens('[', "a list for items") {
-		return
+func (p *pageReader) deliver(o *Object, err error) {
+	if err := p.onItem(o, err); err != nil {
+		p.lexer.Err, p.stopped = err, true
 	}
-	bad := l.bad // of the list; what is wrong with an item is the item's
-	kind := itemsOf(p.kind, p.apiVersion)
-	for more := l.enter('['); more; more = l.next('[') {
-		p.one(kind)
-	}
-	l.bad = bad
-}
-
-// one reads one item and hands it over.
-func (p *page) one(kind typeMeta) {
-	l := &p.lex
-	l.data = l.feed.settle(l.pos, l.data[l.pos:])
-	l.pos = 0
-	l.begin()
-	l.peek()
-	from := l.pos
-	if l.object(&p.meta); l.err != nil {
-		return
-	}
-	if l.bad == nil && p.meta.name.to == p.meta.name.from {
-		l.bad = errNameless
-	}
-	p.hand(p.loan.json(l, &p.meta, from, l.pos, kind))
-}
-
-// hand gives an item, or what was wrong with it, to whoever reads the list.
-func (p *page) hand(o *Object, err error) {
-	if err := p.item(o, err); err != nil {
-		p.lex.err, p.stopped = err, true
-	}
-	p.loan.recall()
+	p.current.invalidate()
 }

@@ -5,6 +5,9 @@ import (
 	"unsafe"
 
 	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/wire/internal/jsonscan"
+	"millrace/wire/internal/protoscan"
 )
 
 // Object is one object as the API server sent it: its bytes, and the few facts
@@ -23,25 +26,25 @@ type Object struct {
 	// envelope. Of an object that was lent it may lack the beginning: see loan.
 	raw []byte
 
-	key     types.NamespacedName
-	uid     types.UID
-	version string // name, uid and version share one backing string
+	key             types.NamespacedName
+	uid             types.UID
+	resourceVersion string // name, uid and version share one backing string
 
 	generation int64
 	labels     []label // in the order of the wire, no key twice
 	owners     []Owner
-	facets     *facets // nil: they are not known
+	facets     *facetValues // nil: they are not known
 
-	// loan is what the object was lent with; nil once it is its own.
-	loan *loan
+	// borrowedFrom is what the object was lent with; nil once it is its own.
+	borrowedFrom *objectBuffer
 
-	// metaFrom and metaTo bound the value of "metadata" in Bytes, so that Cut
+	// metadataFrom and metadataTo bound the value of "metadata" in Bytes, so that Cut
 	// need not look at the rest. Both are 0 when there is no metadata or more
 	// than one, and in protobuf, where the rest is passed over in no time.
-	metaFrom, metaTo uint32
-	saved            uint32 // bytes that Cut has taken out so far
-	format           Format
-	deleting         bool
+	metadataFrom, metadataTo uint32
+	bytesSaved               uint32 // bytes that Cut has taken out so far
+	format                   Format
+	deleting                 bool
 }
 
 type label struct{ key, value string }
@@ -63,7 +66,7 @@ func (o *Object) UID() types.UID { return o.uid }
 
 // ResourceVersion is the server's mark of this state of the object. Compare it
 // with CompareResourceVersions only.
-func (o *Object) ResourceVersion() string { return o.version }
+func (o *Object) ResourceVersion() string { return o.resourceVersion }
 
 // Generation counts changes of the spec, where the server counts them; else it
 // is 0.
@@ -113,7 +116,7 @@ func (o *Object) Controller() (Owner, bool) {
 
 // String is key and resourceVersion, for logs and messages: what else is in an
 // object may be a secret.
-func (o *Object) String() string { return o.key.String() + "@" + o.version }
+func (o *Object) String() string { return o.key.String() + "@" + o.resourceVersion }
 
 // Format says how Bytes are spelled.
 func (o *Object) Format() Format { return o.format }
@@ -121,8 +124,8 @@ func (o *Object) Format() Format { return o.format }
 // Bytes is the object as it is kept: what Scan reads, whichever way the object
 // came. The slice is shared: do not change it.
 func (o *Object) Bytes() []byte {
-	if head := o.head(); len(head) > 0 {
-		return joined(head, o.raw)
+	if prefix := o.prefix(); len(prefix) > 0 {
+		return concat(prefix, o.raw)
 	}
 	return o.raw
 }
@@ -131,17 +134,28 @@ func (o *Object) Bytes() []byte {
 // its own: its wire bytes, and the facts read from them. Strings that it shares
 // with other objects are counted as if they were its own.
 func (o *Object) Size() int {
-	n := int(unsafe.Sizeof(*o)) + o.length() + len(o.key.Name) + len(o.key.Namespace) + len(o.uid) + len(o.version)
+	n := int(unsafe.Sizeof(*o)) + o.length() + len(o.key.Name) + len(o.key.Namespace) + len(o.uid) + len(o.resourceVersion)
 	for i := range o.labels {
 		n += int(unsafe.Sizeof(o.labels[i])) + len(o.labels[i].key) + len(o.labels[i].value)
 	}
 	for i := range o.owners {
-		w := &o.owners[i]
-		n += int(unsafe.Sizeof(*w)) + len(w.APIVersion) + len(w.Kind) + len(w.Name) + len(w.UID)
+		owner := &o.owners[i]
+		n += int(unsafe.Sizeof(*owner)) + len(owner.APIVersion) + len(owner.Kind) + len(owner.Name) + len(owner.UID)
 	}
 	return n + o.facetSize()
 }
 
 // Saved is how many bytes Cut has taken out of this object since it was
 // scanned.
-func (o *Object) Saved() int { return int(o.saved) }
+func (o *Object) Saved() int { return int(o.bytesSaved) }
+
+// Annotation returns the value of an annotation and whether it is set. It reads the
+// object's bytes on each call, so it has no size limit and does not see an annotation
+// that a transform has stripped.
+func (o *Object) Annotation(key string) (string, bool) {
+	if o.format == Protobuf {
+		_, _, body := o.protobufParts()
+		return protoscan.Annotation(body, key)
+	}
+	return jsonscan.Annotation(o.Bytes(), key)
+}

@@ -164,7 +164,7 @@ func TestADictionaryTakesWhatIsDifferent(t *testing.T) {
 		if i%50 == 7 {
 			kind = "rare"
 		}
-		o := scan(t, fmt.Sprintf(`{"metadata":{"name":"o%d"},"spec":{"kind":%q,"text":%q}}`, i, kind, text(kind, 3000)))
+		o := scan(t, fmt.Sprintf(`{"metadata":{"name":"o%d"},"spec":{"kind":%q,"text":%q}}`, i, kind, stringNamed(kind, 3000)))
 		if samples = append(samples, o); kind == "rare" {
 			rare = append(rare, o)
 		}
@@ -177,8 +177,8 @@ func TestADictionaryTakesWhatIsDifferent(t *testing.T) {
 	}
 }
 
-// text is so many letters that no two kinds have in common.
-func text(kind string, n int) string {
+// stringNamed is so many letters that no two kinds have in common.
+func stringNamed(kind string, n int) string {
 	r := rand.New(rand.NewPCG(uint64(kind[0]), 1))
 	b := make([]byte, n)
 	for i := range b {

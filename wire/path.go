@@ -2,8 +2,10 @@ package wire
 
 import (
 	"fmt"
-	"math/bits"
 	"strings"
+	"unsafe"
+
+	"millrace/wire/internal/fieldpath"
 )
 
 // Path names a field: the names of the members on the way to it, from the root.
@@ -17,7 +19,7 @@ type Path []string
 func ParsePath(text string) (Path, error) {
 	var p Path
 	for rest := text; rest != ""; {
-		name, after, err := firstName(rest)
+		name, after, err := cutName(rest)
 		if err != nil {
 			return nil, fmt.Errorf("parse path %q: %w", text, err)
 		}
@@ -29,8 +31,8 @@ func ParsePath(text string) (Path, error) {
 	return p, nil
 }
 
-// firstName takes the first name and the point behind it, if any.
-func firstName(text string) (name, rest string, err error) {
+// cutName takes the first name and the point behind it, if any.
+func cutName(text string) (name, rest string, err error) {
 	if inner, ok := strings.CutPrefix(text, `["`); ok {
 		name, rest, ok = strings.Cut(inner, `"]`)
 		if !ok {
@@ -74,46 +76,7 @@ func (p Path) String() string {
 	return b.String()
 }
 
-// below takes one step: what is left of the paths that go through the member of
-// that name, and whether one of them ends there.
-func below(paths []Path, name []byte) (rest []Path, ends bool) {
-	for _, p := range paths {
-		if len(p) == 0 || p[0] != string(name) {
-			continue
-		}
-		if len(p) == 1 {
-			return nil, true
-		}
-		rest = append(rest, p[1:])
-	}
-	return rest, false
-}
-
-// pathList is what a walk follows, without a list of its own for each turn.
-type pathList []Path
-
-// paths is those of a pathList that lead on from where the walk is: a bit for
-// each.
-type paths uint64
-
-const mostPaths = 64
-
-func firstPaths(n int) paths { return 1<<n - 1 }
-
-// below takes one step: which of the live paths go through the member of that
-// name, and whether one of them ends there. steps is how many names have been
-// passed on the way here.
-func (list pathList) below(live paths, steps int, name []byte) (rest paths, ends bool) {
-	for ; live != 0; live &= live - 1 {
-		i := bits.TrailingZeros64(uint64(live))
-		p := list[i]
-		if len(p) <= steps || p[steps] != string(name) {
-			continue
-		}
-		if len(p) == steps+1 {
-			return 0, true
-		}
-		rest |= 1 << i
-	}
-	return rest, false
+// internalPaths converts paths without allocating.
+func internalPaths(paths []Path) []fieldpath.Path {
+	return unsafe.Slice((*fieldpath.Path)(unsafe.SliceData(paths)), len(paths)) //nolint:gosec // The compiler checks that both types are []string.
 }

@@ -2,5 +2,5 @@
 
 package wire
 
-// poison: see the other file of this name.
-const poison = false
+// poisonBorrowed: see the other file of this name.
+const poisonBorrowed = false

@@ -187,15 +187,15 @@ func FuzzProtobufEvents(f *testing.F) {
 }
 
 func TestAnErrorOfTheSourceEndsAProtobufStream(t *testing.T) {
-	gone := errors.New("connection reset")
+	removed := errors.New("connection reset")
 	whole := podEvent(t, "ADDED", "a", "1")
 	for n := range whole {
-		r := new(wire.Scanner).Events(wire.Protobuf, io.MultiReader(bytes.NewReader(whole), bytes.NewReader(whole[:n]), iotest.ErrReader(gone)))
+		r := new(wire.Scanner).Events(wire.Protobuf, io.MultiReader(bytes.NewReader(whole), bytes.NewReader(whole[:n]), iotest.ErrReader(removed)))
 		if _, err := r.Next(); err != nil {
 			t.Fatal(err)
 		}
 		for range 2 {
-			if _, err := r.Next(); !errors.Is(err, gone) {
+			if _, err := r.Next(); !errors.Is(err, removed) {
 				t.Errorf("after %d bytes: %v", n, err)
 			}
 		}

@@ -274,8 +274,8 @@ func TestUnknownFieldsOfAProtobufListArePassedOver(t *testing.T) {
 // A list may be longer than MaxFrame, an item not.
 func TestAnItemThatIsTooLongIsNotReadToItsEnd(t *testing.T) {
 	long := binary.AppendUvarint([]byte{0x12}, wire.MaxFrame+1)
-	head := binary.AppendUvarint(slices.Concat([]byte("k8s\x00"), tagged(1, 2, tagged(2, 2, []byte("PodList"))), []byte{0x12}), 1<<40)
-	r := io.MultiReader(bytes.NewReader(slices.Concat(head, item(t, "a"), long)), iotest.ErrReader(errors.New("it has read on")))
+	prefix := binary.AppendUvarint(slices.Concat([]byte("k8s\x00"), tagged(1, 2, tagged(2, 2, []byte("PodList"))), []byte{0x12}), 1<<40)
+	r := io.MultiReader(bytes.NewReader(slices.Concat(prefix, item(t, "a"), long)), iotest.ErrReader(errors.New("it has read on")))
 	items, _, err := protobufList(r)
 	if !errors.Is(err, wire.ErrTooLarge) || len(items) != 1 {
 		t.Errorf("%d items, %v", len(items), err)
@@ -283,10 +283,10 @@ func TestAnItemThatIsTooLongIsNotReadToItsEnd(t *testing.T) {
 }
 
 func TestAnErrorOfTheSourceEndsAProtobufList(t *testing.T) {
-	gone := errors.New("connection reset")
+	removed := errors.New("connection reset")
 	whole := sealed(t, aPodList)
 	for _, n := range []int{0, 3, 5, 20, 1000, len(whole)} {
-		if _, _, err := protobufList(io.MultiReader(bytes.NewReader(whole[:n]), iotest.ErrReader(gone))); !errors.Is(err, gone) {
+		if _, _, err := protobufList(io.MultiReader(bytes.NewReader(whole[:n]), iotest.ErrReader(removed))); !errors.Is(err, removed) {
 			t.Errorf("after %d bytes: %v", n, err)
 		}
 	}

@@ -98,8 +98,8 @@ func holdAgainstTheOrdinaryDecoder(t *testing.T, raw []byte) bool {
 		return false
 	}
 	agree(t, o, &want)
-	again, err := wire.Scan(wire.Protobuf, o.Bytes())
-	if err != nil || !bytes.Equal(again.Bytes(), o.Bytes()) {
+	rescan, err := wire.Scan(wire.Protobuf, o.Bytes())
+	if err != nil || !bytes.Equal(rescan.Bytes(), o.Bytes()) {
 		t.Fatalf("what is kept does not scan to itself: %v", err)
 	}
 	decodesAsTheOrdinaryDecoder(t, o, raw)

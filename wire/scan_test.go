@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"unsafe"
+
+	"millrace/wire/internal/input"
 )
 
 func object(tb testing.TB, raw string) *Object {
@@ -30,7 +32,7 @@ func TestAnObjectKeepsNothingOfTheBufferItWasReadFrom(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	strings := []string{o.key.Name, o.key.Namespace, string(o.uid), o.version, o.labels[0].key, o.labels[0].value, o.owners[0].APIVersion, o.owners[0].Kind, o.owners[0].Name, string(o.owners[0].UID)}
+	strings := []string{o.key.Name, o.key.Namespace, string(o.uid), o.resourceVersion, o.labels[0].key, o.labels[0].value, o.owners[0].APIVersion, o.owners[0].Kind, o.owners[0].Name, string(o.owners[0].UID)}
 	for _, s := range strings {
 		if within(frame, unsafe.StringData(s)) {
 			t.Errorf("%q points into the frame", s)
@@ -105,26 +107,26 @@ func TestObjectsOfOneScannerShareTheirStrings(t *testing.T) {
 func TestAnInternerIsBoundedAndKeepsWhatRepeats(t *testing.T) {
 	var in interner
 	repeats := in.get("repeats")
-	for i := range 50 * internCount {
+	for i := range 50 * maxInternedStrings {
 		in.get(fmt.Sprint("passes-", i))
-		if again := in.get("repeats"); unsafe.StringData(again) != unsafe.StringData(repeats) {
+		if rescan := in.get("repeats"); unsafe.StringData(rescan) != unsafe.StringData(repeats) {
 			t.Fatalf("forgotten after %d others", i)
 		}
-		if n := len(in.young) + len(in.old); n > 2*internCount {
+		if n := len(in.current) + len(in.previous); n > 2*maxInternedStrings {
 			t.Fatalf("%d strings are held", n)
 		}
 	}
-	long := strings.Repeat("x", internLength+1)
-	if in.get(long) != long || len(in.young) > internCount {
+	long := strings.Repeat("x", maxInternedLength+1)
+	if in.get(long) != long || len(in.current) > maxInternedStrings {
 		t.Error("a long string")
 	}
-	if _, held := in.young[long]; held {
+	if _, held := in.current[long]; held {
 		t.Error("a long string is held")
 	}
 }
 
 func TestManyLabelsKeepTheLastValueOfEach(t *testing.T) {
-	for _, n := range []int{1, fewLabels - 1, fewLabels, 10 * fewLabels} {
+	for _, n := range []int{1, maxLinearLabels - 1, maxLinearLabels, 10 * maxLinearLabels} {
 		var b strings.Builder
 		for round := range 2 {
 			for i := range n {
@@ -169,7 +171,7 @@ func TestABufferThatGrewIsGivenBack(t *testing.T) {
 		if _, err := r.Next(); err != nil {
 			t.Fatal(err)
 		}
-		return len(r.lex.feed.store)
+		return len(r.lexer.Storage())
 	}
 	if n := next(); n < 1<<20 {
 		t.Fatalf("a buffer of %d bytes for a frame of 1 MiB", n)
@@ -177,7 +179,7 @@ func TestABufferThatGrewIsGivenBack(t *testing.T) {
 	for range 20000 - 1 {
 		next()
 	}
-	if n := next(); n != feedSize {
+	if n := next(); n != input.InitialSize {
 		t.Errorf("a buffer of %d bytes after many small frames", n)
 	}
 }
@@ -188,13 +190,13 @@ func TestAStreamOfBigFramesKeepsItsBuffer(t *testing.T) {
 	if _, err := r.Next(); err != nil {
 		t.Fatal(err)
 	}
-	store := unsafe.SliceData(r.lex.feed.store)
+	store := unsafe.SliceData(r.lexer.Storage())
 	for range 199 {
 		if _, err := r.Next(); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if unsafe.SliceData(r.lex.feed.store) != store {
+	if unsafe.SliceData(r.lexer.Storage()) != store {
 		t.Error("the buffer was made anew")
 	}
 }

@@ -17,7 +17,7 @@ import (
 // no such number, "" and "0" included, is an error.
 func CompareResourceVersions(a, b string) (int, error) {
 	for _, v := range [...]string{a, b} {
-		if !wellFormed(v) {
+		if !isPositiveDecimal(v) {
 			return 0, fmt.Errorf("compare resourceVersions: %q is not a positive decimal number", v)
 		}
 	}
@@ -27,7 +27,7 @@ func CompareResourceVersions(a, b string) (int, error) {
 	return strings.Compare(a, b), nil
 }
 
-func wellFormed(v string) bool {
+func isPositiveDecimal(v string) bool {
 	if v == "" || v[0] == '0' {
 		return false
 	}

@@ -1,0 +1,106 @@
+package wire
+
+import (
+	"errors"
+	"fmt"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/wire/internal/input"
+	"millrace/wire/internal/metadata"
+	"millrace/wire/internal/protoscan"
+)
+
+var (
+	// ErrTooLarge means that a frame exceeds MaxFrame. The stream cannot continue.
+	ErrTooLarge = input.ErrTooLarge
+
+	// ErrManyOwners rejects an object with more than 32768 owner references, which the
+	// standard decoder would accept.
+	ErrManyOwners = metadata.ErrManyOwners
+
+	// ErrMapEntry rejects a protobuf label or annotation whose key or value is not a string
+	// or overruns the entry. The standard decoder accepts that by reading into the next
+	// field, so Cut could change the entry's value. No encoder writes such an entry.
+	ErrMapEntry = errors.New("a map entry that is not made of two strings")
+
+	errMissingName            = errors.New("no name in its metadata")
+	errMissingResourceVersion = errors.New("no resourceVersion in a bookmark")
+	errWrongKind              = errors.New("it is of another kind")
+)
+
+// ScanError is one object that could not be read. Key and ResourceVersion are
+// what could be made out before that, perhaps nothing. It concerns this object
+// alone: the stream that it came from can be read on.
+type ScanError struct {
+	Key             types.NamespacedName
+	ResourceVersion string
+	Err             error
+}
+
+func (e *ScanError) Error() string {
+	if e.Key.Name == "" {
+		return "scan object: " + e.Err.Error()
+	}
+	return fmt.Sprintf("scan object %s at resourceVersion %q: %v", e.Key, e.ResourceVersion, e.Err)
+}
+
+func (e *ScanError) Unwrap() error { return e.Err }
+
+func newScanError(in *input.Buffer, m *metadata.Fields) *ScanError {
+	err := in.Invalid
+	if in.Err != nil {
+		err = input.UnexpectedEOF(in.Err)
+	}
+	return &ScanError{
+		Key:             types.NamespacedName{Namespace: string(in.Text(m.Namespace)), Name: string(in.Text(m.Name))},
+		ResourceVersion: string(in.Text(m.ResourceVersion)),
+		Err:             publicError(err),
+	}
+}
+
+// SyntaxError says that the bytes are not what they are said to be.
+type SyntaxError struct {
+	Format Format // what they are not; the zero value stands for JSON
+	Offset int    // from the beginning of the value; in protobuf, of its frame
+	What   string // what is wrong there
+}
+
+func (e *SyntaxError) Error() string {
+	name := "JSON"
+	if e.Format == Protobuf {
+		name = "protobuf"
+	}
+	return fmt.Sprintf("not %s at byte %d: %s", name, e.Offset, e.What)
+}
+
+// publicError converts a scanner's error to the type that this package documents.
+func publicError(err error) error {
+	if e, ok := errors.AsType[*protoscan.MapEntryError](err); ok {
+		return errors.Join(ErrMapEntry, publicError(e.Err))
+	}
+	e, ok := errors.AsType[*input.SyntaxError](err)
+	if !ok {
+		return err
+	}
+	syntax := &SyntaxError{Offset: e.Offset, What: e.Problem}
+	if e.Protobuf {
+		syntax.Format = Protobuf
+	}
+	return syntax
+}
+
+// DecodeError is an object that was scanned, and is kept, and does not fit the
+// type that somebody wants to read it as: stored under an older schema, or by
+// somebody with other types. It concerns that one object and that one reader.
+type DecodeError struct {
+	Key  types.NamespacedName
+	Type string // the Go type that was asked for
+	Err  error
+}
+
+func (e *DecodeError) Error() string {
+	return fmt.Sprintf("decode %s as %s: %v", e.Key, e.Type, e.Err)
+}
+
+func (e *DecodeError) Unwrap() error { return e.Err }

@@ -1,0 +1,83 @@
+// Package fieldpath matches field paths while a scanner descends into an object.
+package fieldpath
+
+import (
+	"math/bits"
+	"slices"
+)
+
+// Path is the field names from an object's root to a field.
+type Path []string
+
+// List is what a walk follows, without a list of its own for each turn.
+type List []Path
+
+// Set is those of a List that lead on from where the walk is: a bit for
+// each.
+type Set uint64
+
+const MaxPaths = 64
+
+func FirstN(n int) Set { return 1<<n - 1 }
+
+// Descend takes one step: which of the live paths go through the member of that
+// name, and whether one of them ends there. steps is how many names have been
+// passed on the way here.
+func (list List) Descend(active Set, level int, name []byte) (rest Set, ends bool) {
+	for ; active != 0; active &= active - 1 {
+		i := bits.TrailingZeros64(uint64(active))
+		p := list[i]
+		if len(p) <= level || p[level] != string(name) {
+			continue
+		}
+		if len(p) == level+1 {
+			return 0, true
+		}
+		rest |= 1 << i
+	}
+	return rest, false
+}
+
+// Suffixes takes one step: what is left of the paths that go through the member of
+// that name, and whether one of them ends there.
+func Suffixes(paths []Path, name []byte) (rest []Path, ends bool) {
+	for _, p := range paths {
+		if len(p) == 0 || p[0] != string(name) {
+			continue
+		}
+		if len(p) == 1 {
+			return nil, true
+		}
+		rest = append(rest, p[1:])
+	}
+	return rest, false
+}
+
+// alwaysIgnored holds the fields that change with every write.
+var alwaysIgnored = [...]Path{{"metadata", "managedFields"}, {"metadata", "resourceVersion"}} //nolint:gochecknoglobals // Read-only.
+
+// Ignored is the paths that a comparison skips besides managedFields and resourceVersion.
+type Ignored []Path
+
+// All returns the Set of all ignored paths, or false if they do not fit in a Set.
+func (extra Ignored) All() (Set, bool) {
+	n := len(alwaysIgnored) + len(extra)
+	return FirstN(n), n <= MaxPaths
+}
+
+// Descend is List.Descend over all ignored paths.
+func (extra Ignored) Descend(active Set, level int, name []byte) (rest Set, ends bool) {
+	const n = len(alwaysIgnored)
+	rest, ends = List(alwaysIgnored[:]).Descend(active&FirstN(n), level, name)
+	extraRest, extraEnds := List(extra).Descend(active>>n, level, name)
+	return rest | extraRest<<n, ends || extraEnds
+}
+
+// Paths returns all ignored paths. Cloning them lets the caller's paths stay on the stack.
+func (extra Ignored) Paths() []Path {
+	all := alwaysIgnored[:]
+	for _, p := range extra {
+		all = append(all, slices.Clone(p))
+	}
+	return all
+}

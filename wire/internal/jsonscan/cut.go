@@ -1,0 +1,104 @@
+package jsonscan
+
+import (
+	"strings"
+
+	"millrace/wire/internal/fieldpath"
+	"millrace/wire/internal/input"
+)
+
+// Cutter finds the bytes to remove when stripping fields. It can be reused.
+type Cutter struct {
+	Lexer
+
+	paths         fieldpath.List
+	removed       []input.Range // sorted and disjoint
+	managedFields input.Range
+}
+
+// Find returns the ranges of the fields at paths, valid until the next call. A nonzero
+// metadataAt is the offset of the metadata value, and limits the search to that value.
+// managedFields is the range of that field's value, if known, to avoid scanning it again.
+func (c *Cutter) Find(data []byte, paths fieldpath.List, metadataAt int, managedFields input.Range) ([]input.Range, error) {
+	*c = Cutter{Lexer: NewLexer(data), paths: paths, removed: input.Reuse(c.removed), managedFields: managedFields}
+	level := 0
+	if metadataAt > 0 {
+		c.Pos, level = metadataAt, 1
+	}
+	c.walkValue(fieldpath.FirstN(len(paths)), level)
+	return c.removed, c.Err
+}
+
+// walkValue passes over one value that the live paths lead into.
+func (c *Cutter) walkValue(active fieldpath.Set, level int) {
+	switch c.peek() {
+	case '{':
+		c.walkObject(active, level)
+	case '[':
+		for more := c.enter('['); more; more = c.nextElement('[') {
+			c.walkValue(active, level)
+		}
+	default:
+		c.skipValue()
+	}
+}
+
+// walkObject passes over an object. A member that goes takes a comma with it: the
+// one before it if a member before it stays, else the one behind it.
+func (c *Cutter) walkObject(active fieldpath.Set, level int) {
+	keptEarlier := false
+	comma := 0 // the one before this member
+	for more := c.enter('{'); more; {
+		c.peek()
+		from := c.Pos
+		remove := c.walkMember(active, level)
+		to, nextComma := c.Pos, 0
+		if more = c.nextElement('{'); more {
+			nextComma = c.Pos - 1
+			c.peek()
+		}
+		switch {
+		case !remove:
+			keptEarlier = true
+		case keptEarlier:
+			c.removed = append(c.removed, input.Range{From: comma, To: to})
+		case more:
+			c.removed = append(c.removed, input.Range{From: from, To: c.Pos})
+		default:
+			c.removed = append(c.removed, input.Range{From: from, To: to})
+		}
+		comma = nextComma
+	}
+}
+
+// walkMember passes over one member and reports whether it has to go.
+func (c *Cutter) walkMember(active fieldpath.Set, level int) bool {
+	rest, remove := c.paths.Descend(active, level, c.Text(c.readKey()))
+	switch {
+	case !remove && rest != 0:
+		c.walkValue(rest, level+1)
+	case c.peek() != 0 && c.Pos == c.managedFields.From:
+		c.Pos = c.managedFields.To
+	default:
+		c.skipValue()
+	}
+	return remove
+}
+
+// CopyWithout is a copy of what is left.
+func CopyWithout(prefix, raw []byte, removed []input.Range) []byte {
+	size := len(prefix) + len(raw)
+	for _, r := range removed {
+		size -= r.To - r.From
+	}
+	var b strings.Builder
+	b.Grow(size)
+	b.Write(prefix)
+	pos := 0
+	for _, r := range removed {
+		b.Write(raw[pos:r.From])
+		pos = r.To
+	}
+	b.Write(raw[pos:])
+	return input.BuilderBytes(&b)
+}

@@ -1,0 +1,244 @@
+package jsonscan
+
+import (
+	"fmt"
+
+	"millrace/wire/internal/input"
+)
+
+// maxDepth is how many objects and arrays may be open at once: the bound of the
+// ordinary Kubernetes JSON decoder, so that what it refuses as too deep we
+// refuse too. The stack that it costs us is a byte for each level.
+const maxDepth = 10000
+
+// Lexer validates JSON in one pass and records positions instead of copying values.
+type Lexer struct {
+	input.Buffer
+
+	depth       int      // number of open objects and arrays
+	brackets    []byte   // stack of open brackets in skipValue
+	bracketsBuf [24]byte // initial storage for brackets
+}
+
+// NewLexer returns a Lexer for input that is completely in memory.
+func NewLexer(data []byte) Lexer { return Lexer{Buffer: input.Buffer{Data: data}} }
+
+// rejectType passes over a value that is not of the wanted kind.
+func (l *Lexer) rejectType(want string) {
+	if l.Invalid == nil { // or formatting it would be in vain
+		l.Invalid = fmt.Errorf("byte %d: want %s", l.Pos, want)
+	}
+	l.skipValue()
+}
+
+// peek passes over white space and returns the byte that follows without taking
+// it; 0 when there is none.
+func (l *Lexer) peek() byte {
+	if l.Pos < len(l.Data) && l.Data[l.Pos] > ' ' && l.Err == nil {
+		return l.Data[l.Pos]
+	}
+	return l.peekSlow()
+}
+
+func (l *Lexer) peekSlow() byte {
+	for l.Err == nil {
+		for l.Pos < len(l.Data) {
+			c := l.Data[l.Pos]
+			if c > ' ' || (c != ' ' && c != '\n' && c != '\t' && c != '\r') {
+				return c
+			}
+			l.Pos++
+		}
+		l.Fill()
+	}
+	return 0
+}
+
+// enter opens an object or an array and reports whether it has a first element.
+// It must stand before the bracket.
+func (l *Lexer) enter(bracket byte) bool {
+	if l.peek() != bracket {
+		l.FailJSON("want " + string(bracket))
+		return false
+	}
+	if l.depth++; l.depth > maxDepth {
+		l.FailJSON("too deep")
+		return false
+	}
+	l.Pos++
+	if l.peek() != closingBracket(bracket) {
+		return l.Err == nil
+	}
+	l.Pos++
+	l.depth--
+	return false
+}
+
+// nextElement follows an element and reports whether another one comes.
+func (l *Lexer) nextElement(bracket byte) bool {
+	switch l.peek() {
+	case ',':
+		l.Pos++
+		return l.Err == nil
+	case closingBracket(bracket):
+		l.Pos++
+		l.depth--
+	default:
+		l.FailJSON("want , or " + string(closingBracket(bracket)))
+	}
+	return false
+}
+
+func closingBracket(bracket byte) byte { return bracket + 2 } // as ASCII has it: '{' 0x7B '}' 0x7D, '[' 0x5B ']' 0x5D
+
+// readKey takes the name of a member and its colon.
+func (l *Lexer) readKey() input.Span {
+	if l.peek() != '"' {
+		l.FailJSON("want a member name")
+		return input.Span{}
+	}
+	s := l.readString()
+	if l.peek() != ':' {
+		l.FailJSON("want a colon")
+		return input.Span{}
+	}
+	l.Pos++
+	return s
+}
+
+// readString takes a string; it must stand on the opening quote.
+func (l *Lexer) readString() input.Span {
+	i := l.Pos + 1
+	s := input.Span{From: i}
+	for {
+		data := l.Data
+		for i = indexSpecial(data, i); i < len(data); i = indexSpecial(data, i) {
+			switch c := data[i]; {
+			case c == '"':
+				s.To, l.Pos = i, i+1
+				return s
+			case c >= 0x80:
+				s.Escaped = true
+				i++
+			case c == '\\':
+				s.Escaped = true
+				if i = l.checkEscape(i); l.Err != nil {
+					return input.Span{}
+				}
+				data = l.Data
+			default:
+				l.Pos = i
+				l.FailJSON("control character in a string")
+				return input.Span{}
+			}
+		}
+		if !l.Fill() {
+			return input.Span{}
+		}
+	}
+}
+
+// checkEscape checks the escape sequence at i and returns where it ends.
+func (l *Lexer) checkEscape(i int) int {
+	if !l.Ensure(i + 2) {
+		return i
+	}
+	switch l.Data[i+1] {
+	case '"', '\\', '/', 'b', 'f', 'n', 'r', 't':
+		return i + 2
+	case 'u':
+		if !l.Ensure(i + 6) {
+			return i
+		}
+		if _, ok := input.ParseHex4(l.Data[i+2:]); ok {
+			return i + 6
+		}
+	}
+	l.Pos = i
+	l.FailJSON("unknown escape in a string")
+	return i
+}
+
+// skipScalar takes a number, true, false or null.
+func (l *Lexer) skipScalar() {
+	switch c := l.peek(); {
+	case c == 't':
+		l.skipLiteral("true")
+	case c == 'f':
+		l.skipLiteral("false")
+	case c == 'n':
+		l.skipLiteral("null")
+	case c == '-' || isDigit(c):
+		l.readNumber()
+	default:
+		l.FailJSON("want a value")
+	}
+}
+
+func (l *Lexer) skipLiteral(w string) {
+	if !l.Ensure(l.Pos + len(w)) {
+		return
+	}
+	if string(l.Data[l.Pos:l.Pos+len(w)]) != w {
+		l.FailJSON("want " + w)
+		return
+	}
+	l.Pos += len(w)
+}
+
+// readNumber takes a number by RFC 8259's grammar: no leading zeros, no bare point,
+// no plus.
+func (l *Lexer) readNumber() input.Span {
+	s := input.Span{From: l.Pos}
+	l.accept('-', '-')
+	if !l.accept('0', '0') {
+		l.skipDigits()
+	}
+	if l.accept('.', '.') {
+		l.skipDigits()
+	}
+	if l.accept('e', 'E') {
+		_ = l.accept('+', '-')
+		l.skipDigits()
+	}
+	s.To = l.Pos
+	return s
+}
+
+// accept takes one byte if it is either of two.
+func (l *Lexer) accept(a, b byte) bool {
+	if !l.Ensure(l.Pos + 1) {
+		return false
+	}
+	if c := l.Data[l.Pos]; c != a && c != b {
+		return false
+	}
+	l.Pos++
+	return true
+}
+
+func (l *Lexer) skipDigits() {
+	from := l.Pos
+	for l.Ensure(l.Pos+1) && isDigit(l.Data[l.Pos]) {
+		l.Pos++
+	}
+	if l.Pos == from {
+		l.FailJSON("want a digit")
+	}
+}
+
+func isDigit(c byte) bool { return '0' <= c && c <= '9' }
+
+// rawValue takes one value and returns its bytes.
+func (l *Lexer) rawValue() []byte {
+	l.peek()
+	from := l.Pos
+	l.skipValue()
+	return l.Data[from:l.Pos]
+}
+
+// unquote is the text of a value that is a string.
+func unquote(value []byte) []byte {
+	l := NewLexer(value)
+	return l.Text(l.readString())
+}

@@ -1,0 +1,126 @@
+package jsonscan
+
+import (
+	"fmt"
+	"strings"
+
+	"millrace/wire/internal/input"
+	"millrace/wire/internal/metadata"
+)
+
+// ScanList scans one page of a list. For each item it fills m and calls onItem, which
+// may set l.Err to stop the scan.
+func (l *Lexer) ScanList(list *metadata.List, m *metadata.Fields, onItem func(object input.Range, t TypeMeta)) {
+	if !l.expectBracket('{', "a list") {
+		return
+	}
+	for more := l.enter('{'); more; more = l.nextElement('{') {
+		switch string(l.Text(l.readKey())) {
+		case "kind":
+			l.copyStringField(&list.Kind)
+		case "apiVersion":
+			l.copyStringField(&list.APIVersion)
+		case "metadata":
+			l.scanListMeta(list)
+		case "items":
+			l.scanItems(list, m, onItem)
+		default:
+			l.skipValue()
+		}
+	}
+}
+
+// copyStringField copies a string, because a Span would not outlive the next item.
+func (l *Lexer) copyStringField(dst *string) {
+	var s input.Span
+	if l.stringField(&s); l.Err == nil && s.To > 0 {
+		*dst = string(l.Text(s))
+	}
+}
+
+func (l *Lexer) scanListMeta(list *metadata.List) {
+	if l.acceptNull() || !l.expectBracket('{', "an object for metadata") {
+		return
+	}
+	for more := l.enter('{'); more; more = l.nextElement('{') {
+		switch string(l.Text(l.readKey())) {
+		case "resourceVersion":
+			l.copyStringField(&list.ResourceVersion)
+		case "continue":
+			l.copyStringField(&list.Continue)
+		case "remainingItemCount":
+			l.intField(&list.RemainingItemCount)
+		default:
+			l.skipValue()
+		}
+	}
+}
+
+func (l *Lexer) scanItems(list *metadata.List, m *metadata.Fields, onItem func(input.Range, TypeMeta)) {
+	list.HasItems = true
+	if l.acceptNull() || !l.expectBracket('[', "a list for items") {
+		return
+	}
+	listInvalid := l.Invalid // An invalid item must not invalidate the list.
+	t := itemTypeMeta(list.Kind, list.APIVersion)
+	for more := l.enter('['); more; more = l.nextElement('[') {
+		l.Release()
+		l.Begin()
+		if object := l.scanObjectRange(m); l.Err == nil {
+			onItem(object, t)
+		}
+	}
+	l.Invalid = listInvalid
+}
+
+// TypeMeta is the pair of members that say what an item of a list is, spelled
+// as JSON with their commas, for items that do not say so themselves: built-in
+// kinds are listed without kind and apiVersion, and watched with them. With
+// this, one state of an object has the same members whichever way it came.
+type TypeMeta struct{ kind, apiVersion string }
+
+// itemTypeMeta derives what the items are from what the list is: a PodList has Pods.
+// A plain List says nothing.
+func itemTypeMeta(listKind, apiVersion string) TypeMeta {
+	kind, ok := strings.CutSuffix(listKind, "List")
+	if !ok || kind == "" || apiVersion == "" {
+		return TypeMeta{}
+	}
+	return TypeMeta{kind: encodeMember("kind", kind), apiVersion: encodeMember("apiVersion", apiVersion)}
+}
+
+func encodeMember(name, value string) string {
+	b := []byte(`"` + name + `":"`)
+	for _, c := range []byte(value) {
+		switch {
+		case c == '"', c == '\\':
+			b = append(b, '\\', c)
+		case c < ' ':
+			b = fmt.Appendf(b, `\u%04x`, c)
+		default:
+			b = append(b, c)
+		}
+	}
+	return string(append(b, `",`...))
+}
+
+// AppendPrefix appends what has to stand before an object, in place of its bracket, so
+// that it has what m has not found in it. Mostly that is nothing.
+func (t TypeMeta) AppendPrefix(dst []byte, m *metadata.Fields, object []byte) []byte {
+	lacksKind := m.Kind.To == 0 && t.kind != ""
+	lacksVersion := m.APIVersion.To == 0 && t.apiVersion != ""
+	if !lacksKind && !lacksVersion {
+		return dst
+	}
+	dst = append(dst, '{')
+	if lacksKind {
+		dst = append(dst, t.kind...)
+	}
+	if lacksVersion {
+		dst = append(dst, t.apiVersion...)
+	}
+	if isWhitespace(object[1 : len(object)-1]) {
+		dst = dst[:len(dst)-1] // an empty object: no comma
+	}
+	return dst
+}

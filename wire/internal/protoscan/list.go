@@ -1,0 +1,204 @@
+package protoscan
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"strings"
+
+	"millrace/wire/internal/input"
+	"millrace/wire/internal/metadata"
+)
+
+// ItemFunc receives a list item. It may set the Buffer's Err to stop the scan.
+type ItemFunc func(apiVersion, kind, body []byte)
+
+// ScanList scans one page of a list. For each item it fills m and calls onItem. It reads
+// the envelope field by field, so only one item is in memory at a time.
+func ScanList(in *input.Buffer, list *metadata.List, m *metadata.Fields, onItem ItemFunc) {
+	if !in.Ensure(len(magic)) || string(in.Data[:len(magic)]) != magic {
+		if in.Err == nil {
+			in.Err = errMagic
+		}
+		return
+	}
+	in.Pos = len(magic)
+	r := listReader{in: in, list: list, remaining: math.MaxInt64}
+	for r.hasNextField() {
+		switch number, k := r.readTag(); {
+		case number == rawField && k == wireBytes:
+			r.scanBody(m, onItem)
+		case number == typeMetaField && k == wireBytes:
+			r.scanTypeMeta()
+		default:
+			r.skipField(number, k)
+		}
+	}
+	if errors.Is(in.Err, io.EOF) && len(in.Data) == 0 {
+		in.Err = nil
+	}
+}
+
+// listReader reads protobuf fields from a stream.
+type listReader struct {
+	in        *input.Buffer
+	list      *metadata.List
+	remaining int64 // unread bytes of the current message
+}
+
+// hasNextField releases the previous field and reports whether the message has another.
+func (r *listReader) hasNextField() bool {
+	if r.in.Err != nil {
+		return false
+	}
+	r.in.Release()
+	r.in.Begin()
+	return r.remaining > 0 && r.in.Ensure(1)
+}
+
+func (r *listReader) scanTypeMeta() {
+	var e Envelope
+	w := r.readMessage()
+	e.scanTypeMeta(&w)
+	if r.propagateError(&w) {
+		r.list.Kind, r.list.APIVersion = string(r.in.Text(e.Kind)), string(r.in.Text(e.APIVersion))
+	}
+}
+
+// scanBody scans the list message: ListMeta in field 1, and items in field 2.
+func (r *listReader) scanBody(m *metadata.Fields, onItem ItemFunc) {
+	in := r.in
+	length := r.readVarint()
+	itemKind, ok := strings.CutSuffix(r.list.Kind, "List")
+	switch {
+	case in.Err != nil:
+		return
+	case !ok || itemKind == "":
+		in.Err = fmt.Errorf("kind %q: %w", r.list.Kind, metadata.ErrNotList)
+		return
+	case r.list.HasItems:
+		in.FailProtobuf("two lists in one answer")
+		return
+	case length > uint64(r.remaining):
+		in.FailProtobuf("a length that leads beyond the end")
+		return
+	}
+	r.list.HasItems = true
+	apiVersion, kind := []byte(r.list.APIVersion), []byte(itemKind)
+	afterBody := r.remaining - int64(length)
+	r.remaining = int64(length)
+	for r.hasNextField() {
+		switch number, k := r.readTag(); {
+		case number == 1 && k == wireBytes:
+			r.scanListMeta()
+		case number == 2 && k == wireBytes:
+			if w := r.readMessage(); in.Err == nil {
+				scanObject(in, m, input.Span{From: w.pos, To: w.end})
+				onItem(apiVersion, kind, in.Data[w.pos:w.end])
+			}
+		default:
+			r.skipField(number, k)
+		}
+	}
+	if r.remaining > 0 {
+		in.Err = input.UnexpectedEOF(in.Err)
+	}
+	r.remaining = afterBody
+}
+
+func (r *listReader) scanListMeta() {
+	w := r.readMessage()
+	for n, k, ok := w.nextField(); ok; n, k, ok = w.nextField() {
+		switch n {
+		case 2:
+			r.list.ResourceVersion = string(r.in.Text(w.bytesField(k)))
+		case 3:
+			r.list.Continue = string(r.in.Text(w.bytesField(k)))
+		case 4:
+			r.list.RemainingItemCount = int64(w.varintField(k))
+		default:
+			w.skipField(k)
+		}
+	}
+	r.propagateError(&w)
+}
+
+// tag, varint and block are what a message has under these names, read off the
+// stream.
+func (r *listReader) readTag() (number int32, k wireType) {
+	tag := r.readVarint()
+	return int32(tag >> 3), wireType(tag & 7)
+}
+
+func (r *listReader) readVarint() uint64 {
+	in := r.in
+	var n uint64
+	for shift := uint(0); shift < 64; shift += 7 {
+		if r.remaining == 0 {
+			in.FailProtobuf("a number that leads beyond the end")
+			return 0
+		}
+		if !in.Ensure(in.Pos + 1) {
+			return 0
+		}
+		b := in.Data[in.Pos]
+		in.Pos++
+		r.remaining--
+		n |= uint64(b&0x7f) << shift
+		if b < 0x80 {
+			return n
+		}
+	}
+	in.FailProtobuf("a number of more than ten bytes")
+	return 0
+}
+
+// block waits for a block; without one, the message is empty.
+func (r *listReader) readMessage() message {
+	length := r.readVarint()
+	return r.readBytes(length)
+}
+
+func (r *listReader) readBytes(n uint64) message {
+	in := r.in
+	switch {
+	case in.Err != nil:
+	case n > uint64(r.remaining):
+		in.FailProtobuf("a length that leads beyond the end")
+	case n > input.MaxFrame:
+		in.Err = input.ErrTooLarge
+	case in.Ensure(in.Pos + int(n)):
+		in.Pos += int(n)
+		r.remaining -= int64(n)
+		return message{data: in.Data, pos: in.Pos - int(n), end: in.Pos}
+	}
+	return message{}
+}
+
+// took makes the fault of a message of the list's own the list's.
+func (r *listReader) propagateError(w *message) bool {
+	if r.in.Err == nil {
+		r.in.Err = w.err
+	}
+	return r.in.Err == nil
+}
+
+// pass passes over a field that says nothing to us.
+func (r *listReader) skipField(number int32, k wireType) {
+	switch {
+	case r.in.Err != nil:
+	case number <= 0:
+		r.in.FailProtobuf("a field without a number")
+	case k == wireVarint:
+		r.readVarint()
+	case k == wireFixed64:
+		r.readBytes(8)
+	case k == wireBytes:
+		r.readMessage()
+	case k == wireFixed32:
+		r.readBytes(4)
+	default:
+		r.in.FailProtobuf("a field of an unknown kind")
+	}
+}
