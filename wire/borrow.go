@@ -14,36 +14,26 @@ import (
 	"millrace/wire/internal/protoscan"
 )
 
-// A loan is what a reader hands out: one Object, again and again, whose bytes
-// are still where they were read. Most of what a list brings is known already
-// and dropped, and what is kept loses some fields first, so a copy made here
-// would be thrown away. Whoever keeps an object copies it once, with Own or
-// with Cut.
-//
-// Key, UID and resourceVersion are no part of the loan: these strings anybody
-// may keep, as everybody does.
+// objectBuffer backs a borrowed Object, whose bytes are still in the read buffer. It is reused for
+// each object. Most listed objects are dropped or stripped, so an eager copy would be wasted.
 type objectBuffer struct {
 	object  Object
-	scanner *Scanner // whose strings an owned object shares; nil: nobody's
+	scanner *Scanner // interns the strings of owned copies; may be nil
 
-	// prefix goes before the object's raw when it is kept: the members that an
-	// item of a list lacks, or the envelope of protobuf. Empty: raw is all.
+	// prefix precedes object.raw: the missing JSON kind and apiVersion, or the protobuf envelope.
 	prefix []byte
-	// apiVersion and kind are what the envelope says, in protobuf.
+	// apiVersion and kind come from the protobuf envelope.
 	apiVersion, kind []byte
-	// managedFields is where in raw the value of managedFields is. It is often the
-	// longest of metadata, and the first to be cut: nobody need look for its
-	// end a second time. Empty where that is not known.
+	// managedFields is the range of that field in object.raw, so that Cut need not rescan it.
 	managedFields input.Range
 
-	encodedFacets string // what o.facets.text will be; "" if that is not known
-	facetBuf      []byte // where it is
+	encodedFacets string // a view of facetBuf; empty if the facets are unknown
+	facetBuf      []byte
 
-	// jsonCutter and messages are what Cut works with.
 	jsonCutter     jsonscan.Cutter
 	protobufCutter protoscan.Cutter
 
-	unquoted []byte // decoded strings: those that do not stand in raw as they are
+	unquoted []byte // storage for strings that needed decoding
 }
 
 // borrowJSON returns the scanned JSON object. It adds a missing kind or apiVersion from t.
@@ -75,8 +65,7 @@ func (b *objectBuffer) borrowProtobuf(in *input.Buffer, m *metadata.Fields, apiV
 	return b.build(in, m, Protobuf, slices.Clip(body)), nil
 }
 
-// build makes the loan's Object of what m has noted; its bytes are raw, a part
-// of the buffer.
+// build resets b.object from the scan result m and the object's bytes raw.
 func (b *objectBuffer) build(in *input.Buffer, m *metadata.Fields, f Format, raw []byte) *Object {
 	o := &b.object
 	labels, owners := input.Reuse(o.labels), input.Reuse(o.owners)
@@ -103,19 +92,19 @@ func (b *objectBuffer) build(in *input.Buffer, m *metadata.Fields, f Format, raw
 	return o
 }
 
-// setIdentity fills in what is kept of every object: three strings, in one piece.
+// setIdentity copies the name, UID and resourceVersion in a single allocation.
 func (o *Object) setIdentity(in *input.Buffer, m *metadata.Fields) {
 	var buf [384]byte
 	b := append(buf[:0], in.Text(m.Name)...)
-	name := len(b)
+	nameEnd := len(b)
 	b = append(b, in.Text(m.UID)...)
-	uid := len(b)
+	uidEnd := len(b)
 	b = append(b, in.Text(m.ResourceVersion)...)
 	all := string(b)
-	o.key.Name, o.uid, o.resourceVersion = all[:name], types.UID(all[name:uid]), all[uid:]
+	o.key.Name, o.uid, o.resourceVersion = all[:nameEnd], types.UID(all[nameEnd:uidEnd]), all[uidEnd:]
 }
 
-// borrowString is the text of a string for as long as the loan lasts.
+// borrowString returns a string that is valid until the next object is read.
 func (b *objectBuffer) borrowString(in *input.Buffer, s input.Span) string {
 	if !s.Escaped {
 		return unsafeString(in.Data[s.From:s.To])
@@ -125,18 +114,14 @@ func (b *objectBuffer) borrowString(in *input.Buffer, s input.Span) string {
 	return unsafeString(b.unquoted[from:])
 }
 
-// unsafeString is a string in the place of some bytes, which must stay as they are
-// while anybody has it.
 func unsafeString(b []byte) string {
-	return unsafe.String(unsafe.SliceData(b), len(b)) //nolint:gosec // That is what a loan is; the race detector's build looks for who breaks it.
+	return unsafe.String(unsafe.SliceData(b), len(b)) //nolint:gosec // Borrowed strings alias the buffer; race builds detect misuse.
 }
 
-// maxLinearLabels is up to where looking through the labels is cheaper than a map of
-// them.
+// maxLinearLabels is the label count up to which a linear search is cheaper than a map.
 const maxLinearLabels = 32
 
-// appendLabels appends the last of several values of each key. Whatever the number of
-// labels, it takes time in proportion.
+// appendLabels appends labels in linear time. For a duplicate key the last value wins.
 func (b *objectBuffer) appendLabels(labels []label, in *input.Buffer, spans []metadata.MapEntry) []label {
 	var index map[string]int
 	if len(spans) > maxLinearLabels {
@@ -153,8 +138,7 @@ func (b *objectBuffer) appendLabels(labels []label, in *input.Buffer, spans []me
 	return labels
 }
 
-// labelIndex is where the label of that key is, or the end. at is an index of all
-// keys found so far, or nil.
+// labelIndex returns the position of key, or len(labels) for a new key. index may be nil.
 func labelIndex(labels []label, key string, index map[string]int) int {
 	if index == nil {
 		for i := range labels {
@@ -171,8 +155,7 @@ func labelIndex(labels []label, key string, index map[string]int) int {
 	return len(labels)
 }
 
-// invalidate ends the loan. With the race detector on, it sees to it that whoever
-// has kept the object finds out.
+// invalidate overwrites the borrowed Object in race builds, to expose callers that retain it.
 func (b *objectBuffer) invalidate() {
 	if !poisonBorrowed || b.object.borrowedFrom == nil {
 		return
@@ -188,7 +171,6 @@ func (b *objectBuffer) invalidate() {
 	*o = Object{labels: o.labels[:0], owners: o.owners[:0], key: types.NamespacedName{Name: "an object that was not its holder's any more"}}
 }
 
-// prefix is what raw lacks at its beginning.
 func (o *Object) prefix() []byte {
 	if o.borrowedFrom == nil {
 		return nil
@@ -196,12 +178,11 @@ func (o *Object) prefix() []byte {
 	return o.borrowedFrom.prefix
 }
 
-// length is how many bytes Bytes has.
+// length returns len(o.Bytes()) without allocating.
 func (o *Object) length() int { return len(o.prefix()) + len(o.raw) }
 
-// cloneMetadata is a copy of this object with facts of its own; its bytes have to follow.
-// The owners are copied in any case: they may be in one piece with o, which then
-// would be kept too, and its bytes (see room).
+// cloneMetadata returns an owned copy of o without its bytes. It always copies the owners, which
+// may share an allocation with o and would keep o's bytes alive.
 func (o *Object) cloneMetadata() *Object {
 	n, owners := allocObject(len(o.owners))
 	*n = *o
@@ -216,8 +197,7 @@ func (o *Object) cloneMetadata() *Object {
 	return n
 }
 
-// allocObject is an Object, and room for its owners. Most have one or none, which
-// takes no allocation of its own.
+// allocObject allocates an Object and its owners, in one allocation for up to one owner.
 func allocObject(owners int) (*Object, []Owner) {
 	switch owners {
 	case 0:
@@ -233,8 +213,7 @@ func allocObject(owners int) (*Object, []Owner) {
 	}
 }
 
-// concat is a copy of two pieces, one after the other. A Builder does not wipe
-// its room before it is written to, as make would.
+// concat uses a strings.Builder, which unlike make does not zero the memory first.
 func concat(prefix, rest []byte) []byte {
 	var b strings.Builder
 	b.Grow(len(prefix) + len(rest))

@@ -8,23 +8,13 @@ import (
 	"millrace/wire/internal/protoscan"
 )
 
-// Changed reports whether two states of an object differ, without decoding
-// them. Order of members, white space and escapes make no difference; the order
-// of a list does. A number counts by how it is spelled. managedFields and
-// resourceVersion never count, nor do the fields in except, nor a map of which
-// only such fields are left. Objects in different formats count as changed.
+// Changed reports whether two states of an object differ, without decoding them. It ignores
+// managedFields, resourceVersion, the paths in except, and maps that hold only such fields. It
+// returns true when unsure, and for objects in different formats.
 //
-// In doubt it says true: whoever acts on a change that was none does a little
-// too much.
-//
-// Protobuf is compared field by field, in the order in which they come: one
-// server spells one state in one way, and another order, or a number spelled
-// longer than need be, counts as a change. An exception counts there if Cut
-// could cut it, else nothing is excepted.
-//
-// Where both have the same members in the same order, excepted ones apart, as
-// states of one object that come from one server mostly do, it allocates
-// nothing. Else it takes both apart.
+// In JSON, member order, whitespace and escapes do not matter, but list order and the text of
+// numbers do. In protobuf, field order and varint length matter, and except applies only to paths
+// that Cut supports. Changed normally allocates only if the JSON members differ in name or order.
 func Changed(a, b *Object, except ...Path) bool {
 	switch {
 	case a == b:

@@ -10,7 +10,7 @@ import (
 	"millrace/wire"
 )
 
-func TestChangedLooksAtContentNotAtSpelling(t *testing.T) {
+func TestChangedIgnoresFormatting(t *testing.T) {
 	status := wire.Path{"status"}
 	tests := []struct {
 		name   string
@@ -55,7 +55,7 @@ func TestChangedLooksAtContentNotAtSpelling(t *testing.T) {
 	}
 }
 
-func TestChangedSaysYesWhereItIsTooDeepToLook(t *testing.T) {
+func TestChangedIsTrueBeyondDepthLimit(t *testing.T) {
 	deep := func(inner string) *wire.Object {
 		return scan(t, strings.Repeat(`{"a":`, 200)+inner+strings.Repeat(`}`, 200))
 	}
@@ -68,6 +68,8 @@ func TestChangedSaysYesWhereItIsTooDeepToLook(t *testing.T) {
 
 // FuzzChanged holds Changed against comparing what the ordinary decoder makes
 // of two objects.
+//
+// Guarantee 5: Changed compares content.
 func FuzzChanged(f *testing.F) {
 	for i, s := range seeds {
 		f.Add([]byte(s), []byte(seeds[(i+1)%len(seeds)]))
@@ -85,7 +87,7 @@ func FuzzChanged(f *testing.F) {
 	})
 }
 
-func TestChangedIsDecodeAndCompareForRandomObjects(t *testing.T) {
+func TestChangedMatchesDecoderOnRandomObjects(t *testing.T) {
 	var good []*wire.Object
 	for seed := range uint64(3000) {
 		w := writer{Rand: rand.New(rand.NewPCG(seed, 3))}

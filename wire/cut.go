@@ -10,26 +10,16 @@ import (
 	"millrace/wire/internal/protoscan"
 )
 
-// ErrPath is the fault of a path that leads where the fields of a protobuf
-// object have no names for us: see Cut.
+// ErrPath means that Cut does not know the protobuf field numbers for a path.
 var ErrPath = errors.New("wire: this path is not supported in protobuf; use a path under metadata, the whole status, or wire.JSON")
 
-// Cut is this object without those fields. They are taken out of the bytes,
-// with the comma that belongs to them; everything else stays as the server
-// spelled it. A map or object that has lost its last member stays, empty: it
-// was not named. Where a field is not there, nothing happens; when nothing
-// happens at all, the result is o itself. Of an object that was lent, what Cut
-// makes is not: it copies what is left, once.
+// Cut strips the fields at paths and returns an owned copy, or o itself if no field matches. All
+// other bytes are preserved, and a JSON object that loses its last member stays as {}. Scanned
+// metadata, such as labels and owners, remains readable. An empty path is an error.
 //
-// What Scan has read (labels, owners, …) stays known even if its field is cut.
-//
-// In protobuf fields have numbers, not names, and which is which is known for
-// metadata and all that is in it, and for the status of the built-in kinds as a
-// whole. Any other path is ErrPath, and nothing is cut: it would be easy to pass
-// over it in silence, and hard to find out why a cache is so large. A map has no
-// bytes of its own there, and is gone with its last member.
-//
-// The error is for a path without names, and ErrPath.
+// In protobuf, Cut supports paths under metadata and the whole status of built-in kinds. Any other
+// path returns ErrPath, since ignoring it would silently leave the cache large. A protobuf map
+// disappears with its last entry.
 func (o *Object) Cut(paths ...Path) (*Object, error) {
 	for _, p := range paths {
 		if len(p) == 0 {
@@ -103,8 +93,6 @@ func (o *Object) withBytes(raw []byte) *Object {
 	return stripped
 }
 
-// allUnderMetadata reports whether all paths lead into metadata: the common cuts
-// need look at that part of the object only.
 func allUnderMetadata(paths []Path) bool {
 	for _, p := range paths {
 		if len(p) < 2 || p[0] != "metadata" {
@@ -114,15 +102,15 @@ func allUnderMetadata(paths []Path) bool {
 	return true
 }
 
-// shiftedOffset is where a position has gone to, 0 if it is gone.
+// shiftedOffset returns the offset of pos after the removal, or 0 if pos was removed.
 func (o *Object) shiftedOffset(pos uint32, removed []input.Range) uint32 {
-	inRaw := int(pos) - len(o.prefix())
+	rawPos := int(pos) - len(o.prefix())
 	shift := 0
 	for _, r := range removed {
-		if r.From < inRaw && inRaw < r.To {
+		if r.From < rawPos && rawPos < r.To {
 			return 0
 		}
-		if r.To <= inRaw {
+		if r.To <= rawPos {
 			shift += r.To - r.From
 		}
 	}

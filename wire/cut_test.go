@@ -36,7 +36,8 @@ func cut(tb testing.TB, o *wire.Object, paths ...wire.Path) *wire.Object {
 	return c
 }
 
-func TestCutTakesAFieldAndItsCommaAndNothingElse(t *testing.T) {
+// Guarantee 3: Cut removes only the named fields.
+func TestCutRemovesOnlyFieldAndComma(t *testing.T) {
 	tests := []struct{ name, in, path, want string }{
 		{"the only one", `{"a":1}`, `a`, `{}`},
 		{"the first", `{"a":1, "b":2}`, `a`, `{"b":2}`},
@@ -71,7 +72,7 @@ func TestCutTakesAFieldAndItsCommaAndNothingElse(t *testing.T) {
 	}
 }
 
-func TestCutOfSeveralPathsAtOnce(t *testing.T) {
+func TestCutRemovesSeveralPaths(t *testing.T) {
 	in := `{"metadata":{"name":"x","managedFields":[{}],"annotations":{"kubectl.kubernetes.io/last-applied-configuration":"{}","k":"v"}},"spec":{"a":1},"status":{}}`
 	got := cut(t, scan(t, in), managedFields, lastApplied, wire.Path{"status"})
 	want := `{"metadata":{"name":"x","annotations":{"k":"v"}},"spec":{"a":1}}`
@@ -80,7 +81,7 @@ func TestCutOfSeveralPathsAtOnce(t *testing.T) {
 	}
 }
 
-func TestCutLeavesTheObjectItWasCutFromAlone(t *testing.T) {
+func TestCutDoesNotModifyOriginal(t *testing.T) {
 	o := scan(t, pod)
 	c := cut(t, o, managedFields, lastApplied)
 	if string(o.Bytes()) != pod || o.Saved() != 0 {
@@ -94,7 +95,7 @@ func TestCutLeavesTheObjectItWasCutFromAlone(t *testing.T) {
 	}
 }
 
-func TestWhatScanHasReadStaysKnownAfterACut(t *testing.T) {
+func TestCutKeepsScannedMetadata(t *testing.T) {
 	o := scan(t, pod)
 	c := cut(t, o, wire.Path{"metadata"})
 	if c.Key() != o.Key() || c.UID() != o.UID() || len(c.Owners()) != 1 {
@@ -105,7 +106,7 @@ func TestWhatScanHasReadStaysKnownAfterACut(t *testing.T) {
 	}
 }
 
-func TestCutInStepsIsCutAtOnce(t *testing.T) {
+func TestRepeatedCutsEqualOneCut(t *testing.T) {
 	o := scan(t, pod)
 	paths := []wire.Path{{"spec", "containers", "env"}, lastApplied, managedFields, {"kind"}, {"status", "conditions"}}
 	steps := o
@@ -118,13 +119,13 @@ func TestCutInStepsIsCutAtOnce(t *testing.T) {
 	}
 }
 
-func TestCutRefusesAPathWithoutNames(t *testing.T) {
+func TestCutRejectsEmptyPath(t *testing.T) {
 	if _, err := scan(t, pod).Cut(wire.Path{}); err == nil {
 		t.Error("no error")
 	}
 }
 
-func TestACutPodDecodesToAPodWithoutThoseFields(t *testing.T) {
+func TestCutPodDecodesWithoutStrippedFields(t *testing.T) {
 	o := scan(t, pod)
 	want, err := wire.Decode[corev1.Pod](o)
 	if err != nil {
@@ -145,6 +146,8 @@ func TestACutPodDecodesToAPodWithoutThoseFields(t *testing.T) {
 var fuzzPaths = []wire.Path{managedFields, lastApplied, {"a"}, {"spec", "a"}, {"spec", "b", "n"}, {"metadata", "labels", "a"}}
 
 // FuzzCut holds Cut against decoding, deleting and encoding.
+//
+// Guarantee 3: Cut removes only the named fields.
 func FuzzCut(f *testing.F) {
 	for _, s := range seeds {
 		f.Add([]byte(s))
@@ -156,7 +159,7 @@ func FuzzCut(f *testing.F) {
 	})
 }
 
-func TestCutIsDecodeDeleteEncodeForRandomObjects(t *testing.T) {
+func TestCutMatchesDecoderOnRandomObjects(t *testing.T) {
 	for seed := range uint64(5000) {
 		w := writer{Rand: rand.New(rand.NewPCG(seed, 2))}
 		w.object()

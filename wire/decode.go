@@ -13,8 +13,7 @@ import (
 // ErrNoUnmarshal means that a protobuf object was decoded into a type without protobuf support.
 var ErrNoUnmarshal = errors.New("the object is protobuf, and the type has no Unmarshal method; use a generated API type or wire.JSON")
 
-// unmarshal decodes a protobuf object. into is the address of a T, which may be
-// a pointer itself; value is that T.
+// unmarshal decodes protobuf into a *T. value is the T, which may itself be a pointer.
 func (o *Object) unmarshal(into any, value reflect.Value) error {
 	if value.Kind() == reflect.Pointer {
 		value.Set(reflect.New(value.Type().Elem()))
@@ -25,11 +24,11 @@ func (o *Object) unmarshal(into any, value reflect.Value) error {
 		return ErrNoUnmarshal
 	}
 	apiVersion, kind, body := o.protobufParts()
-	// Generated types copy what they keep.
+	// Generated Unmarshal methods do not retain body.
 	if err := t.Unmarshal(body); err != nil {
 		return fmt.Errorf("unmarshal: %w", err)
 	}
-	// What it is stands in the envelope, where the type cannot see it.
+	// The kind is in the envelope, so Unmarshal did not set it.
 	if t, ok := into.(interface{ GetObjectKind() schema.ObjectKind }); ok {
 		t.GetObjectKind().SetGroupVersionKind(schema.FromAPIVersionAndKind(string(apiVersion), string(kind)))
 	}

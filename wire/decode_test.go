@@ -12,7 +12,7 @@ import (
 	"millrace/wire"
 )
 
-func TestDecodeGivesAPrivateCopy(t *testing.T) {
+func TestDecodeReturnsIndependentCopy(t *testing.T) {
 	o := scan(t, pod)
 	first, err := wire.Decode[*corev1.Pod](o)
 	if err != nil {
@@ -31,7 +31,9 @@ func TestDecodeGivesAPrivateCopy(t *testing.T) {
 
 // The type that keeps raw bytes inside of managedFields is the one that could
 // keep ours.
-func TestWhatIsDecodedDoesNotPointIntoTheObject(t *testing.T) {
+//
+// Guarantee 4: a decoded value shares no memory with the Object.
+func TestDecodeDoesNotAliasObject(t *testing.T) {
 	o := scan(t, pod)
 	p, err := wire.Decode[corev1.Pod](o)
 	if err != nil {
@@ -57,7 +59,7 @@ func TestDecodeIsCaseSensitive(t *testing.T) {
 	}
 }
 
-func TestAnObjectThatDoesNotFitIsATypedError(t *testing.T) {
+func TestDecodeTypeMismatchIsDecodeError(t *testing.T) {
 	o := scan(t, `{"metadata":{"name":"a","namespace":"n"},"spec":{"containers":5}}`)
 	_, err := wire.Decode[corev1.Pod](o)
 	var decode *wire.DecodeError
@@ -69,7 +71,7 @@ func TestAnObjectThatDoesNotFitIsATypedError(t *testing.T) {
 	}
 }
 
-func TestAnItemOfAListDecodesWithItsKind(t *testing.T) {
+func TestListItemDecodesWithKind(t *testing.T) {
 	items, _, err := list(`{"kind":"PodList","apiVersion":"v1","items":[` + pod + `]}`)
 	if err != nil {
 		t.Fatal(err)

@@ -34,7 +34,6 @@ func NewDictionary(samples []*Object) (*Dictionary, error) {
 // Size returns the dictionary's memory in bytes, excluding its decoder.
 func (d *Dictionary) Size() int { return d.codec.Size() }
 
-// unpack makes an object of a blob.
 func (d *Dictionary) unpack(f Format, blob string) (o *Object, err error) {
 	err = d.codec.Decompress(blob, func(raw []byte) error {
 		o, err = d.scanner.Scan(f, raw)

@@ -29,9 +29,8 @@ var (
 	errWrongKind              = errors.New("it is of another kind")
 )
 
-// ScanError is one object that could not be read. Key and ResourceVersion are
-// what could be made out before that, perhaps nothing. It concerns this object
-// alone: the stream that it came from can be read on.
+// ScanError reports one unreadable object; the list or stream can continue. Key and ResourceVersion
+// are set if the scan reached them.
 type ScanError struct {
 	Key             types.NamespacedName
 	ResourceVersion string
@@ -52,18 +51,19 @@ func newScanError(in *input.Buffer, m *metadata.Fields) *ScanError {
 	if in.Err != nil {
 		err = input.UnexpectedEOF(in.Err)
 	}
-	return &ScanError{
-		Key:             types.NamespacedName{Namespace: string(in.Text(m.Namespace)), Name: string(in.Text(m.Name))},
-		ResourceVersion: string(in.Text(m.ResourceVersion)),
-		Err:             publicError(err),
-	}
+	e := &ScanError{Err: publicError(err)}
+	// Text reuses its buffer, so copy each string in a separate statement.
+	e.Key.Namespace = string(in.Text(m.Namespace))
+	e.Key.Name = string(in.Text(m.Name))
+	e.ResourceVersion = string(in.Text(m.ResourceVersion))
+	return e
 }
 
-// SyntaxError says that the bytes are not what they are said to be.
+// SyntaxError reports malformed JSON or protobuf.
 type SyntaxError struct {
-	Format Format // what they are not; the zero value stands for JSON
-	Offset int    // from the beginning of the value; in protobuf, of its frame
-	What   string // what is wrong there
+	Format Format // the expected format; zero means JSON
+	Offset int    // bytes from the start of the JSON value or protobuf frame
+	What   string // description of the problem
 }
 
 func (e *SyntaxError) Error() string {
@@ -90,12 +90,11 @@ func publicError(err error) error {
 	return syntax
 }
 
-// DecodeError is an object that was scanned, and is kept, and does not fit the
-// type that somebody wants to read it as: stored under an older schema, or by
-// somebody with other types. It concerns that one object and that one reader.
+// DecodeError means that a scanned object does not fit the requested Go type, for example because
+// it was stored under an older schema.
 type DecodeError struct {
 	Key  types.NamespacedName
-	Type string // the Go type that was asked for
+	Type string // the requested Go type
 	Err  error
 }
 

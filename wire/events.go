@@ -19,10 +19,10 @@ import (
 // use at about ten times etcd's default request limit.
 const MaxFrame = input.MaxFrame
 
-// EventType says what a watch event reports.
+// EventType is the type of a watch event.
 type EventType string
 
-// The five kinds of watch events.
+// The watch event types.
 const (
 	Added    EventType = "ADDED"
 	Modified EventType = "MODIFIED"
@@ -31,8 +31,7 @@ const (
 	Error    EventType = "ERROR"
 )
 
-// eventType is the type of that name: one of the five as a rule, which take no
-// string of their own.
+// eventType converts name without allocating for the known types.
 func eventType(name []byte) EventType {
 	for _, t := range [...]EventType{Added, Modified, Deleted, Bookmark, Error} {
 		if string(t) == string(name) {
@@ -42,20 +41,15 @@ func eventType(name []byte) EventType {
 	return EventType(name)
 }
 
-// Event is one frame of a watch stream.
+// Event is one watch event.
 type Event struct {
 	Type EventType
 
-	// Object is the new state, for Deleted the last one. A Bookmark's has a
-	// resourceVersion and no name. It is nil for an Error.
-	//
-	// It is lent: its bytes are still in the read buffer, and with the next call
-	// of Next it becomes the next event's. Whoever keeps it keeps Object.Own().
-	// Its key, UID and resourceVersion may be kept as they are.
+	// Object is the new state, the final state for Deleted, and nil for Error. A Bookmark's object
+	// has a resourceVersion and no name. Object is borrowed until the next call to Next.
 	Object *Object
 
-	// Status is what an Error says; nil otherwise. The stream is of no use
-	// after it.
+	// Status is set only for an Error event, which ends the stream.
 	Status *metav1.Status
 
 	// InitialEventsEnd marks the Bookmark that ends the list part of a
@@ -63,9 +57,7 @@ type Event struct {
 	InitialEventsEnd bool
 }
 
-// EventReader reads the frames of one watch stream: JSON objects, one after the
-// other, with or without white space in between; or protobuf, each frame with
-// its length before it. It is for one goroutine.
+// EventReader reads one watch stream. It is not safe for concurrent use.
 type EventReader struct {
 	format      Format
 	lexer       jsonscan.Lexer // protobuf streams use only its Buffer
@@ -75,8 +67,7 @@ type EventReader struct {
 	err         error // terminal error, returned by every later call
 }
 
-// Events reads a watch stream. It reads nothing yet, and it never closes
-// anything.
+// Events returns a reader for the watch stream r. It reads on demand and never closes r.
 func (s *Scanner) Events(f Format, r io.Reader) *EventReader {
 	e := &EventReader{format: f, current: objectBuffer{scanner: s}, fields: s.newFields()}
 	e.lexer.Buffer = input.FromReader(r)
@@ -86,14 +77,12 @@ func (s *Scanner) Events(f Format, r io.Reader) *EventReader {
 	return e
 }
 
-// Next returns the next event as soon as its last byte is there. It blocks as
-// long as the source blocks; closing the source ends it. The Object of the event
-// before is not the caller's any more: see Event.Object.
+// Next blocks until the next event has arrived, and invalidates the previous event's Object. Close
+// the source to unblock it.
 //
-// io.EOF: the stream ended between two frames. io.ErrUnexpectedEOF: it ended
-// within one. *ScanError: this frame could not be used, and the next call goes
-// on with the one behind it. Any other error is the source's, or ErrTooLarge;
-// it comes again with every further call.
+// After a *ScanError, the next call continues with the following frame. All other errors are
+// permanent: io.EOF between frames, io.ErrUnexpectedEOF inside a frame, ErrTooLarge, ErrFormat, or
+// the source's error.
 func (e *EventReader) Next() (Event, error) {
 	e.current.invalidate()
 	switch {

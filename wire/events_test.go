@@ -50,25 +50,25 @@ func expect(t *testing.T, got []string, want ...string) {
 	}
 }
 
-func TestAWatchStreamTellsItsEventsInOrder(t *testing.T) {
+func TestEventsArriveInOrder(t *testing.T) {
 	expect(t, told(events(event("ADDED", "a", "1")+event("MODIFIED", "a", "2")+event("DELETED", "a", "3"))),
 		"ADDED n/a@1 false", "MODIFIED n/a@2 false", "DELETED n/a@3 false", "EOF")
 }
 
-func TestABookmarkTellsWhenTheInitialEventsEnd(t *testing.T) {
+func TestBookmarkMarksInitialEventsEnd(t *testing.T) {
 	const bookmark = `{"type":"BOOKMARK","object":{"kind":"Pod","metadata":{"resourceVersion":"9","annotations":{"k8s.io/initial-events-end":%s}}}}`
 	expect(t, told(events(fmt.Sprintf(bookmark, `"true"`)+fmt.Sprintf(bookmark, `"tr\u0075e"`)+fmt.Sprintf(bookmark, `"false"`)+fmt.Sprintf(bookmark, `null`)+`{"type":"BOOKMARK","object":{"metadata":{"resourceVersion":"10"}}}`)),
 		"BOOKMARK /@9 true", "BOOKMARK /@9 true", "BOOKMARK /@9 false", "BOOKMARK /@9 false", "BOOKMARK /@10 false", "EOF")
 }
 
-func TestAnErrorEventCarriesItsStatus(t *testing.T) {
+func TestErrorEventHasStatus(t *testing.T) {
 	e, err := events(`{"type":"ERROR","object":{"kind":"Status","apiVersion":"v1","metadata":{},"status":"Failure","message":"too old resource version: 1 (5)","reason":"Expired","code":410}}`).Next()
 	if err != nil || e.Status == nil || e.Status.Reason != metav1.StatusReasonExpired || e.Status.Code != 410 {
 		t.Fatalf("%+v, %v", e, err)
 	}
 }
 
-func TestAnErrorEventWithoutAStatusIsStillAnError(t *testing.T) {
+func TestErrorEventWithoutStatusGetsFallback(t *testing.T) {
 	for _, object := range []string{`{"kind":"Pod","metadata":{"name":"a"}}`, `"gone"`, `{"status":5}`} {
 		e, err := events(`{"type":"ERROR","object":` + object + `}`).Next()
 		if err != nil || e.Status == nil || !strings.Contains(e.Status.Message, object) || e.Status.Code != 500 {
@@ -77,14 +77,15 @@ func TestAnErrorEventWithoutAStatusIsStillAnError(t *testing.T) {
 	}
 }
 
-func TestFramesNeedNoLineFeedAndMayHaveMany(t *testing.T) {
+func TestEventsAllowAnyNumberOfNewlines(t *testing.T) {
 	one := event("ADDED", "a", "1")
 	indented := "\r\n\t{\n \"object\" : {\n\"metadata\" : { \"name\":\"b\",\n\"resourceVersion\":\"2\"}\n}\n,\n\"type\" :\n\"ADDED\" }\n\n"
 	expect(t, told(events(strings.TrimSpace(one)+strings.TrimSpace(one)+indented+one)),
 		"ADDED n/a@1 false", "ADDED n/a@1 false", "ADDED /b@2 false", "ADDED n/a@1 false", "EOF")
 }
 
-func TestAnEventIsToldWhenItsLastByteIsThere(t *testing.T) {
+// Guarantee 6: objects are delivered as they arrive.
+func TestEventIsDeliveredOnLastByte(t *testing.T) {
 	r, w := io.Pipe()
 	got := make(chan string)
 	go func() {
@@ -109,7 +110,7 @@ func TestAnEventIsToldWhenItsLastByteIsThere(t *testing.T) {
 	}
 }
 
-func TestAStreamThatEndsWithinAFrameIsUnexpected(t *testing.T) {
+func TestTruncatedFrameIsUnexpectedEOF(t *testing.T) {
 	frame := strings.TrimSpace(event("ADDED", "a", "1"))
 	for n := 1; n < len(frame); n++ {
 		r := events(event("ADDED", "b", "1") + frame[:n])
@@ -124,7 +125,8 @@ func TestAStreamThatEndsWithinAFrameIsUnexpected(t *testing.T) {
 	}
 }
 
-func TestABadObjectIsToldAndTheStreamGoesOn(t *testing.T) {
+// Guarantee 7: a bad object yields one ScanError.
+func TestStreamContinuesAfterBadObject(t *testing.T) {
 	good := event("MODIFIED", "good", "5")
 	tests := []struct{ name, frame, want string }{
 		{"labels are no map", `{"type":"ADDED","object":{"metadata":{"name":"a","namespace":"n","labels":[]}}}`, "bad n/a: byte 74: want an object for labels"},
@@ -149,7 +151,9 @@ func TestABadObjectIsToldAndTheStreamGoesOn(t *testing.T) {
 // Wherever an object breaks off, it takes no other with it: half a TaskRun that
 // ended within a list had the event after it read as more of that list, and
 // passed over together with it (seed 388 of the storms).
-func TestABrokenFrameTakesNoOtherWithIt(t *testing.T) {
+//
+// Guarantee 7: a bad object yields one ScanError.
+func TestMalformedFrameDoesNotLoseNextEvent(t *testing.T) {
 	const object = `{"kind":"Pod","metadata":{"name":"a","namespace":"n","resourceVersion":"7","labels":{"x":"y"}},"spec":{"list":[{"b":[1,2,{}]},{"c":"d"}],"no":false,"n":1.5e3}}`
 	good := event("MODIFIED", "good", "5")
 	for half := range len(object) {
@@ -162,7 +166,7 @@ func TestABrokenFrameTakesNoOtherWithIt(t *testing.T) {
 	}
 }
 
-func TestABrokenFrameIsToldAtOnce(t *testing.T) {
+func TestMalformedFrameIsReportedImmediately(t *testing.T) {
 	r, w := io.Pipe()
 	got := make(chan error)
 	go func() {
@@ -178,7 +182,7 @@ func TestABrokenFrameIsToldAtOnce(t *testing.T) {
 	}
 }
 
-func TestAnErrorOfTheSourceIsPassedOnAndStays(t *testing.T) {
+func TestSourceErrorIsPermanent(t *testing.T) {
 	reset := errors.New("connection reset")
 	frame := event("ADDED", "a", "1")
 	for _, n := range []int{0, 10, len(frame)} {
@@ -196,7 +200,8 @@ func TestAnErrorOfTheSourceIsPassedOnAndStays(t *testing.T) {
 	}
 }
 
-func TestALongFrameIsReadAndATooLongOneIsNot(t *testing.T) {
+// Guarantee 8: resource use is bounded for any input.
+func TestFrameSizeIsLimited(t *testing.T) {
 	long := `{"type":"ADDED","object":{"metadata":{"name":"a"},"x":"` + strings.Repeat("y", 5<<20) + `"}}`
 	expect(t, told(events(long+event("ADDED", "b", "1")+long)), "ADDED /a@ false", "ADDED n/b@1 false", "ADDED /a@ false", "EOF")
 
@@ -218,7 +223,7 @@ func (e endless) Read(p []byte) (int, error) {
 	return len(p), nil
 }
 
-func TestASourceThatGivesNothingForEverIsAnError(t *testing.T) {
+func TestStalledSourceIsError(t *testing.T) {
 	if _, err := new(wire.Scanner).Events(wire.JSON, idle{}).Next(); !errors.Is(err, io.ErrNoProgress) {
 		t.Errorf("%v", err)
 	}
@@ -228,7 +233,8 @@ type idle struct{}
 
 func (idle) Read([]byte) (int, error) { return 0, nil }
 
-func TestNestingBeyondTheBoundIsRefused(t *testing.T) {
+// Guarantee 8: resource use is bounded for any input.
+func TestNestingDepthIsLimited(t *testing.T) {
 	nested := func(n int) string {
 		return `{"metadata":{"name":"a"},"x":` + strings.Repeat("[", n) + strings.Repeat("]", n) + `}`
 	}
@@ -242,7 +248,7 @@ func TestNestingBeyondTheBoundIsRefused(t *testing.T) {
 	}
 }
 
-func TestAnUnknownFormatIsRefused(t *testing.T) {
+func TestUnknownFormatIsRejected(t *testing.T) {
 	const cbor = wire.Protobuf + 1
 	if _, err := wire.Scan(cbor, []byte("{}")); !errors.Is(err, wire.ErrFormat) {
 		t.Errorf("scan: %v", err)
@@ -258,6 +264,8 @@ func TestAnUnknownFormatIsRefused(t *testing.T) {
 // FuzzEvents: whatever comes in, a stream ends, has no more to tell than it has
 // bytes, and tells the same however the network cuts it to pieces. What it
 // delivers are objects that scan alone as well.
+//
+// Guarantee 8: resource use is bounded for any input.
 func FuzzEvents(f *testing.F) {
 	for _, s := range seeds {
 		f.Add([]byte(`{"type":"ADDED","object":` + s + "}\n" + event("DELETED", "a", "1")))
@@ -291,6 +299,8 @@ func checkAlone(t *testing.T, o *wire.Object) {
 }
 
 // FuzzList: the same for lists.
+//
+// Guarantee 8: resource use is bounded for any input.
 func FuzzList(f *testing.F) {
 	for _, s := range seeds {
 		f.Add([]byte(`{"kind":"PodList","apiVersion":"v1","items":[` + s + `,` + s + `],"metadata":{"resourceVersion":"7"}}`))

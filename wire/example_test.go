@@ -13,8 +13,7 @@ import (
 	"millrace/wire"
 )
 
-// A watch stream, read event by event. Nothing is decoded until somebody wants
-// to know more than the key.
+// This example reads a watch stream, and decodes only the object that it needs.
 func Example() {
 	stream := strings.NewReader(`
 {"type":"ADDED","object":{"kind":"Pod","metadata":{"name":"web","namespace":"shop","resourceVersion":"41","managedFields":[{"manager":"kubectl"}]},"spec":{"nodeName":"n1"}}}
@@ -55,7 +54,7 @@ func Example() {
 	// the server has closed the watch
 }
 
-// What a PipelineRun wants to know of its children, without decoding one of them.
+// A PipelineRun reads the status of its children without decoding them.
 func ExampleNewFacet() {
 	succeeded := wire.NewFacet("status.conditions[type=Succeeded].status")
 	results := wire.NewFacet("status.results[].name")
@@ -86,8 +85,7 @@ func ExampleNewFacet() {
 	// of another one: "" false
 }
 
-// A pod in protobuf. What a pod has in its spec only its own type can say, so a
-// path that leads there is refused, and nothing is cut.
+// In protobuf, Cut rejects a path under spec because it does not know those field numbers.
 func ExampleObject_Cut_protobuf() {
 	sent := &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{Name: "web", Namespace: "shop", ManagedFields: []metav1.ManagedFieldsEntry{{Manager: "kubectl"}}},
@@ -113,8 +111,7 @@ func ExampleObject_Cut_protobuf() {
 	// decoded: a Pod on n1 <nil>
 }
 
-// Whether something beside the status has changed, without decoding either
-// state.
+// This example checks for changes outside the status without decoding.
 func ExampleChanged() {
 	before, _ := wire.Scan(wire.JSON, []byte(`{"metadata":{"name":"web","resourceVersion":"1"},"spec":{"replicas":2},"status":{"ready":1}}`))
 	after, _ := wire.Scan(wire.JSON, []byte(`{"status":{"ready":2},"spec":{"replicas":2},"metadata":{"name":"web","resourceVersion":"2"}}`))

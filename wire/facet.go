@@ -9,29 +9,20 @@ import (
 	"millrace/wire/internal/facet"
 )
 
-// Facet is a small value that a scan takes out of each object of a resource, so
-// that whoever wants to know no more than that need not decode: whether a run
-// has succeeded, which results it has, how often it was tried. It is declared
-// once, given to NewScanner, and asked for with Object.Facet.
-//
-// A Facet may be copied and compared with any other; two that name the same are
-// the same to an Object.
+// Facet is a small field that the scan extracts from each object, such as a run's Succeeded status,
+// so that readers need not decode. Pass it to NewScanner and read it with Object.Facet. Facets with
+// the same path are interchangeable.
 type Facet struct{ def *facet.Definition }
 
-// NewFacet names a value by the way to it from the object's root, in the
-// notation of ParsePath, with three steps more, for lists:
+// NewFacet declares a facet. The path uses the syntax of ParsePath and three list steps:
 //
-//	status.conditions[type=Succeeded].status   of the first item that is so
-//	status.results[].name                      of every item: see FacetValues
-//	status.retriesStatus[#]                    how many items there are
+//	status.conditions[type=Succeeded].status   the first matching item
+//	status.results[].name                      every item; see FacetValues
+//	status.retriesStatus[#]                    the number of items
 //
-// A value is a string; or a number, true or false, as the server spells it.
-// Anything else, and what is not there, is no value. What a path says twice is
-// as the ordinary decoder into a map has it: the last one counts.
-//
-// Paths under metadata, such as metadata.annotations["example.com/owner"], also work
-// in protobuf. Other paths need NewFacetOf for that. It panics if the path
-// cannot be read: it is a constant of the program.
+// A value is a string, or the text of a number or boolean. For duplicate keys the last
+// value wins. Paths under metadata also work in protobuf; other paths need NewFacetOf.
+// NewFacet panics on an invalid path.
 func NewFacet(path string) Facet {
 	def, err := facet.Parse(path)
 	if err != nil {
@@ -40,12 +31,9 @@ func NewFacet(path string) Facet {
 	return Facet{def}
 }
 
-// NewFacetOf is NewFacet for objects in protobuf as well as in JSON: T is their
-// Go type, such as corev1.Pod, whose tags say which numbers the fields on the
-// way have. What a field is worth is the same in both formats.
-//
-// The value must be a string, an int32, an int64 or a bool. The only maps
-// on the path may be maps of strings, such as labels and annotations. It panics where that is not so.
+// NewFacetOf is like NewFacet, but also supports protobuf by reading the field numbers from the
+// struct tags of T, such as corev1.Pod. It panics unless the value is a string, int32, int64 or
+// bool, and every map on the path holds strings.
 func NewFacetOf[T any](path string) Facet {
 	f := NewFacet(path)
 	if err := f.def.ResolveProtobuf(reflect.TypeFor[T]()); err != nil {
@@ -59,7 +47,7 @@ func (f Facet) Supports(format Format) bool {
 	return format != Protobuf || f.def == nil || f.def.InProtobuf
 }
 
-// String is the path.
+// String returns the facet's path.
 func (f Facet) String() string {
 	if f.def == nil {
 		return ""
@@ -78,20 +66,17 @@ func newFacetTree(facets []Facet) *facet.Tree {
 	return facet.NewTree(defs)
 }
 
-// Facet is the value of a facet, of several the first, "" if there is none.
+// Facet returns the first value of f, or "" if it has none. If known is false, the caller must
+// decode the object instead.
 //
-// It is known if the object has come through a Scanner that has this facet; in
-// protobuf, one that Supports it. It is not known of any other object,
-// such as one that the function Scan has read. Nor is one known that has no room:
-// the facets of an object have 1 KiB together, and are given it in the order in which
-// the Scanner has them; of an object with more than a thousand values none is. Who is
-// told so decodes the object.
+// A facet is known only if the object's Scanner has it and it Supports the object's format. An
+// object's facets share 1 KiB, assigned in the Scanner's order; a facet that does not fit is
+// unknown. With more than 1024 values, all facets are unknown.
 func (o *Object) Facet(f Facet) (value string, known bool) {
 	return facet.FirstValue(o.findFacet(f))
 }
 
-// Facets is Facet of each of a list, in one pass: values[i] becomes that of list[i].
-// known tells whether all of them are.
+// Facets sets values[i] to the value of list[i] in one pass, and reports whether all are known.
 func (o *Object) Facets(list []Facet, values []string) (known bool) {
 	if o.borrowedFrom != nil {
 		return findFirstValues(o.borrowedFrom.facetTree(), o.borrowedFrom.encodedFacets, list, values, o.format)
@@ -99,8 +84,7 @@ func (o *Object) Facets(list []Facet, values []string) (known bool) {
 	return o.facets.firstValues(list, values, o.format)
 }
 
-// FacetValues is every value of a facet whose path has [] in it, in the order of
-// the list; of another facet the one there is. See Facet.
+// FacetValues is like Facet, but returns every value of a path with [], in list order.
 func (o *Object) FacetValues(f Facet) (values []string, known bool) {
 	return facet.AllValues(o.findFacet(f))
 }
@@ -114,12 +98,11 @@ func (o *Object) WithFacetsOf(from *Object) *Object {
 		n.facets = from.borrowedFrom.scanner.internFacets(from.borrowedFrom.encodedFacets)
 	}
 	if from.format == Protobuf {
-		n.facets = n.facets.knownInProtobuf()
+		n.facets = n.facets.onlyProtobuf()
 	}
 	return &n
 }
 
-// findFacet is the facet's part of the object's facets.
 func (o *Object) findFacet(f Facet) (values string, known bool) {
 	if o.borrowedFrom != nil {
 		return o.borrowedFrom.facetTree().Find(o.borrowedFrom.encodedFacets, f.def, o.format == Protobuf)
@@ -127,30 +110,27 @@ func (o *Object) findFacet(f Facet) (values string, known bool) {
 	return o.facets.find(f, o.format)
 }
 
-// facetValues is what an object has for all the facets of its Scanner. Objects that
-// have the same share one.
+// facetValues holds an object's facets. Objects with equal values share one instance.
 type facetValues struct {
 	tree *facet.Tree
-	// encoded is, for each facet in the order of the tree, how many values there
-	// are, and each with its length before it.
+	// encoded is the output of facet.Collector.Encode.
 	encoded string
 }
 
-func (s *facetValues) find(f Facet, format Format) (values string, known bool) {
-	if s == nil {
+func (v *facetValues) find(f Facet, format Format) (values string, known bool) {
+	if v == nil {
 		return "", false
 	}
-	return s.tree.Find(s.encoded, f.def, format == Protobuf)
+	return v.tree.Find(v.encoded, f.def, format == Protobuf)
 }
 
-func (s *facetValues) firstValues(list []Facet, values []string, format Format) (known bool) {
-	if s == nil {
+func (v *facetValues) firstValues(list []Facet, values []string, format Format) (known bool) {
+	if v == nil {
 		return false
 	}
-	return findFirstValues(s.tree, s.encoded, list, values, format)
+	return findFirstValues(v.tree, v.encoded, list, values, format)
 }
 
-// facetSize is the memory that they take.
 func (o *Object) facetSize() int {
 	if o.borrowedFrom != nil {
 		return (&facetValues{encoded: o.borrowedFrom.encodedFacets}).size()
@@ -158,15 +138,13 @@ func (o *Object) facetSize() int {
 	return o.facets.size()
 }
 
-// size is the memory that they take; none are none.
-func (s *facetValues) size() int {
-	if s == nil || s.encoded == "" {
+func (v *facetValues) size() int {
+	if v == nil || v.encoded == "" {
 		return 0
 	}
-	return int(unsafe.Sizeof(*s)) + len(s.encoded)
+	return int(unsafe.Sizeof(*v)) + len(v.encoded)
 }
 
-// all finds the first value of each of a list of facets.
 func findFirstValues(t *facet.Tree, encoded string, list []Facet, values []string, format Format) (known bool) {
 	if t == nil || encoded == "" {
 		return false
@@ -186,13 +164,13 @@ func findFirstValues(t *facet.Tree, encoded string, list []Facet, values []strin
 	return found == len(list)
 }
 
-// knownInProtobuf marks the facets that a protobuf scan cannot extract as unknown,
+// onlyProtobuf marks the facets that a protobuf scan cannot extract as unknown,
 // so that they do not read as empty on a JSON object.
-func (s *facetValues) knownInProtobuf() *facetValues {
-	if s == nil || !slices.Contains(s.tree.InProtobuf, false) {
-		return s
+func (v *facetValues) onlyProtobuf() *facetValues {
+	if v == nil || !slices.Contains(v.tree.InProtobuf, false) {
+		return v
 	}
-	return &facetValues{s.tree, s.tree.OnlyProtobuf(s.encoded)}
+	return &facetValues{v.tree, v.tree.OnlyProtobuf(v.encoded)}
 }
 
 func (b *objectBuffer) facetTree() *facet.Tree {

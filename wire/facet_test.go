@@ -23,7 +23,7 @@ func facetsOf(tb testing.TB, raw string, facets ...wire.Facet) *wire.Object {
 	return o
 }
 
-func TestAFacetIsTheValueAtItsPath(t *testing.T) {
+func TestFacetReturnsValueAtPath(t *testing.T) {
 	const run = `{"kind":"TaskRun","metadata":{"name":"a","finalizers":["x","y"],"annotations":{"a.b/c":"note"}},
 		"spec":{"retries":3,"debug":false,"none":null,"list":["p",2,true,null,{}]},
 		"status":{"conditions":[{"status":"True","type":"Ready"},{"reason":"Done","status":"False","type":"Succeeded"},{"type":"Succeeded","status":"late"}],
@@ -70,7 +70,7 @@ func TestAFacetIsTheValueAtItsPath(t *testing.T) {
 	}
 }
 
-func TestAllFacetsOfAScannerAreFoundInOnePass(t *testing.T) {
+func TestScannerExtractsAllFacets(t *testing.T) {
 	paths := []string{`status.results[].name`, `status.conditions[type=A].status`, `status.conditions[type=A].reason`,
 		`status.conditions[type=B].status`, `status.conditions[].type`, `status.conditions[#]`, `status.results[#]`, `spec.x`, `status.conditions[type=A].status`}
 	var list []wire.Facet
@@ -88,7 +88,7 @@ func TestAllFacetsOfAScannerAreFoundInOnePass(t *testing.T) {
 	}
 }
 
-func TestAFacetSaysTheSameWhicheverWayAnObjectCameAndStays(t *testing.T) {
+func TestFacetIsSameFromEverySource(t *testing.T) {
 	phase, ready := wire.NewFacet(`status.phase`), wire.NewFacet(`status.conditions[type=Ready].status`)
 	s := wire.NewScanner(phase, ready)
 	see := func(way string, o *wire.Object) {
@@ -118,7 +118,8 @@ func TestAFacetSaysTheSameWhicheverWayAnObjectCameAndStays(t *testing.T) {
 	}
 }
 
-func TestFacetsAreAtHandWhileAnObjectIsPacked(t *testing.T) {
+// Guarantee 13: packing is lossless.
+func TestPackedObjectKeepsFacets(t *testing.T) {
 	phase, none, other := wire.NewFacet(`status.phase`), wire.NewFacet(`status.none`), wire.NewFacet(`status.podIP`)
 	o := facetsOf(t, pod, phase, none)
 	d, err := wire.NewDictionary([]*wire.Object{o})
@@ -155,7 +156,8 @@ func TestFacetsAreAtHandWhileAnObjectIsPacked(t *testing.T) {
 	}
 }
 
-func TestObjectsWithTheSameFacetsShareThem(t *testing.T) {
+// Guarantee 2: owned objects are independent of the buffer and share repeated data.
+func TestEqualFacetValuesAreShared(t *testing.T) {
 	phase := wire.NewFacet(`status.phase`)
 	s := wire.NewScanner(phase)
 	value := func() string {
@@ -172,7 +174,8 @@ func TestObjectsWithTheSameFacetsShareThem(t *testing.T) {
 	}
 }
 
-func TestWhoseFacetsAreNotKnownIsTold(t *testing.T) {
+// Guarantee 12: a facet is correct or unknown.
+func TestUnscannedFacetIsUnknown(t *testing.T) {
 	name, other := wire.NewFacet(`status.results[].name`), wire.NewFacet(`spec.x`)
 	results := func(n, length int) string {
 		item := fmt.Sprintf(`{"name":%q}`, strings.Repeat("x", length))
@@ -230,7 +233,9 @@ func TestWhoseFacetsAreNotKnownIsTold(t *testing.T) {
 
 // The border is the same whatever comes last: a list that is not there, one
 // without items, a text.
-func TestNoMoreThanAKibibyteOfFacetsIsKnown(t *testing.T) {
+//
+// Guarantee 12: a facet is correct or unknown.
+func TestFacetsAreLimitedToOneKiB(t *testing.T) {
 	a := wire.NewFacet(`a`)
 	for size := range 20 {
 		size += 1010
@@ -252,7 +257,7 @@ func TestNoMoreThanAKibibyteOfFacetsIsKnown(t *testing.T) {
 	}
 }
 
-func TestAPathThatCannotBeReadIsNamed(t *testing.T) {
+func TestNewFacetPanicsOnInvalidPath(t *testing.T) {
 	for _, path := range []string{``, `.`, `a.`, `.a`, `a..b`, `[]`, `[#]`, `[a=b].c`, `a[`, `a[]b`, `a[x]`, `a[=b].c`, `a["b`, `a[""]`,
 		`a[#].b`, `a[#][#]`, `a[].b[]`, `a[].b[#]`, `a[b=c]`, `a[b=c]d`} {
 		func() {
@@ -284,6 +289,8 @@ var fuzzFacets = func() []wire.Facet {
 }()
 
 // FuzzFacets holds facets against decoding into a map and looking there.
+//
+// Guarantee 12: a facet is correct or unknown.
 func FuzzFacets(f *testing.F) {
 	for _, s := range seeds {
 		f.Add([]byte(s))
@@ -299,7 +306,8 @@ func FuzzFacets(f *testing.F) {
 	f.Fuzz(checkFacets)
 }
 
-func TestFacetsAreDecodeAndLookForRandomObjects(t *testing.T) {
+// Guarantee 12: a facet is correct or unknown.
+func TestFacetsMatchDecoderOnRandomObjects(t *testing.T) {
 	for seed := range uint64(5000) {
 		w := writer{Rand: rand.New(rand.NewPCG(seed, 9))}
 		w.object()

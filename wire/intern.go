@@ -6,27 +6,19 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// Limits of an interner. A namespace, a label key, a label value that repeats,
-// a kind: all are short. Names of a workload's labels number in the hundreds;
-// 4096 leaves room for label values that come and go with each run.
+// Interner limits. Repeated strings are short, and a workload has hundreds of label keys; the
+// remaining capacity absorbs per-run label values.
 const (
 	maxInternedLength  = 128
 	maxInternedStrings = 4096
 )
 
-// interner hands out one string for equal bytes, so that fifty thousand objects
-// share one "app.kubernetes.io/name".
-//
-// It is bounded: two generations of at most maxInternedStrings strings. When the young
-// one is full it becomes the old one and the old one is dropped; a string that
-// is asked for again in the meantime moves to the young one. So strings that
-// repeat stay, and strings that were unique pass through. A dropped string
-// lives on in the objects that hold it.
-//
-// nil works, and shares nothing.
+// interner deduplicates strings, such as label keys, across objects. It keeps two bounded
+// generations, and drops the previous one when the current one is full. A lookup promotes a string
+// to the current generation, so repeated strings stay. A nil interner only copies.
 type interner struct{ current, previous map[string]string }
 
-// get is the shared string for a text that may be borrowed.
+// get returns the shared copy of text, which may be borrowed.
 func (in *interner) get(text string) string {
 	if in == nil || len(text) > maxInternedLength {
 		return strings.Clone(text)
@@ -50,13 +42,12 @@ func (in *interner) put(s string) {
 		in.current, in.previous = map[string]string{}, in.current
 	case len(in.current) >= maxInternedStrings:
 		in.current, in.previous = in.previous, in.current
-		clear(in.current) // and keep its room: it will be filled again
+		clear(in.current) // Reuse the map's storage.
 	}
 	in.current[s] = s
 }
 
-// intern is a string to be kept, the same one for all objects of a Scanner. A nil
-// Scanner shares nothing.
+// intern returns an owned copy of text, which is shared unless s is nil.
 func (s *Scanner) intern(text string) string {
 	if s == nil {
 		return strings.Clone(text)
@@ -66,10 +57,9 @@ func (s *Scanner) intern(text string) string {
 	return s.interner.get(text)
 }
 
-// maxInternedFacets is how many are shared. What few objects have in common need not be.
+// maxInternedFacets is the number of distinct facet values at which the table is reset.
 const maxInternedFacets = 1024
 
-// internFacets is the facets that an object is to keep.
 func (s *Scanner) internFacets(encoded string) *facetValues {
 	if encoded == "" {
 		return nil
@@ -87,7 +77,7 @@ func (s *Scanner) internFacets(encoded string) *facetValues {
 	return f
 }
 
-// internMetadata does so for all that was lent to an object, in its place.
+// internMetadata replaces the borrowed label and owner strings of o with owned, shared ones.
 func (s *Scanner) internMetadata(o *Object) {
 	var in *interner
 	if s != nil {

@@ -10,31 +10,22 @@ import (
 	"millrace/wire/internal/protoscan"
 )
 
-// ListMeta is what a list says about itself.
+// ListMeta is the metadata of one page of a list.
 type ListMeta struct {
 	ResourceVersion    string
-	Continue           string // the token of the next page; empty on the last one
-	RemainingItemCount int64  // how many items the next pages have; 0 when the server does not say
+	Continue           string // token for the next page; empty on the last page
+	RemainingItemCount int64  // items on later pages; 0 if the server omits it
 }
 
-// List reads one page of a list as it arrives: item is called for each object
-// before the next one is read, so what is held is one object and a read buffer,
-// however long the list. That object is lent, and is item's until item returns:
-// what is kept of it is its Own(), or its key, UID and resourceVersion. The
-// list's own metadata may stand before the items or behind them; it is complete
-// when List returns.
+// List streams one page of a list, and calls item with each object before reading the next. The
+// object is borrowed until item returns. An item without kind and apiVersion gets them from the
+// list, if the list's fields come first. In protobuf they must come first, and the generic kind
+// "List" is rejected.
 //
-// An item that cannot be read comes as a *ScanError and no object. Its key
-// still exists on the server: whoever counts it as vanished would delete it. If
-// item returns an error, List stops and returns that error as it is. Otherwise
-// an error means that the page is not complete: the source's,
-// io.ErrUnexpectedEOF, ErrTooLarge, ErrFormat or a *SyntaxError.
-//
-// In protobuf a list must say what it is before it says what is in it; one whose
-// kind does not name its items ("List") is refused.
-//
-// Items are normalised: where they lack kind and apiVersion (built-in kinds do)
-// these are added from the list's, if it has named them by then.
+// An unreadable item is passed as a *ScanError. It still exists on the server, so the caller must
+// not treat it as deleted. If item returns an error, List stops and returns that error unwrapped.
+// Any other error means that the page is incomplete: the source's error, io.ErrUnexpectedEOF,
+// ErrTooLarge, ErrFormat or a *SyntaxError.
 func (s *Scanner) List(f Format, r io.Reader, item func(*Object, error) error) (ListMeta, error) {
 	p := pageReader{current: objectBuffer{scanner: s}, fields: s.newFields(), onItem: item}
 	p.lexer.Buffer = input.FromReader(r)

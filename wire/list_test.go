@@ -22,7 +22,7 @@ func list(body string) ([]*wire.Object, wire.ListMeta, error) {
 	return items, meta, err
 }
 
-func TestListMetadataMayStandAnywhere(t *testing.T) {
+func TestListMetadataInAnyPosition(t *testing.T) {
 	const meta, items, kind = `"metadata":{"resourceVersion":"77","continue":"next","remainingItemCount":3}`, `"items":[{"metadata":{"name":"a"}},{"metadata":{"name":"b"}}]`, `"kind":"PodList","apiVersion":"v1"`
 	for _, body := range []string{
 		`{` + kind + `,` + meta + `,` + items + `}`,
@@ -39,7 +39,7 @@ func TestListMetadataMayStandAnywhere(t *testing.T) {
 	}
 }
 
-func TestItemsGetTheKindOfTheirList(t *testing.T) {
+func TestListItemsInheritKind(t *testing.T) {
 	tests := []struct{ name, list, item, want string }{
 		{"both missing", `"kind":"PodList","apiVersion":"v1"`, `{"metadata":{"name":"a"}}`, `{"kind":"Pod","apiVersion":"v1","metadata":{"name":"a"}}`},
 		{"they have their own", `"kind":"PodList","apiVersion":"v1"`, `{"kind":"X","apiVersion":"y","metadata":{"name":"a"}}`, `{"kind":"X","apiVersion":"y","metadata":{"name":"a"}}`},
@@ -64,7 +64,7 @@ func TestItemsGetTheKindOfTheirList(t *testing.T) {
 	}
 }
 
-func TestAnObjectIsTheSameFromAListAndFromAWatch(t *testing.T) {
+func TestObjectIsSameFromListAndWatch(t *testing.T) {
 	items, _, err := list(`{"kind":"PodList","apiVersion":"v1","items":[` + pod + `]}`)
 	if err != nil {
 		t.Fatal(err)
@@ -78,7 +78,8 @@ func TestAnObjectIsTheSameFromAListAndFromAWatch(t *testing.T) {
 	}
 }
 
-func TestItemsAreHandedOverBeforeTheListHasArrived(t *testing.T) {
+// Guarantee 6: objects are delivered as they arrive.
+func TestListStreamsItems(t *testing.T) {
 	r, w := io.Pipe()
 	seen := make(chan string)
 	done := make(chan error)
@@ -104,7 +105,7 @@ func TestItemsAreHandedOverBeforeTheListHasArrived(t *testing.T) {
 	}
 }
 
-func TestAListThatBreaksOffIsAnError(t *testing.T) {
+func TestTruncatedListIsError(t *testing.T) {
 	body := `{"kind":"PodList","items":[` + pod + `],"metadata":{"resourceVersion":"7"}}`
 	for n := range len(body) {
 		if _, _, err := list(body[:n]); !errors.Is(err, io.ErrUnexpectedEOF) {
@@ -113,7 +114,8 @@ func TestAListThatBreaksOffIsAnError(t *testing.T) {
 	}
 }
 
-func TestABadItemDoesNotSpoilTheList(t *testing.T) {
+// Guarantee 7: a bad object yields one ScanError.
+func TestListContinuesAfterBadItem(t *testing.T) {
 	var good, bad []string
 	meta, err := new(wire.Scanner).List(wire.JSON, strings.NewReader(
 		`{"items":[{"metadata":{"name":"a"}},{"metadata":{"name":"b","namespace":"n","resourceVersion":"4","labels":7}},{"spec":{}},null,{"metadata":{"name":"c"}}],"metadata":{"resourceVersion":"9"}}`),
@@ -137,7 +139,7 @@ func TestABadItemDoesNotSpoilTheList(t *testing.T) {
 	}
 }
 
-func TestTheCallerCanStopAList(t *testing.T) {
+func TestCallbackErrorStopsList(t *testing.T) {
 	stop := errors.New("enough")
 	n := 0
 	_, err := new(wire.Scanner).List(wire.JSON, strings.NewReader(`{"items":[{"metadata":{"name":"a"}},{"metadata":{"name":"b"}}]}`),
@@ -147,7 +149,7 @@ func TestTheCallerCanStopAList(t *testing.T) {
 	}
 }
 
-func TestWhatIsNoListIsRefused(t *testing.T) {
+func TestNonListIsRejected(t *testing.T) {
 	for _, body := range []string{
 		`{"kind":"Table","apiVersion":"meta.k8s.io/v1","rows":[]}`,
 		`{"kind":"Status","status":"Failure","code":403}`,
@@ -160,7 +162,7 @@ func TestWhatIsNoListIsRefused(t *testing.T) {
 	}
 }
 
-func TestAnEmptyListIsAList(t *testing.T) {
+func TestEmptyListIsAccepted(t *testing.T) {
 	for _, body := range []string{`{"items":[],"metadata":{"resourceVersion":"7"}}`, `{"items":null,"metadata":{"resourceVersion":"7"}}`} {
 		items, meta, err := list(body)
 		if err != nil || len(items) != 0 || meta.ResourceVersion != "7" {
@@ -169,7 +171,7 @@ func TestAnEmptyListIsAList(t *testing.T) {
 	}
 }
 
-func TestAListComesOutTheSameInAnyPieces(t *testing.T) {
+func TestListIsIndependentOfReadSize(t *testing.T) {
 	body := `{"kind":"PodList","apiVersion":"v1","metadata":{"resourceVersion":"7"},"items":[` + strings.Repeat(pod+` , `, 40) + pod + `]}`
 	whole, _, err := list(body)
 	if err != nil {

@@ -10,39 +10,32 @@ import (
 	"millrace/wire/internal/protoscan"
 )
 
-// Object is one object as the API server sent it: its bytes, and the few facts
-// about it that routing needs.
+// Object is an API object's encoded bytes and the metadata scanned from them. An owned Object is
+// immutable and safe for concurrent use.
 //
-// It never changes, so any number of goroutines may share one, and what it holds
-// is its own: no part of it points into the buffer that it was read from. The
-// one exception is an object that is lent, by an EventReader or by List: that
-// is for one goroutine, and for as long as they say. Own and Cut make of it one
-// that is to be kept.
-//
-// The facts are read once, by Scan, and stay as the server said them even where
-// Cut later takes them out of the bytes.
+// List and EventReader return borrowed Objects, which point into the read buffer and are valid, in
+// one goroutine, until the next read. So are their labels, owners and facets. Call Own to keep one.
+// The key, UID and resourceVersion are always safe to keep.
 type Object struct {
-	// raw is one JSON object and nothing around it, or a protobuf object in its
-	// envelope. Of an object that was lent it may lack the beginning: see loan.
+	// raw is the JSON object or the protobuf envelope, without objectBuffer.prefix if borrowed.
 	raw []byte
 
 	key             types.NamespacedName
 	uid             types.UID
-	resourceVersion string // name, uid and version share one backing string
+	resourceVersion string // shares one allocation with key.Name and uid
 
 	generation int64
-	labels     []label // in the order of the wire, no key twice
+	labels     []label // in wire order, with unique keys
 	owners     []Owner
-	facets     *facetValues // nil: they are not known
+	facets     *facetValues // nil if unknown
 
-	// borrowedFrom is what the object was lent with; nil once it is its own.
+	// borrowedFrom is nil if the object is owned.
 	borrowedFrom *objectBuffer
 
-	// metadataFrom and metadataTo bound the value of "metadata" in Bytes, so that Cut
-	// need not look at the rest. Both are 0 when there is no metadata or more
-	// than one, and in protobuf, where the rest is passed over in no time.
+	// metadataFrom and metadataTo locate the "metadata" value in Bytes, to speed up Cut. They are 0
+	// in protobuf, and if metadata is missing or duplicated.
 	metadataFrom, metadataTo uint32
-	bytesSaved               uint32 // bytes that Cut has taken out so far
+	bytesSaved               uint32 // total bytes stripped by Cut
 	format                   Format
 	deleting                 bool
 }
@@ -56,29 +49,23 @@ type Owner struct {
 	Controller             bool
 }
 
-// Key is the namespace and name. The namespace is empty for what lives outside
-// of namespaces, the name only in bookmarks and in what is no object of the
-// cluster.
+// Key returns the namespace and name. Cluster-scoped objects have no namespace, and bookmarks have
+// no name.
 func (o *Object) Key() types.NamespacedName { return o.key }
 
-// UID tells two lives of one name apart. Some aggregated APIs leave it empty.
+// UID returns metadata.uid. Some aggregated APIs leave it empty.
 func (o *Object) UID() types.UID { return o.uid }
 
-// ResourceVersion is the server's mark of this state of the object. Compare it
-// with CompareResourceVersions only.
+// ResourceVersion returns metadata.resourceVersion. Order it only with CompareResourceVersions.
 func (o *Object) ResourceVersion() string { return o.resourceVersion }
 
-// Generation counts changes of the spec, where the server counts them; else it
-// is 0.
+// Generation returns metadata.generation, or 0 if the server does not track it.
 func (o *Object) Generation() int64 { return o.generation }
 
-// Deleting reports whether a deletionTimestamp is set: somebody asked for the
-// deletion, finalizers may still hold it.
+// Deleting reports whether metadata.deletionTimestamp is set.
 func (o *Object) Deleting() bool { return o.deleting }
 
-// Label is the value of one label, and whether it is there. It looks through
-// the labels one by one: objects have few. Of an object that is lent, the value
-// is lent too; so is all that Labels, Owners and Controller give.
+// Label returns the value of a label and whether it is set. It uses a linear search.
 func (o *Object) Label(key string) (string, bool) {
 	for i := range o.labels {
 		if o.labels[i].key == key {
@@ -88,7 +75,7 @@ func (o *Object) Label(key string) (string, bool) {
 	return "", false
 }
 
-// Labels runs over all labels in the order of the wire.
+// Labels iterates over the labels in wire order.
 func (o *Object) Labels() iter.Seq2[string, string] {
 	return func(yield func(string, string) bool) {
 		for i := range o.labels {
@@ -99,12 +86,10 @@ func (o *Object) Labels() iter.Seq2[string, string] {
 	}
 }
 
-// Owners is every owner reference, in the order of the wire. The slice is
-// shared: do not change it.
+// Owners returns the owner references in wire order. The caller must not modify the slice.
 func (o *Object) Owners() []Owner { return o.owners }
 
-// Controller is the owner that manages this object. The API server allows one
-// at most.
+// Controller returns the owner reference with controller: true, if there is one.
 func (o *Object) Controller() (Owner, bool) {
 	for _, owner := range o.owners {
 		if owner.Controller {
@@ -114,15 +99,13 @@ func (o *Object) Controller() (Owner, bool) {
 	return Owner{}, false
 }
 
-// String is key and resourceVersion, for logs and messages: what else is in an
-// object may be a secret.
+// String returns only the key and resourceVersion, because other fields may hold secrets.
 func (o *Object) String() string { return o.key.String() + "@" + o.resourceVersion }
 
-// Format says how Bytes are spelled.
+// Format returns the encoding of Bytes.
 func (o *Object) Format() Format { return o.format }
 
-// Bytes is the object as it is kept: what Scan reads, whichever way the object
-// came. The slice is shared: do not change it.
+// Bytes returns the encoded object in a form that Scan accepts. The caller must not modify it.
 func (o *Object) Bytes() []byte {
 	if prefix := o.prefix(); len(prefix) > 0 {
 		return concat(prefix, o.raw)
@@ -130,9 +113,7 @@ func (o *Object) Bytes() []byte {
 	return o.raw
 }
 
-// Size is the memory that this object holds on to, in bytes, or will once it is
-// its own: its wire bytes, and the facts read from them. Strings that it shares
-// with other objects are counted as if they were its own.
+// Size returns the object's memory in bytes once owned. Shared strings count in full.
 func (o *Object) Size() int {
 	n := int(unsafe.Sizeof(*o)) + o.length() + len(o.key.Name) + len(o.key.Namespace) + len(o.uid) + len(o.resourceVersion)
 	for i := range o.labels {
@@ -145,8 +126,7 @@ func (o *Object) Size() int {
 	return n + o.facetSize()
 }
 
-// Saved is how many bytes Cut has taken out of this object since it was
-// scanned.
+// Saved returns the number of bytes that Cut has stripped since the scan.
 func (o *Object) Saved() int { return int(o.bytesSaved) }
 
 // Annotation returns the value of an annotation and whether it is set. It reads the

@@ -18,16 +18,11 @@ type Packer struct {
 	verifyBuffer objectBuffer // reused by roundTrips
 }
 
-// Packer makes a packer that uses d.
-//
-// Of the encoder's levels it takes the second best. With one dictionary, pods
-// take 742, 719 and 719 bytes at the levels default, better and best, in 0.06,
-// 0.1 and 2 ms each, and the encoder 3, 9 and 72 MB.
+// Packer returns a Packer that favors small output over speed.
 func (d *Dictionary) Packer() (*Packer, error) { return d.newPacker(compress.Better) }
 
-// QuickPacker makes one that takes a seventh of the time, and a megabyte: for many
-// objects at once. They take a twentieth more than Packer's, and up to a seventh where
-// that makes the allocator round up to more.
+// QuickPacker returns a Packer for large batches, which is seven times faster and uses about 1 MB.
+// Its output is 5% larger, or up to 15% after allocator rounding.
 func (d *Dictionary) QuickPacker() (*Packer, error) { return d.newPacker(compress.Fastest) }
 
 func (d *Dictionary) newPacker(level compress.Level) (*Packer, error) {
@@ -38,11 +33,9 @@ func (d *Dictionary) newPacker(level compress.Level) (*Packer, error) {
 	return &Packer{dictionary: d, encoder: e}, nil
 }
 
-// Pack makes a packed form of o, which stays as it is. It returns nil, and o is
-// better kept plain, where the packed form would not be smaller than the bytes,
-// or would not come back as o is: that is so for an object of which facts were
-// cut, such as its labels, and is found out by unpacking what was packed. An
-// object that was lent is packed as Own would keep it.
+// Pack returns a compressed copy of o, which may be borrowed. It returns nil if compression saves
+// no space or the copy would not unpack to an identical object, as happens when scanned metadata
+// such as labels was stripped.
 func (p *Packer) Pack(o *Object) *Packed {
 	o = o.Own()
 	blob := p.encoder.Compress(o.raw)
@@ -56,8 +49,7 @@ func (p *Packer) Pack(o *Object) *Packed {
 	return packed
 }
 
-// roundTrips unpacks what was packed, and looks whether it is what it was. It keeps
-// nothing of that: a copy of every object would be most of what packing allocates.
+// roundTrips reports whether packed unpacks to o. It borrows the result to avoid a copy.
 func (p *Packer) roundTrips(packed *Packed, o *Object) (same bool) {
 	err := p.dictionary.codec.Decompress(packed.blob(), func(raw []byte) error {
 		p.verifyBuffer.scanner = &p.dictionary.scanner
@@ -71,14 +63,12 @@ func (p *Packer) roundTrips(packed *Packed, o *Object) (same bool) {
 	return err == nil && same
 }
 
-// fitsPacked says whether the lengths of the strings that stay at hand can be told in
-// a Packed. Those of every object that a server has taken can.
+// fitsPacked reports whether o fits the length fields of Packed, as every valid object does.
 func fitsPacked(o *Object) bool {
 	return len(o.key.Namespace) <= math.MaxUint8 && len(o.key.Name) <= math.MaxUint16 &&
 		len(o.uid) <= math.MaxUint8 && len(o.resourceVersion) <= math.MaxUint8
 }
 
-// newPacked puts an object's strings and its blob into one piece.
 func (p *Packer) newPacked(o *Object, blob []byte) *Packed {
 	var b strings.Builder
 	b.Grow(len(o.key.Namespace) + len(o.key.Name) + len(o.uid) + len(o.resourceVersion) + len(blob))
@@ -92,7 +82,7 @@ func (p *Packer) newPacked(o *Object, blob []byte) *Packed {
 		dictionary:   p.dictionary,
 		facets:       o.facets,
 		bytesSaved:   o.bytesSaved,
-		plainSize:    uint32(min(o.Size(), math.MaxUint32)), // no server takes one of so much
+		plainSize:    uint32(min(o.Size(), math.MaxUint32)),
 		format:       o.format,
 		namespaceLen: uint8(len(o.key.Namespace)),
 		nameLen:      uint16(len(o.key.Name)),
@@ -101,7 +91,7 @@ func (p *Packer) newPacked(o *Object, blob []byte) *Packed {
 	}
 }
 
-// identical says whether two objects, of which b may be lent, are the same in every respect.
+// identical reports whether two objects are equal in every field. Only b may be borrowed.
 func identical(a, b *Object) bool {
 	return a.key == b.key && a.uid == b.uid && a.resourceVersion == b.resourceVersion &&
 		a.generation == b.generation && a.deleting == b.deleting && a.format == b.format &&
@@ -109,7 +99,6 @@ func identical(a, b *Object) bool {
 		slices.Equal(a.labels, b.labels) && slices.Equal(a.owners, b.owners) && sameBytes(a.raw, b)
 }
 
-// sameBytes says whether these are the bytes of an object, lent or not.
 func sameBytes(raw []byte, o *Object) bool {
 	rest, ok := bytes.CutPrefix(raw, o.prefix())
 	return ok && bytes.Equal(rest, o.raw)

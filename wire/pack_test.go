@@ -61,7 +61,8 @@ func identical(a, b *wire.Object) error {
 	return nil
 }
 
-func TestAPackedObjectComesBackAsItWas(t *testing.T) {
+// Guarantee 13: packing is lossless.
+func TestPackRoundTrips(t *testing.T) {
 	for _, k := range packables {
 		t.Run(k.name, func(t *testing.T) {
 			p := packer(t, k.some(t, 1, 12)...)
@@ -97,7 +98,9 @@ func TestAPackedObjectComesBackAsItWas(t *testing.T) {
 
 // Whatever is in an object, it comes back, or is not packed at all. Small ones
 // are often not: their dictionary is of other random objects.
-func TestRandomObjectsComeBackAsTheyWere(t *testing.T) {
+//
+// Guarantee 13: packing is lossless.
+func TestPackRoundTripsRandomObjects(t *testing.T) {
 	var objects []*wire.Object
 	for seed := range uint64(4000) {
 		w := writer{Rand: rand.New(rand.NewPCG(seed, 1))}
@@ -124,7 +127,7 @@ func TestRandomObjectsComeBackAsTheyWere(t *testing.T) {
 	}
 }
 
-func TestWhatPackingDoesNotMakeSmallerStaysPlain(t *testing.T) {
+func TestPackSkipsIncompressibleObject(t *testing.T) {
 	p := packer(t, scan(t, pod))
 	if p.Pack(scan(t, `{"x":[7]}`)) != nil {
 		t.Error("an object of no size was packed")
@@ -140,7 +143,7 @@ func TestWhatPackingDoesNotMakeSmallerStaysPlain(t *testing.T) {
 
 // Facts stay what the server said, even where Cut has taken them out of the
 // bytes. Bytes alone do not bring them back.
-func TestAnObjectWhoseFactsWereCutStaysPlain(t *testing.T) {
+func TestPackSkipsObjectWithStrippedMetadata(t *testing.T) {
 	p := packer(t, scan(t, pod))
 	for _, path := range []string{"labels", "ownerReferences", "generation", "uid"} {
 		if p.Pack(cut(t, scan(t, pod), wire.Path{"metadata", path})) != nil {
@@ -157,7 +160,7 @@ func TestAnObjectWhoseFactsWereCutStaysPlain(t *testing.T) {
 
 // Of many objects of few kinds, a dictionary has each kind before it has one
 // twice.
-func TestADictionaryTakesWhatIsDifferent(t *testing.T) {
+func TestDictionaryPrefersDiverseSamples(t *testing.T) {
 	var samples, rare []*wire.Object
 	for i := range 200 {
 		kind := "common"
@@ -188,7 +191,9 @@ func stringNamed(kind string, n int) string {
 }
 
 // Objects outlive the dictionary's days as the newest one.
-func TestObjectsOfAnOldDictionaryStayReadable(t *testing.T) {
+//
+// Guarantee 13: packing is lossless.
+func TestOldDictionaryStaysReadable(t *testing.T) {
 	k := packables[2]
 	objects := k.some(t, 3, 30)
 	var all []*wire.Packed
@@ -202,7 +207,7 @@ func TestObjectsOfAnOldDictionaryStayReadable(t *testing.T) {
 	}
 }
 
-func TestADictionaryIsBounded(t *testing.T) {
+func TestDictionarySizeIsLimited(t *testing.T) {
 	if got := dictionary(t, packables[1].some(t, 1, 40)...).Size(); got != wire.DictionarySize {
 		t.Errorf("%d bytes", got)
 	}
@@ -215,7 +220,7 @@ func TestADictionaryIsBounded(t *testing.T) {
 	}
 }
 
-func TestManyMayUnpackAtOnce(t *testing.T) {
+func TestConcurrentUnpack(t *testing.T) {
 	objects := packables[2].some(t, 4, 40)
 	p := packer(t, objects[:8]...)
 	var all []*wire.Packed
@@ -241,7 +246,7 @@ func TestManyMayUnpackAtOnce(t *testing.T) {
 
 // Memory that is damaged makes an error, or at worst other bytes; never a panic
 // or an object of another name.
-func TestADamagedBlobIsAnError(t *testing.T) {
+func TestCorruptBlobIsError(t *testing.T) {
 	o := packables[2].some(t, 5, 1)[0]
 	p := packer(t, packables[2].some(t, 1, 8)...).Pack(o)
 	failed := 0
@@ -292,7 +297,7 @@ func FuzzPack(f *testing.F) {
 	})
 }
 
-func TestALentObjectIsPackedAsItsOwn(t *testing.T) {
+func TestPackAcceptsBorrowedObject(t *testing.T) {
 	p, err := dictionary(t, scan(t, pod)).Packer()
 	if err != nil {
 		t.Fatal(err)
@@ -319,7 +324,7 @@ func TestALentObjectIsPackedAsItsOwn(t *testing.T) {
 }
 
 // However it was packed, an object comes back as it was.
-func TestWhatWasPackedQuicklyComesBackAsItWas(t *testing.T) {
+func TestQuickPackerRoundTrips(t *testing.T) {
 	for _, k := range packables {
 		d := dictionary(t, k.some(t, 1, 40)...)
 		quick, err := d.QuickPacker()

@@ -9,21 +9,16 @@ import (
 	"millrace/wire/internal/facet"
 )
 
-// Packed is an Object in a tenth of its size: what a store has to know of it at
-// any time, and the rest compressed. A Packer makes it, Object makes an Object
-// of it again.
-//
-// It never changes, so any number of goroutines may share one. The strings that
-// it gives out point into it, and keep all of it: clone one that is to be kept
-// for longer than the object.
+// Packed is a compressed Object, about a tenth of the size, whose identity and facets stay
+// readable. It is immutable and safe for concurrent use. The strings it returns keep the whole
+// Packed in memory, so clone any that must outlive it.
 type Packed struct {
-	// data is namespace, name, UID, resourceVersion and the blob, of which the
-	// first four have the lengths below: one piece of memory, not five.
+	// data holds the namespace, name, UID, resourceVersion and compressed blob in one allocation.
 	data       string
 	dictionary *Dictionary
-	facets     *facetValues // see Object
-	bytesSaved uint32       // see Object
-	plainSize  uint32       // see PlainSize
+	facets     *facetValues
+	bytesSaved uint32
+	plainSize  uint32
 
 	nameLen                          uint16
 	namespaceLen, uidLen, versionLen uint8
@@ -36,54 +31,48 @@ func (p *Packed) uidEnd() int { return p.nameEnd() + int(p.uidLen) }
 
 func (p *Packed) versionEnd() int { return p.uidEnd() + int(p.versionLen) }
 
-// Key is Object.Key.
+// Key returns the object's namespace and name.
 func (p *Packed) Key() types.NamespacedName {
 	return types.NamespacedName{Namespace: p.data[:p.namespaceLen], Name: p.data[p.namespaceLen:p.nameEnd()]}
 }
 
-// UID is Object.UID.
+// UID returns the object's UID.
 func (p *Packed) UID() types.UID { return types.UID(p.data[p.nameEnd():p.uidEnd()]) }
 
-// ResourceVersion is Object.ResourceVersion.
+// ResourceVersion returns the object's resourceVersion.
 func (p *Packed) ResourceVersion() string { return p.data[p.uidEnd():p.versionEnd()] }
 
-// Facet is Object.Facet.
+// Facet is like Object.Facet, and does not decompress.
 func (p *Packed) Facet(f Facet) (value string, known bool) {
 	return facet.FirstValue(p.facets.find(f, p.format))
 }
 
-// Facets is Object.Facets.
+// Facets is like Object.Facets, and does not decompress.
 func (p *Packed) Facets(list []Facet, values []string) (known bool) {
 	return p.facets.firstValues(list, values, p.format)
 }
 
-// FacetValues is Object.FacetValues.
+// FacetValues is like Object.FacetValues, and does not decompress.
 func (p *Packed) FacetValues(f Facet) (values []string, known bool) {
 	return facet.AllValues(p.facets.find(f, p.format))
 }
 
-// Dictionary is what the object was packed with, and needs to be unpacked.
+// Dictionary returns the dictionary that the object was compressed with.
 func (p *Packed) Dictionary() *Dictionary { return p.dictionary }
 
-// Size is the memory that the packed object holds on to, in bytes. Facets that it
-// shares with other objects are counted as if they were its own; its dictionary is
-// not counted.
+// Size returns the memory in bytes, including shared facets but not the dictionary.
 func (p *Packed) Size() int { return int(unsafe.Sizeof(*p)) + len(p.data) + p.facets.size() }
 
-// PlainSize is Object.Size of the object that was packed.
+// PlainSize returns the Size of the uncompressed Object.
 func (p *Packed) PlainSize() int { return int(p.plainSize) }
 
-// String is what Object.String is.
+// String returns the key and resourceVersion.
 func (p *Packed) String() string { return p.Key().String() + "@" + p.ResourceVersion() }
 
 var errIdentityMismatch = errors.New("another object came out")
 
-// Object unpacks: the result is the object that was packed, in every fact and
-// every byte. It is made for the caller, who may keep it.
-//
-// A blob has no checksum, as little as the bytes of a plain object have one: it
-// never left our memory, and came back right when it was made. If that memory
-// is damaged nevertheless, and it shows, the error is a *DecodeError.
+// Object decompresses p into an owned Object identical to the original. The blob has no checksum,
+// because it never leaves memory. Detected corruption returns a *DecodeError.
 func (p *Packed) Object() (*Object, error) {
 	o, err := p.dictionary.unpack(p.format, p.blob())
 	if err == nil && (o.key != p.Key() || o.uid != p.UID() || o.resourceVersion != p.ResourceVersion()) {
@@ -98,5 +87,5 @@ func (p *Packed) Object() (*Object, error) {
 
 func (p *Packed) blob() string { return p.data[p.versionEnd():] }
 
-// restore gives an object back what is not in its bytes.
+// restore sets the fields of o that a scan of its bytes cannot recover.
 func (p *Packed) restore(o *Object) { o.bytesSaved, o.facets = p.bytesSaved, p.facets }

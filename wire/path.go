@@ -8,14 +8,12 @@ import (
 	"millrace/wire/internal/fieldpath"
 )
 
-// Path names a field: the names of the members on the way to it, from the root.
-// A list on the way is walked through, so that spec.containers.env is the env
-// of every container.
+// Path is the sequence of field names from an object's root to a field. It applies to every item of
+// a list, so spec.containers.env names the env of each container.
 type Path []string
 
-// ParsePath reads the notation of messages and documents: names with points
-// between them, and in brackets and double quotes what has points itself, as in
-// metadata.annotations["kubectl.kubernetes.io/last-applied-configuration"].
+// ParsePath parses dot-separated field names. A name that contains dots needs brackets and quotes,
+// as in metadata.annotations["example.com/owner"].
 func ParsePath(text string) (Path, error) {
 	var p Path
 	for rest := text; rest != ""; {
@@ -31,7 +29,7 @@ func ParsePath(text string) (Path, error) {
 	return p, nil
 }
 
-// cutName takes the first name and the point behind it, if any.
+// cutName consumes the first name and any dot that follows it.
 func cutName(text string) (name, rest string, err error) {
 	if inner, ok := strings.CutPrefix(text, `["`); ok {
 		name, rest, ok = strings.Cut(inner, `"]`)
@@ -60,7 +58,7 @@ func cutName(text string) (name, rest string, err error) {
 	return name, rest, nil
 }
 
-// String is the notation that ParsePath reads.
+// String formats p in the syntax of ParsePath.
 func (p Path) String() string {
 	var b strings.Builder
 	for i, name := range p {

@@ -7,7 +7,7 @@ import (
 	"millrace/wire"
 )
 
-func TestAPathIsReadAsItIsWritten(t *testing.T) {
+func TestParsePathRoundTrips(t *testing.T) {
 	tests := map[string]wire.Path{
 		`status`:                 {"status"},
 		`metadata.managedFields`: {"metadata", "managedFields"},
@@ -26,7 +26,7 @@ func TestAPathIsReadAsItIsWritten(t *testing.T) {
 	}
 }
 
-func TestWhatIsNoPathIsRefused(t *testing.T) {
+func TestParsePathRejectsInvalidSyntax(t *testing.T) {
 	for _, text := range []string{``, `.`, `a.`, `.a`, `a..b`, `a[`, `a["b`, `a[""]`, `a[b]`, `a["b"]c`} {
 		if p, err := wire.ParsePath(text); err == nil {
 			t.Errorf("%q was read as %q", text, p)

@@ -2,5 +2,4 @@
 
 package wire
 
-// poisonBorrowed: see the other file of this name.
 const poisonBorrowed = false

@@ -2,6 +2,5 @@
 
 package wire
 
-// poison makes recall overwrite what was lent. It is on where races are looked
-// for: to keep what was lent is the same mistake, made by one goroutine.
+// poisonBorrowed makes race builds overwrite a borrowed Object when it expires.
 const poisonBorrowed = true

@@ -61,6 +61,8 @@ var seeds = []string{
 
 // FuzzScan holds the scanner against the ordinary decoder: for every input,
 // either both fail or both agree on all the facts that an Object has.
+//
+// Guarantee 1: a scan agrees with the standard decoder.
 func FuzzScan(f *testing.F) {
 	for _, s := range seeds {
 		f.Add([]byte(s))

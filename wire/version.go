@@ -6,15 +6,10 @@ import (
 	"strings"
 )
 
-// CompareResourceVersions says whether a is older than (-1), the same as (0) or
-// newer than (+1) b, by the rule of KEP-5504: a resourceVersion is a decimal
-// number without leading zero and of any length, so the longer one is newer and
-// equal lengths compare as text. It is never read into an int64: nothing
-// promises that it fits.
-//
-// The order means something only within one resource of one server. A server
-// that was restored from a backup hands out old numbers again. Anything that is
-// no such number, "" and "0" included, is an error.
+// CompareResourceVersions returns -1, 0 or +1 if a is older than, equal to or newer than b. As
+// KEP-5504 specifies, each must be a positive decimal number of any length without leading zeros;
+// anything else, including "" and "0", is an error. The order holds only within one resource of one
+// server, and not across a restore from backup.
 func CompareResourceVersions(a, b string) (int, error) {
 	for _, v := range [...]string{a, b} {
 		if !isPositiveDecimal(v) {

@@ -14,47 +14,35 @@ import (
 	"millrace/wire/internal/protoscan"
 )
 
-// Scanner turns wire bytes into Objects. There is one for each resource: it
-// keeps the strings that the objects of a resource have in common, so that they
-// are held once, over all lists and watches of that resource.
-//
-// The zero value works, and has no facets. It may be used by several goroutines.
+// Scanner turns wire bytes into Objects. Use one per resource, so that its objects share repeated
+// strings. The zero value works and has no facets. It is safe for concurrent use.
 type Scanner struct {
-	facetTree *facet.Tree // nil: no facets
-	kind      string      // of all objects; empty: any
+	facetTree *facet.Tree // nil if there are no facets
+	kind      string      // required kind; empty accepts any kind
 
-	mu             sync.Mutex // guards the rest
+	mu             sync.Mutex // guards the fields below
 	interner       interner
-	internedFacets map[string]*facetValues // by their text
+	internedFacets map[string]*facetValues // keyed by encoded values
 }
 
 // NewScanner returns a Scanner that extracts the given facets from each object.
 func NewScanner(facets ...Facet) *Scanner { return &Scanner{facetTree: newFacetTree(facets)} }
 
-// Only has the Scanner hold every object to one kind, as "Pod": one that says of
-// itself that it is of another is a *ScanError. What stands in the place of an
-// object may well have its name and pass for one, with nothing in it. It is to be
-// called before the Scanner is used.
+// Only restricts the Scanner to one kind, such as "Pod", and must be called before first use. An
+// object that declares another kind is a *ScanError, so it cannot pass for an empty Pod.
 func (s *Scanner) Only(kind string) { s.kind = kind }
 
-// Scan reads one object in one pass over its bytes, and copies what it keeps:
-// raw is the caller's again. It fails with a *ScanError exactly where the
-// ordinary decoder into metav1.PartialObjectMetadata would fail, save that null
-// is no object here, and ErrMapEntry and ErrManyOwners. An object without a name is fine: it is
-// for the caller to say whether it may be.
+// Scan reads one object in a single pass and does not retain raw. Protobuf must include the magic
+// number and envelope. An object without a name is accepted.
 //
-// Protobuf is an object in its envelope, with the magic number.
-//
-// It is meant for an object that comes alone. Those of lists and watches come
-// through a Scanner, which lets them share what they have in common; so should
-// one that is read to stand beside them.
+// Scan returns a *ScanError exactly when decoding into metav1.PartialObjectMetadata would fail, and
+// also for null, ErrMapEntry and ErrManyOwners.
 func Scan(f Format, raw []byte) (*Object, error) {
-	var none *Scanner
-	return none.Scan(f, raw)
+	var noScanner *Scanner
+	return noScanner.Scan(f, raw)
 }
 
-// Scan is the function Scan for an object that shares what it has in common
-// with the others of its Scanner.
+// Scan is like the function Scan, but also extracts facets and shares repeated strings.
 func (s *Scanner) Scan(f Format, raw []byte) (*Object, error) {
 	b := objectBuffer{scanner: s}
 	borrowed, err := b.scan(f, raw)
@@ -98,28 +86,21 @@ func (s *Scanner) validate(in *input.Buffer, m *metadata.Fields, kind []byte) er
 	return nil
 }
 
-// Own is this object with bytes of its own, to be kept: a copy if it was lent
-// (see Event.Object), else the object itself.
+// Own returns an Object that is safe to keep: a copy if o is borrowed, and otherwise o.
 func (o *Object) Own() *Object {
 	if o.borrowedFrom == nil {
 		return o
 	}
-	n := o.cloneMetadata()
-	n.raw = concat(o.borrowedFrom.prefix, o.raw)
-	return n
+	owned := o.cloneMetadata()
+	owned.raw = concat(o.borrowedFrom.prefix, o.raw)
+	return owned
 }
 
-// Decode makes a T of the object, with the decoder that Kubernetes uses: names
-// of fields are case-sensitive, unknown ones are ignored. The result is the
-// caller's alone: it may be changed at will, and nothing of it is shared with
-// the object. An error is a *DecodeError, and the result is then the zero T.
+// Decode decodes o into a new T that shares no memory with o. As in Kubernetes, field names are
+// case-sensitive and unknown fields are ignored. An error is a *DecodeError.
 //
-// If *T has the method DecodeJSON([]byte) error, that method decodes a JSON
-// object instead. It must not keep its argument.
-//
-// An object in protobuf needs a T, or *T, with the method Unmarshal([]byte)
-// error of generated types, such as corev1.Pod; there are none for custom
-// resources, nor for unstructured ones.
+// For JSON, Decode uses the method DecodeJSON([]byte) error if *T has it; the method must not
+// retain its argument. For protobuf, T or *T must be a generated type such as corev1.Pod.
 func Decode[T any](o *Object) (T, error) {
 	var into, zero T
 	var err error

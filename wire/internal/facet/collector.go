@@ -13,16 +13,15 @@ type Collector struct {
 	values     []Value
 }
 
-// Value is one value of a facet: a text, by where it stands, or a number.
+// Value is one facet value: the position of a string, or a number.
 type Value struct {
-	index  int
-	Text   input.Span
-	Type   ValueType // as it is here
-	Number int64
+	facetIndex int
+	Text       input.Span
+	Type       ValueType // TypeString selects Text; other types select Number
+	Number     int64
 }
 
-// maxValues is how many values of facets are noted of one object: as many as
-// may be kept have a byte for their length.
+// maxValues limits the values per object, since each needs at least one encoded byte.
 const maxValues = maxEncodedSize
 
 // Reset prepares the Collector for the next object.
@@ -31,22 +30,23 @@ func (c *Collector) Reset() { c.values, c.Incomplete = c.values[:0], false }
 // Len returns the number of values collected so far.
 func (c *Collector) Len() int { return len(c.values) }
 
+// Add records value for each of the given facet indexes.
 func (c *Collector) Add(facets []int, value Value) {
 	for _, f := range facets {
 		if len(c.values) == maxValues {
 			c.Incomplete = true
 			return
 		}
-		value.index = f
+		value.facetIndex = f
 		c.values = append(c.values, value)
 	}
 }
 
-// Discard drops what was noted since then of the facets that lead to a node.
-func (c *Collector) Discard(n *Node, since int) {
-	remaining := c.values[:since]
-	for _, collected := range c.values[since:] {
-		if !slices.Contains(n.subtreeFacets, collected.index) {
+// Discard drops the values collected for the facets under n, from index scopeStart on.
+func (c *Collector) Discard(n *Node, scopeStart int) {
+	remaining := c.values[:scopeStart]
+	for _, collected := range c.values[scopeStart:] {
+		if !slices.Contains(n.subtreeFacets, collected.facetIndex) {
 			remaining = append(remaining, collected)
 		}
 	}

@@ -7,26 +7,24 @@ import (
 	"millrace/wire/internal/input"
 )
 
-// maxEncodedSize is how much of an object's facets is kept, in bytes. A facet is what
-// many objects have in common, or little; one who puts a text of a megabyte
-// where a name should be must not find it in the memory of every reader.
+// maxEncodedSize limits an object's facets, so a huge field value cannot bloat the cache.
 const maxEncodedSize = 1 << 10
 
-// omitted stands for how many values a facet has of which none is kept: more than fit.
-const omitted = 1<<14 - 1
+// omittedMarker is the value count that marks a facet as too large to store.
+const omittedMarker = 1<<14 - 1
 
-// Encode appends what was noted of an object's facets, or nothing if that was too much.
-// A facet that has no room is left out, and others that come after it are not.
+// Encode appends, for each facet in Tree order, a value count and the length-prefixed values. It
+// omits a facet that does not fit, and appends nothing if c is Incomplete.
 func (c *Collector) Encode(dst []byte, in *input.Buffer) []byte {
 	if c.Tree == nil || c.Incomplete {
 		return dst
 	}
 	limit := len(dst) + maxEncodedSize
 	for i := range c.Tree.Paths {
-		before := len(dst)
+		start := len(dst)
 		if dst = c.encodeFacet(dst, i, in); len(dst) > limit {
-			dst = binary.AppendUvarint(dst[:before], omitted)
-			limit += len(dst) - before // it says that nothing is kept
+			dst = binary.AppendUvarint(dst[:start], omittedMarker)
+			limit += len(dst) - start // The marker does not count toward the limit.
 		}
 	}
 	return dst
@@ -35,35 +33,35 @@ func (c *Collector) Encode(dst []byte, in *input.Buffer) []byte {
 func (c *Collector) encodeFacet(dst []byte, i int, in *input.Buffer) []byte {
 	n := 0
 	for _, collected := range c.values {
-		if collected.index == i {
+		if collected.facetIndex == i {
 			n++
 		}
 	}
 	if n == 0 && c.Tree.isCount[i] {
-		return append(dst, 1, 1, '0') // a list that is not there has no items
+		return append(dst, 1, 1, '0') // A missing list has zero items.
 	}
 	dst = binary.AppendUvarint(dst, uint64(n))
 	for _, collected := range c.values {
-		if collected.index == i {
+		if collected.facetIndex == i {
 			dst = collected.appendTo(dst, in)
 		}
 	}
 	return dst
 }
 
-func (n *Value) appendTo(dst []byte, in *input.Buffer) []byte {
-	if n.Type != TypeString {
-		encoded := n.Type.format(n.Number)
+func (v *Value) appendTo(dst []byte, in *input.Buffer) []byte {
+	if v.Type != TypeString {
+		encoded := v.Type.format(v.Number)
 		return append(append(dst, byte(len(encoded))), encoded...)
 	}
-	encoded := in.Text(n.Text)
+	encoded := in.Text(v.Text)
 	if len(encoded) > maxEncodedSize {
-		encoded = make([]byte, maxEncodedSize+1) // whatever it is, it is too long
+		encoded = make([]byte, maxEncodedSize+1) // Exceed the limit without copying the whole value.
 	}
 	return append(binary.AppendUvarint(dst, uint64(len(encoded))), encoded...)
 }
 
-// Find finds the part of one facet.
+// Find returns the suffix of encoded that starts at def's values, and whether they are known.
 func (t *Tree) Find(encoded string, def *Definition, protobuf bool) (values string, known bool) {
 	if t == nil || def == nil || encoded == "" {
 		return "", false
@@ -76,7 +74,7 @@ func (t *Tree) Find(encoded string, def *Definition, protobuf bool) (values stri
 		_, _, encoded = CutFacet(encoded)
 	}
 	n, _ := cutVarint(encoded)
-	return encoded, n != omitted
+	return encoded, n != omittedMarker
 }
 
 // OnlyProtobuf returns encoded with the facets that protobuf lacks marked as unknown.
@@ -87,13 +85,14 @@ func (t *Tree) OnlyProtobuf(encoded string) string {
 		if supported {
 			result = append(result, encoded[:len(encoded)-len(rest)]...)
 		} else {
-			result = binary.AppendUvarint(result, omitted)
+			result = binary.AppendUvarint(result, omittedMarker)
 		}
 		encoded = rest
 	}
 	return string(result)
 }
 
+// FirstValue decodes the first value from a result of Find.
 func FirstValue(values string, known bool) (string, bool) {
 	n, rest := cutVarint(values)
 	if n == 0 || !known {
@@ -103,6 +102,7 @@ func FirstValue(values string, known bool) (string, bool) {
 	return value, known
 }
 
+// AllValues decodes every value from a result of Find.
 func AllValues(values string, known bool) ([]string, bool) {
 	n, rest := cutVarint(values)
 	if n == 0 || !known {
@@ -115,10 +115,10 @@ func AllValues(values string, known bool) ([]string, bool) {
 	return list, known
 }
 
-// CutFacet takes one facet, and tells its first value, and whether its values are kept.
+// CutFacet consumes one facet from encoded and returns its first value.
 func CutFacet(encoded string) (first string, known bool, rest string) {
 	n, rest := cutVarint(encoded)
-	if n == omitted {
+	if n == omittedMarker {
 		return "", false, rest
 	}
 	for k := range n {
@@ -135,7 +135,7 @@ func cutValue(encoded string) (value, rest string) {
 	return rest[:n], rest[n:]
 }
 
-// cutVarint takes a number of two bytes at most, which those in a text are.
+// cutVarint consumes a varint. The encoding needs at most two bytes for each.
 func cutVarint(encoded string) (n uint64, rest string) {
 	switch {
 	case encoded == "":

@@ -12,31 +12,30 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// Definition is what a Facet names.
+// Definition is a parsed facet path.
 type Definition struct {
 	Path  string
 	steps []Step
-	// InProtobuf: the steps have the numbers of their fields, and the value is
-	// spelled so.
+	// InProtobuf is true once ResolveProtobuf has found the field numbers and value type.
 	InProtobuf bool
 	valueType  ValueType
 }
 
-// Step is one step on the way from the object to the value.
+// Step is one segment of a facet path.
 type Step struct {
 	kind        stepKind
-	Name, Value string // of a member: its name; of an item: the member that it must have
-	FieldNumber int32  // of that member's field in protobuf; 0 if it is not known
-	inMap       bool   // name is a key of a protobuf map
+	Name, Value string // field name; Value is set only for [name=value]
+	FieldNumber int32  // protobuf number of the field Name, or 0 if unknown
+	inMap       bool   // true if Name is a key in a protobuf map
 }
 
 type stepKind uint8
 
 const (
-	stepMember       stepKind = iota // the member of that name
-	stepMatchingItem                 // the first item of a list that has this member with this value
-	stepEveryItem                    // every item of a list
-	stepCount                        // the number of items of a list
+	stepMember       stepKind = iota // .name selects a field
+	stepMatchingItem                 // [name=value] selects the first matching list item
+	stepEveryItem                    // [] selects every list item
+	stepCount                        // [#] counts the list items
 )
 
 // Parse parses a facet path in the syntax of wire.NewFacet.
@@ -79,8 +78,7 @@ func parseSteps(text string) ([]Step, error) {
 	return steps, validateSteps(steps)
 }
 
-// cutStep takes one step. A bare name may stand at the beginning and behind a
-// point, what is in brackets anywhere.
+// cutStep parses the first step of text. A bare name is valid only at the start or after a dot.
 func cutStep(text string, nameExpected bool) (step Step, rest string, err error) {
 	if quoted, ok := strings.CutPrefix(text, `["`); ok {
 		name, rest, ok := strings.Cut(quoted, `"]`)
@@ -116,7 +114,6 @@ func cutStep(text string, nameExpected bool) (step Step, rest string, err error)
 	return step, rest, nil
 }
 
-// validateSteps says what is wrong with steps that can be read one by one.
 func validateSteps(steps []Step) error {
 	if len(steps) == 0 || steps[0].kind != stepMember {
 		return errNoName

@@ -7,36 +7,35 @@ import (
 	"strings"
 )
 
-// ValueType is how the value of a facet is spelled in protobuf.
+// ValueType is the protobuf type of a facet's value.
 type ValueType uint8
 
+// The supported value types.
 const (
 	TypeString ValueType = 0
 	TypeInt64  ValueType = 1
 	TypeInt32  ValueType = 2
 	TypeBool   ValueType = 3
-	// OmitEmpty goes with any: JSON leaves the field out when it is zero, and
-	// protobuf does not.
+	// OmitEmpty is a flag for fields whose zero value appears in protobuf but not in JSON.
 	OmitEmpty ValueType = 4
 )
 
-func (s ValueType) format(n int64) string {
-	if s == TypeBool {
+func (t ValueType) format(n int64) string {
+	if t == TypeBool {
 		return strconv.FormatBool(n != 0)
 	}
 	return strconv.FormatInt(n, 10)
 }
 
-// ResolveProtobuf finds the numbers of the fields on the way, and how the value is
-// spelled.
-func (f *Definition) ResolveProtobuf(t reflect.Type) error {
-	for i := range f.steps {
-		s := &f.steps[i]
+// ResolveProtobuf reads the path's field numbers and value type from the struct tags of t.
+func (d *Definition) ResolveProtobuf(t reflect.Type) error {
+	for i := range d.steps {
+		s := &d.steps[i]
 		if t.Kind() == reflect.Pointer {
 			t = t.Elem()
 		}
 		if s.kind == stepMember && t.Kind() == reflect.Map && t.Elem().Kind() == reflect.String {
-			s.inMap, f.valueType, t = true, 0, t.Elem()
+			s.inMap, d.valueType, t = true, 0, t.Elem()
 			continue
 		}
 		inList := s.kind != stepMember
@@ -45,7 +44,7 @@ func (f *Definition) ResolveProtobuf(t reflect.Type) error {
 		}
 		if inList {
 			t = t.Elem()
-			f.valueType = 0
+			d.valueType = 0
 		}
 		if s.kind == stepEveryItem || s.kind == stepCount {
 			continue
@@ -57,47 +56,47 @@ func (f *Definition) ResolveProtobuf(t reflect.Type) error {
 		s.FieldNumber = number
 		if s.kind == stepMember {
 			t = field.Type
-			f.valueType = 0
+			d.valueType = 0
 			if _, options, _ := strings.Cut(field.Tag.Get("json"), ","); t.Kind() != reflect.Pointer && strings.Contains(options, "omitempty") {
-				f.valueType = OmitEmpty
+				d.valueType = OmitEmpty
 			}
 		} else if field.Type.Kind() != reflect.String {
 			return fmt.Errorf("%s is told by a %s, not by a string", t, field.Type)
 		}
 	}
-	f.InProtobuf = true
-	if f.steps[len(f.steps)-1].kind == stepCount {
+	d.InProtobuf = true
+	if d.steps[len(d.steps)-1].kind == stepCount {
 		return nil
 	}
-	return f.setValueType(t)
+	return d.setValueType(t)
 }
 
-func (f *Definition) setValueType(t reflect.Type) error {
+func (d *Definition) setValueType(t reflect.Type) error {
 	if t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
 	switch t.Kind() {
 	case reflect.String:
-		f.valueType |= TypeString
+		d.valueType |= TypeString
 	case reflect.Int32:
-		f.valueType |= TypeInt32
+		d.valueType |= TypeInt32
 	case reflect.Int64:
-		f.valueType |= TypeInt64
+		d.valueType |= TypeInt64
 	case reflect.Bool:
-		f.valueType |= TypeBool
+		d.valueType |= TypeBool
 	default:
 		return fmt.Errorf("a %s is no value of a facet", t)
 	}
 	return nil
 }
 
-// protobufField is the field that has that name in JSON, and its number in protobuf.
+// protobufField returns the struct field with the given JSON name, and its protobuf number.
 func protobufField(t reflect.Type, name string) (reflect.StructField, int32, error) {
 	if t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
 	if t.Kind() == reflect.Struct {
-		for field := range structFields(t) {
+		for field := range t.Fields() {
 			jsonName, _, _ := strings.Cut(field.Tag.Get("json"), ",")
 			if jsonName != name {
 				continue
@@ -114,14 +113,4 @@ func protobufField(t reflect.Type, name string) (reflect.StructField, int32, err
 		}
 	}
 	return reflect.StructField{}, 0, fmt.Errorf("%s has no field %s in protobuf", t, name)
-}
-
-func structFields(t reflect.Type) func(func(reflect.StructField) bool) {
-	return func(yield func(reflect.StructField) bool) {
-		for i := range t.NumField() {
-			if !yield(t.Field(i)) {
-				return
-			}
-		}
-	}
 }

@@ -2,32 +2,30 @@ package facet
 
 import "slices"
 
-// Tree is all facets of a Scanner, as the scan meets them: what they have
-// in common of their ways it goes once.
+// Tree is a prefix tree of facet paths, so that a scan visits a shared prefix once.
 type Tree struct {
 	Root    Node
-	Paths   []string // their paths, in the order in which values are kept
-	isCount []bool   // which of them are numbers of items
-	// InProtobuf is which of them are known of objects in protobuf; some says
-	// whether any is.
+	Paths   []string // facet paths in encoding order; a facet's index refers to this slice
+	isCount []bool   // per facet, whether the path ends in [#]
+	// InProtobuf records, per facet, whether a protobuf scan can extract it.
 	InProtobuf    []bool
 	anyInProtobuf bool
 }
 
-// Node is a place in an object that facets lead to, or through.
+// Node is a position in an object that lies on at least one facet path.
 type Node struct {
-	ValueFacets []int // the facets whose value this is
-	CountFacets []int // those whose value is the number of items
-	// Members, items and every lead on: into an object, into certain items of a
-	// list, into all of them.
+	ValueFacets []int // indexes of the facets that take this node's value
+	CountFacets []int // indexes of the facets that count this list's items
+	// Members, Items and EveryItem are the children for .name, [name=value] and [] steps.
 	Members       []Edge
 	Items         []Edge
 	EveryItem     *Node
-	subtreeFacets []int // the facets that end here or further on
+	subtreeFacets []int // indexes of the facets at or below this node
 	Type          ValueType
-	IsMap         bool // in protobuf, the members are keys of a map
+	IsMap         bool // true if Members are the keys of a protobuf map
 }
 
+// Edge links a Node to a child.
 type Edge struct {
 	Step
 
@@ -50,10 +48,10 @@ func NewTree(defs []*Definition) *Tree {
 	return t
 }
 
-func (t *Tree) add(f *Definition) {
+func (t *Tree) add(def *Definition) {
 	i := len(t.Paths)
 	n := &t.Root
-	for _, s := range f.steps {
+	for _, s := range def.steps {
 		if s.kind == stepCount {
 			n.CountFacets = append(n.CountFacets, i)
 			break
@@ -62,18 +60,18 @@ func (t *Tree) add(f *Definition) {
 		n = n.child(s)
 		n.subtreeFacets = append(n.subtreeFacets, i)
 	}
-	last := f.steps[len(f.steps)-1].kind
+	last := def.steps[len(def.steps)-1].kind
 	if last != stepCount {
 		n.ValueFacets = append(n.ValueFacets, i)
-		n.Type = max(n.Type, f.valueType)
+		n.Type = max(n.Type, def.valueType)
 	}
-	t.Paths = append(t.Paths, f.Path)
+	t.Paths = append(t.Paths, def.Path)
 	t.isCount = append(t.isCount, last == stepCount)
-	t.InProtobuf = append(t.InProtobuf, f.InProtobuf)
-	t.anyInProtobuf = t.anyInProtobuf || f.InProtobuf
+	t.InProtobuf = append(t.InProtobuf, def.InProtobuf)
+	t.anyInProtobuf = t.anyInProtobuf || def.InProtobuf
 }
 
-// child is where a step leads to.
+// child returns the child for step s, creating it if needed.
 func (n *Node) child(s Step) *Node {
 	edges := &n.Members
 	switch s.kind {
@@ -97,10 +95,10 @@ func (n *Node) child(s Step) *Node {
 	return child
 }
 
-// HasProtobufFacets reports whether there is anything to look for in protobuf.
+// HasProtobufFacets reports whether a protobuf scan can extract any facet. t may be nil.
 func (t *Tree) HasProtobufFacets() bool { return t != nil && t.anyInProtobuf }
 
-// Member is where a member of the object leads to, or nil.
+// Member returns the node for a top-level JSON field, or nil. t may be nil.
 func (t *Tree) Member(name []byte) *Node {
 	if t == nil {
 		return nil
@@ -108,7 +106,7 @@ func (t *Tree) Member(name []byte) *Node {
 	return t.Root.Member(name)
 }
 
-// Member is where the member of that name leads to, or nil.
+// Member returns the child for a JSON field name, or nil.
 func (n *Node) Member(name []byte) *Node {
 	for i := range n.Members {
 		if n.Members[i].Name == string(name) {
@@ -118,7 +116,7 @@ func (n *Node) Member(name []byte) *Node {
 	return nil
 }
 
-// Field is where the field of that number leads to, or nil.
+// Field returns the child for a protobuf field number, or nil.
 func (n *Node) Field(number int32) *Node {
 	for i := range n.Members {
 		if n.Members[i].FieldNumber == number {
@@ -128,4 +126,5 @@ func (n *Node) Field(number int32) *Node {
 	return nil
 }
 
+// IsList reports whether any facet treats this node as a list.
 func (n *Node) IsList() bool { return n.EveryItem != nil || len(n.Items)+len(n.CountFacets) > 0 }

@@ -6,23 +6,23 @@ import (
 	"slices"
 )
 
-// Path is the field names from an object's root to a field.
+// Path is the sequence of field names from an object's root to a field.
 type Path []string
 
-// List is what a walk follows, without a list of its own for each turn.
+// List holds the paths that a scanner matches. A Set selects from it without allocating.
 type List []Path
 
-// Set is those of a List that lead on from where the walk is: a bit for
-// each.
+// Set is a bitmask with one bit for each path in a List.
 type Set uint64
 
+// MaxPaths is the capacity of a Set.
 const MaxPaths = 64
 
+// FirstN returns the Set of the first n paths.
 func FirstN(n int) Set { return 1<<n - 1 }
 
-// Descend takes one step: which of the live paths go through the member of that
-// name, and whether one of them ends there. steps is how many names have been
-// passed on the way here.
+// Descend returns the active paths that continue below the field name at the given nesting level,
+// and whether any path ends at that field.
 func (list List) Descend(active Set, level int, name []byte) (rest Set, ends bool) {
 	for ; active != 0; active &= active - 1 {
 		i := bits.TrailingZeros64(uint64(active))
@@ -38,8 +38,7 @@ func (list List) Descend(active Set, level int, name []byte) (rest Set, ends boo
 	return rest, false
 }
 
-// Suffixes takes one step: what is left of the paths that go through the member of
-// that name, and whether one of them ends there.
+// Suffixes is like List.Descend, but returns the rest of each path and has no size limit.
 func Suffixes(paths []Path, name []byte) (rest []Path, ends bool) {
 	for _, p := range paths {
 		if len(p) == 0 || p[0] != string(name) {
@@ -56,7 +55,7 @@ func Suffixes(paths []Path, name []byte) (rest []Path, ends bool) {
 // alwaysIgnored holds the fields that change with every write.
 var alwaysIgnored = [...]Path{{"metadata", "managedFields"}, {"metadata", "resourceVersion"}} //nolint:gochecknoglobals // Read-only.
 
-// Ignored is the paths that a comparison skips besides managedFields and resourceVersion.
+// Ignored lists the paths that a comparison skips, besides managedFields and resourceVersion.
 type Ignored []Path
 
 // All returns the Set of all ignored paths, or false if they do not fit in a Set.

@@ -49,14 +49,14 @@ type SyntaxError struct {
 
 func (e *SyntaxError) Error() string { return fmt.Sprintf("byte %d: %s", e.Offset, e.Problem) }
 
-// Begin forgets what lies behind: positions count from here on.
+// Begin starts a new value at Pos. It resets offsets to zero and clears Invalid.
 func (b *Buffer) Begin() {
 	b.Data = b.Data[b.Pos:]
 	b.Pos, b.Invalid = 0, nil
 	b.unquoted = Reuse(b.unquoted)
 }
 
-// Fill makes data longer. False means that there is nothing more; err says why.
+// Fill appends more input to Data. If there is none, it sets Err and returns false.
 func (b *Buffer) Fill() bool {
 	if b.Err != nil {
 		return false
@@ -69,7 +69,7 @@ func (b *Buffer) Fill() bool {
 	return b.Err == nil
 }
 
-// Ensure makes data at least n bytes long.
+// Ensure reads until Data has at least n bytes, and reports whether it succeeded.
 func (b *Buffer) Ensure(n int) bool {
 	for len(b.Data) < n {
 		if !b.Fill() {
@@ -79,8 +79,8 @@ func (b *Buffer) Ensure(n int) bool {
 	return true
 }
 
-// Text is the text of a string. It is valid until the lexer moves or decodes
-// another.
+// Text returns the decoded contents of s, valid until the next read. Escaped spans share one
+// scratch buffer, so decoding another one overwrites the result.
 func (b *Buffer) Text(s Span) []byte {
 	if !s.Escaped {
 		return b.Data[s.From:s.To]
@@ -109,15 +109,14 @@ func (b *Buffer) FailProtobuf(problem string) {
 	}
 }
 
-// Reject notes a fault that does not stop the walk.
+// Reject sets Invalid to err, unless it is already set.
 func (b *Buffer) Reject(err error) {
 	if b.Invalid == nil {
 		b.Invalid = err
 	}
 }
 
-// UnexpectedEOF turns the end of the input, within an object, into the error that says
-// so.
+// UnexpectedEOF converts io.EOF to io.ErrUnexpectedEOF.
 func UnexpectedEOF(err error) error {
 	if errors.Is(err, io.EOF) {
 		return io.ErrUnexpectedEOF
@@ -125,10 +124,10 @@ func UnexpectedEOF(err error) error {
 	return err
 }
 
-// maxReusedCap is how many elements of room are kept for the next object. What one
-// hostile object has needed is given back.
+// maxReusedCap keeps one oversized object from pinning large scratch slices.
 const maxReusedCap = 1024
 
+// Reuse returns s emptied for reuse, or nil if it is too large to keep.
 func Reuse[T any](s []T) []T {
 	if cap(s) > maxReusedCap {
 		return nil
@@ -136,7 +135,7 @@ func Reuse[T any](s []T) []T {
 	return s[:0]
 }
 
-// BuilderBytes is what a Builder has built, without another copy.
+// BuilderBytes returns the contents of b without copying. The caller must discard b.
 func BuilderBytes(b *strings.Builder) []byte {
-	return unsafe.Slice(unsafe.StringData(b.String()), b.Len()) //nolint:gosec // The Builder is dropped, and nobody changes an object's bytes.
+	return unsafe.Slice(unsafe.StringData(b.String()), b.Len()) //nolint:gosec // Object bytes are never modified.
 }

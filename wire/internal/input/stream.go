@@ -20,30 +20,27 @@ const (
 	shrinkAfter = 32
 )
 
-// ErrTooLarge says that a frame is longer than MaxFrame. The stream cannot be
-// read on.
+// ErrTooLarge means that a frame exceeds MaxFrame.
 var ErrTooLarge = errors.New("wire: longer than the longest frame")
 
-// stream is the read buffer of one stream. It holds the value in hand and what
-// was read beyond it, and nothing else.
+// stream buffers a reader. It holds only the current value and any read-ahead.
 type stream struct {
 	src         io.Reader
-	buf         []byte // the buffer; the lexer's data is a part of it
-	smallValues int    // values in a row that would have fitted into InitialSize
+	buf         []byte // backing array of Buffer.Data
+	smallValues int    // number of consecutive values that would fit in InitialSize
 }
 
-// read reads once and returns data with more bytes behind it, perhaps in
-// another place. An error comes alone: what was read together with it is
-// returned first, and the error again with the next call.
-func (f *stream) read(data []byte) ([]byte, error) {
+// read appends one Read to data, which may move. If Read returns both bytes and an error, read
+// ignores the error and expects the reader to repeat it.
+func (s *stream) read(data []byte) ([]byte, error) {
 	if len(data) >= MaxFrame {
 		return data, ErrTooLarge
 	}
 	if cap(data)-len(data) < minReadSize {
-		data = f.makeRoom(data)
+		data = s.makeRoom(data)
 	}
-	for range 100 { // as bufio does: a source that returns nothing for ever is broken
-		n, err := f.src.Read(data[len(data):cap(data)])
+	for range 100 { // Like bufio, give up on a reader that keeps returning no bytes.
+		n, err := s.src.Read(data[len(data):cap(data)])
 		if n > 0 {
 			return data[:len(data)+n], nil
 		}
@@ -54,39 +51,36 @@ func (f *stream) read(data []byte) ([]byte, error) {
 	return data, io.ErrNoProgress
 }
 
-// makeRoom moves data to the front of the buffer, and doubles the buffer when it is
-// more than half full.
-func (f *stream) makeRoom(data []byte) []byte {
-	size := max(len(f.buf), InitialSize)
+// makeRoom moves data to the front of the buffer, and doubles a buffer that is over half full.
+func (s *stream) makeRoom(data []byte) []byte {
+	size := max(len(s.buf), InitialSize)
 	if len(data) > size/2 {
 		size = min(2*size, MaxFrame)
 	}
-	if size == len(f.buf) && cap(data) == size {
-		return data // it is at the front, and cannot grow
+	if size == len(s.buf) && cap(data) == size {
+		return data // The buffer is already compacted and cannot grow.
 	}
-	if size > len(f.buf) {
-		f.smallValues = 0
-		f.buf = make([]byte, size)
+	if size > len(s.buf) {
+		s.smallValues = 0
+		s.buf = make([]byte, size)
 	}
-	return f.buf[:copy(f.buf, data)]
+	return s.buf[:copy(s.buf, data)]
 }
 
-// shrink is told the length of each value that is done, and what of the buffer
-// is still unread. It gives a big buffer back once values have been small for a
-// while.
-func (f *stream) shrink(length int, unread []byte) []byte {
-	if len(f.buf) <= maxIdleSize {
+// shrink records a finished value's length, and replaces a large buffer after many small values.
+func (s *stream) shrink(length int, unread []byte) []byte {
+	if len(s.buf) <= maxIdleSize {
 		return unread
 	}
-	f.smallValues++
+	s.smallValues++
 	if length > InitialSize/2 {
-		f.smallValues = 0
+		s.smallValues = 0
 	}
-	if f.smallValues < shrinkAfter || len(unread) > InitialSize/2 {
+	if s.smallValues < shrinkAfter || len(unread) > InitialSize/2 {
 		return unread
 	}
-	f.buf = make([]byte, InitialSize)
-	return f.buf[:copy(f.buf, unread)]
+	s.buf = make([]byte, InitialSize)
+	return s.buf[:copy(s.buf, unread)]
 }
 
 // Storage returns the whole read buffer, so that tests can check its size.

@@ -5,11 +5,8 @@ import (
 	"unicode/utf8"
 )
 
-// AppendUnquoted appends the text that a JSON string stands for. s is what was
-// between the quotes and has passed the lexer, so every escape in it is
-// complete. Half a surrogate pair, and bytes that are no UTF-8, become U+FFFD:
-// that is what every Go decoder of this object will see, so it is what we route
-// by.
+// AppendUnquoted decodes the contents of a validated JSON string. Like Go's JSON decoders, it
+// replaces unpaired surrogates and invalid UTF-8 with U+FFFD.
 func AppendUnquoted(dst, s []byte) []byte {
 	for len(s) > 0 {
 		var n int
@@ -30,8 +27,7 @@ func AppendUnquoted(dst, s []byte) []byte {
 	return dst
 }
 
-// appendUnicode appends the rune of the \u escape, or pair of them, at the
-// beginning of s, and says how long that was.
+// appendUnicode decodes the \u escape or surrogate pair that starts s, and returns its length.
 func appendUnicode(dst, s []byte) ([]byte, int) {
 	r, _ := ParseHex4(s[2:])
 	if !utf16.IsSurrogate(r) {
@@ -63,7 +59,7 @@ func unescape(c byte) byte {
 	}
 }
 
-// ParseHex4 reads four hexadecimal digits.
+// ParseHex4 parses four hexadecimal digits.
 func ParseHex4(s []byte) (rune, bool) {
 	var r rune
 	for _, c := range s[:4] {

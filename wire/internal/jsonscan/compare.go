@@ -7,10 +7,9 @@ import (
 	"millrace/wire/internal/fieldpath"
 )
 
-// maxChangedDepth is how deep Changed looks. Comparing costs a pass over the
-// bytes for each level that differs; nothing that people write is as deep as
-// this, and what is counts as changed.
-const maxChangedDepth = 100
+// maxCompareDepth limits the cost of a comparison, which rescans each level that differs. Values
+// nested deeper count as different unless their bytes are equal.
+const maxCompareDepth = 100
 
 // DifferSorted reports whether two objects differ outside the ignored paths. It sorts
 // their members, so member order does not matter.
@@ -18,13 +17,12 @@ func DifferSorted(a, b []byte, ignored fieldpath.Ignored) bool {
 	return valuesDiffer(a, b, ignored.Paths(), 0)
 }
 
-// valuesDiffer compares two values. Equal bytes are the usual case, and the cheap
-// one: only the way down to what is different is ever taken apart.
+// valuesDiffer compares two JSON values. It parses them only if their bytes differ.
 func valuesDiffer(a, b []byte, ignored []fieldpath.Path, depth int) bool {
 	switch {
 	case bytes.Equal(a, b):
 		return false
-	case depth > maxChangedDepth || a[0] != b[0]:
+	case depth > maxCompareDepth || a[0] != b[0]:
 		return true
 	case a[0] == '{':
 		return membersDiffer(sortedMembers(a), sortedMembers(b), ignored, depth+1)
@@ -49,26 +47,25 @@ func elementsDiffer(a, b [][]byte, ignored []fieldpath.Path, depth int) bool {
 	return false
 }
 
-// membersDiffer walks over two sorted objects side by side.
+// membersDiffer compares two member lists that are sorted by name.
 func membersDiffer(a, b []objectMember, ignored []fieldpath.Path, depth int) bool {
 	for len(a) > 0 || len(b) > 0 {
-		side := compareFirstNames(a, b)
-		var one, other objectMember
-		if side <= 0 {
-			one, a = a[0], a[1:]
+		order := compareFirstNames(a, b)
+		var memberA, memberB objectMember
+		if order <= 0 {
+			memberA, a = a[0], a[1:]
 		}
-		if side >= 0 {
-			other, b = b[0], b[1:]
+		if order >= 0 {
+			memberB, b = b[0], b[1:]
 		}
-		if memberDiffers(one, other, ignored, depth) {
+		if memberDiffers(memberA, memberB, ignored, depth) {
 			return true
 		}
 	}
 	return false
 }
 
-// compareFirstNames says which of two sorted lists has the next name: a (-1), b (+1) or
-// both (0).
+// compareFirstNames orders the heads of two lists. An empty list sorts last.
 func compareFirstNames(a, b []objectMember) int {
 	switch {
 	case len(a) == 0:
@@ -80,7 +77,7 @@ func compareFirstNames(a, b []objectMember) int {
 	}
 }
 
-// memberDiffers compares one member; a zero part is a member that is not there.
+// memberDiffers compares one member. A zero objectMember means that the member is absent.
 func memberDiffers(a, b objectMember, ignored []fieldpath.Path, depth int) bool {
 	name := a.name
 	if a.value == nil {
@@ -99,9 +96,8 @@ func memberDiffers(a, b objectMember, ignored []fieldpath.Path, depth int) bool 
 	}
 }
 
-// hasOnlyIgnored reports whether nothing but excepted fields is in a value.
 func hasOnlyIgnored(value []byte, ignored []fieldpath.Path, depth int) bool {
-	if len(ignored) == 0 || value[0] != '{' || depth > maxChangedDepth {
+	if len(ignored) == 0 || value[0] != '{' || depth > maxCompareDepth {
 		return false
 	}
 	for _, m := range sortedMembers(value) {
@@ -113,11 +109,9 @@ func hasOnlyIgnored(value []byte, ignored []fieldpath.Path, depth int) bool {
 	return true
 }
 
-// objectMember is one member of an object.
 type objectMember struct{ name, value []byte }
 
-// sortedMembers takes an object apart, sorted by name; of a name that comes twice
-// the last one counts.
+// sortedMembers returns an object's members sorted by name. The last duplicate wins.
 func sortedMembers(object []byte) []objectMember {
 	l := NewLexer(object)
 	var members []objectMember

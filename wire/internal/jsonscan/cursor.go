@@ -1,13 +1,11 @@
 package jsonscan
 
-// A cursor walks over the bytes of an Object. They have passed the lexer, so it
-// checks nothing and has no error to return.
+// cursor is a faster Lexer for JSON that is already validated. It does no error checking.
 type cursor struct {
 	data []byte
 	pos  int
 }
 
-// peek passes over white space and returns the byte that follows.
 func (c *cursor) peek() byte {
 	for c.data[c.pos] <= ' ' {
 		c.pos++
@@ -15,8 +13,8 @@ func (c *cursor) peek() byte {
 	return c.data[c.pos]
 }
 
-// enter takes an opening bracket, before which the cursor stands, and says
-// whether there is a first element. If there is none, it takes the closing one.
+// enter consumes an opening bracket. For an empty container it also consumes the closing bracket
+// and returns false.
 func (c *cursor) enter() bool {
 	c.pos++
 	if isCloseBracket(c.peek()) {
@@ -26,15 +24,14 @@ func (c *cursor) enter() bool {
 	return true
 }
 
-// nextElement follows an element: it takes a comma, or the closing bracket, and says
-// whether there is another element.
+// nextElement consumes a comma or closing bracket, and reports whether an element follows.
 func (c *cursor) nextElement() bool {
 	last := isCloseBracket(c.peek())
 	c.pos++
 	return !last
 }
 
-// skipElements passes over the rest of a list; more says whether there is any.
+// skipElements skips the rest of an array, if more is true.
 func (c *cursor) skipElements(more bool) {
 	for more {
 		c.rawValue()
@@ -42,8 +39,7 @@ func (c *cursor) skipElements(more bool) {
 	}
 }
 
-// readName takes the name of a member, and its colon. One with escapes or bytes
-// beyond ASCII is not taken: it is not plain.
+// readName consumes a member name and colon. It fails on escapes and non-ASCII bytes.
 func (c *cursor) readName() (name []byte, isPlain bool) {
 	c.peek()
 	from := c.pos + 1
@@ -57,7 +53,6 @@ func (c *cursor) readName() (name []byte, isPlain bool) {
 	return c.data[from:to], true
 }
 
-// rawValue takes a value and returns its bytes.
 func (c *cursor) rawValue() []byte {
 	first := c.peek()
 	from := c.pos
@@ -74,7 +69,7 @@ func (c *cursor) rawValue() []byte {
 	return c.data[from:c.pos]
 }
 
-// endOfString is behind the closing quote of a string whose text begins at i.
+// endOfString returns the offset after the closing quote of the string whose text starts at i.
 func endOfString(data []byte, i int) int {
 	for {
 		i = indexSpecial(data, i)
@@ -89,7 +84,7 @@ func endOfString(data []byte, i int) int {
 	}
 }
 
-// endOfBrackets is behind the bracket that closes the one at i.
+// endOfBrackets returns the offset after the bracket that closes the one at i.
 func endOfBrackets(data []byte, i int) int {
 	for open := 0; ; {
 		c := data[i]
@@ -107,7 +102,7 @@ func endOfBrackets(data []byte, i int) int {
 	}
 }
 
-// isOpenBracket and closes know { [ and } ], which are one bit apart.
+// isOpenBracket matches { and [, which differ by one bit in ASCII.
 func isOpenBracket(c byte) bool { return c|0x20 == '{' }
 
 func isCloseBracket(c byte) bool { return c|0x20 == '}' }

@@ -29,7 +29,6 @@ func (c *Cutter) Find(data []byte, paths fieldpath.List, metadataAt int, managed
 	return c.removed, c.Err
 }
 
-// walkValue passes over one value that the live paths lead into.
 func (c *Cutter) walkValue(active fieldpath.Set, level int) {
 	switch c.peek() {
 	case '{':
@@ -43,11 +42,11 @@ func (c *Cutter) walkValue(active fieldpath.Set, level int) {
 	}
 }
 
-// walkObject passes over an object. A member that goes takes a comma with it: the
-// one before it if a member before it stays, else the one behind it.
+// walkObject removes each matching member with one comma: the preceding comma if an earlier member
+// is kept, and otherwise the following comma.
 func (c *Cutter) walkObject(active fieldpath.Set, level int) {
 	keptEarlier := false
-	comma := 0 // the one before this member
+	comma := 0 // offset of the comma before the current member
 	for more := c.enter('{'); more; {
 		c.peek()
 		from := c.Pos
@@ -71,7 +70,7 @@ func (c *Cutter) walkObject(active fieldpath.Set, level int) {
 	}
 }
 
-// walkMember passes over one member and reports whether it has to go.
+// walkMember consumes one member and reports whether to remove it.
 func (c *Cutter) walkMember(active fieldpath.Set, level int) bool {
 	rest, remove := c.paths.Descend(active, level, c.Text(c.readKey()))
 	switch {
@@ -85,7 +84,7 @@ func (c *Cutter) walkMember(active fieldpath.Set, level int) bool {
 	return remove
 }
 
-// CopyWithout is a copy of what is left.
+// CopyWithout returns prefix followed by raw without the removed ranges.
 func CopyWithout(prefix, raw []byte, removed []input.Range) []byte {
 	size := len(prefix) + len(raw)
 	for _, r := range removed {

@@ -5,7 +5,7 @@ import (
 	"millrace/wire/internal/input"
 )
 
-// collectValue takes one value and notes what facets want to know of it.
+// collectValue consumes one value and collects the facets at or below n.
 func (l *Lexer) collectValue(facets *facet.Collector, n *facet.Node) {
 	switch c := l.peek(); {
 	case c == '{' && len(n.Members) > 0:
@@ -25,25 +25,23 @@ func (l *Lexer) collectValue(facets *facet.Collector, n *facet.Node) {
 }
 
 func (l *Lexer) collectObject(facets *facet.Collector, n *facet.Node) {
-	since := facets.Len()
+	scopeStart := facets.Len()
 	for more := l.enter('{'); more; more = l.nextElement('{') {
-		l.collectMember(facets, n.Member(l.Text(l.readKey())), since)
+		l.collectMember(facets, n.Member(l.Text(l.readKey())), scopeStart)
 	}
 }
 
-// collectMember takes the value of a member, which replaces one of the same name
-// that this object had before.
-func (l *Lexer) collectMember(facets *facet.Collector, n *facet.Node, since int) {
+// collectMember collects a member's facets, replacing those of an earlier duplicate member.
+func (l *Lexer) collectMember(facets *facet.Collector, n *facet.Node, scopeStart int) {
 	if n == nil {
 		l.skipValue()
 		return
 	}
-	facets.Discard(n, since)
+	facets.Discard(n, scopeStart)
 	l.collectValue(facets, n)
 }
 
-// rescanForFacets is collectMember for a value that has just been taken: of the few
-// members that a scan looks into by itself.
+// rescanForFacets collects facets from a member that scanObject has just consumed.
 func (l *Lexer) rescanForFacets(facets *facet.Collector, n *facet.Node, from int) {
 	if n == nil || l.Err != nil {
 		return
@@ -70,8 +68,7 @@ func (l *Lexer) collectArray(facets *facet.Collector, n *facet.Node) {
 	facets.Add(n.CountFacets, facet.Value{Type: facet.TypeInt64, Number: int64(items)})
 }
 
-// collectItem takes an item that has to be looked at before it is known whether it
-// is wanted: what tells that may stand at its end.
+// collectItem scans a list item twice, because the field to match may come last.
 func (l *Lexer) collectItem(facets *facet.Collector, n *facet.Node, matched []bool) {
 	l.peek()
 	from := l.Pos
@@ -91,7 +88,7 @@ func (l *Lexer) collectItem(facets *facet.Collector, n *facet.Node, matched []bo
 	l.Pos = to
 }
 
-// hasMember reports whether a value is an object with that member.
+// hasMember reports whether object has a scalar member with the given name and value.
 func hasMember(object []byte, name, value string) bool {
 	l := NewLexer(object)
 	found := false

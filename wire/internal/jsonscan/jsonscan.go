@@ -11,13 +11,13 @@ import (
 	"millrace/wire/internal/metadata"
 )
 
-var errTrailing = errors.New("bytes after the object")
+var errTrailingBytes = errors.New("bytes after the object")
 
 // ScanDocument scans input that holds exactly one object, and returns the object's range.
 func (l *Lexer) ScanDocument(m *metadata.Fields) input.Range {
 	object := l.scanObjectRange(m)
 	if l.Err == nil && !isWhitespace(l.Data[object.To:]) {
-		l.Err = errTrailing
+		l.Err = errTrailingBytes
 	}
 	return object
 }

@@ -6,9 +6,7 @@ import (
 	"millrace/wire/internal/input"
 )
 
-// maxDepth is how many objects and arrays may be open at once: the bound of the
-// ordinary Kubernetes JSON decoder, so that what it refuses as too deep we
-// refuse too. The stack that it costs us is a byte for each level.
+// maxDepth matches the nesting limit of the Kubernetes JSON decoder.
 const maxDepth = 10000
 
 // Lexer validates JSON in one pass and records positions instead of copying values.
@@ -23,16 +21,15 @@ type Lexer struct {
 // NewLexer returns a Lexer for input that is completely in memory.
 func NewLexer(data []byte) Lexer { return Lexer{Buffer: input.Buffer{Data: data}} }
 
-// rejectType passes over a value that is not of the wanted kind.
+// rejectType skips a value of the wrong type and marks the current object invalid.
 func (l *Lexer) rejectType(want string) {
-	if l.Invalid == nil { // or formatting it would be in vain
+	if l.Invalid == nil { // Format only the first error.
 		l.Invalid = fmt.Errorf("byte %d: want %s", l.Pos, want)
 	}
 	l.skipValue()
 }
 
-// peek passes over white space and returns the byte that follows without taking
-// it; 0 when there is none.
+// peek skips whitespace and returns the next byte without consuming it, or 0 at the end.
 func (l *Lexer) peek() byte {
 	if l.Pos < len(l.Data) && l.Data[l.Pos] > ' ' && l.Err == nil {
 		return l.Data[l.Pos]
@@ -54,8 +51,7 @@ func (l *Lexer) peekSlow() byte {
 	return 0
 }
 
-// enter opens an object or an array and reports whether it has a first element.
-// It must stand before the bracket.
+// enter consumes an opening bracket and reports whether the object or array has elements.
 func (l *Lexer) enter(bracket byte) bool {
 	if l.peek() != bracket {
 		l.FailJSON("want " + string(bracket))
@@ -74,7 +70,7 @@ func (l *Lexer) enter(bracket byte) bool {
 	return false
 }
 
-// nextElement follows an element and reports whether another one comes.
+// nextElement consumes a comma or closing bracket, and reports whether an element follows.
 func (l *Lexer) nextElement(bracket byte) bool {
 	switch l.peek() {
 	case ',':
@@ -89,9 +85,9 @@ func (l *Lexer) nextElement(bracket byte) bool {
 	return false
 }
 
-func closingBracket(bracket byte) byte { return bracket + 2 } // as ASCII has it: '{' 0x7B '}' 0x7D, '[' 0x5B ']' 0x5D
+func closingBracket(bracket byte) byte { return bracket + 2 } // In ASCII, } is { + 2 and ] is [ + 2.
 
-// readKey takes the name of a member and its colon.
+// readKey consumes a member name and its colon.
 func (l *Lexer) readKey() input.Span {
 	if l.peek() != '"' {
 		l.FailJSON("want a member name")
@@ -106,7 +102,7 @@ func (l *Lexer) readKey() input.Span {
 	return s
 }
 
-// readString takes a string; it must stand on the opening quote.
+// readString consumes a string. Pos must be at the opening quote.
 func (l *Lexer) readString() input.Span {
 	i := l.Pos + 1
 	s := input.Span{From: i}
@@ -138,7 +134,7 @@ func (l *Lexer) readString() input.Span {
 	}
 }
 
-// checkEscape checks the escape sequence at i and returns where it ends.
+// checkEscape validates the escape sequence at i and returns the offset after it.
 func (l *Lexer) checkEscape(i int) int {
 	if !l.Ensure(i + 2) {
 		return i
@@ -159,7 +155,6 @@ func (l *Lexer) checkEscape(i int) int {
 	return i
 }
 
-// skipScalar takes a number, true, false or null.
 func (l *Lexer) skipScalar() {
 	switch c := l.peek(); {
 	case c == 't':
@@ -186,27 +181,26 @@ func (l *Lexer) skipLiteral(w string) {
 	l.Pos += len(w)
 }
 
-// readNumber takes a number by RFC 8259's grammar: no leading zeros, no bare point,
-// no plus.
+// readNumber consumes a number in the grammar of RFC 8259.
 func (l *Lexer) readNumber() input.Span {
 	s := input.Span{From: l.Pos}
-	l.accept('-', '-')
-	if !l.accept('0', '0') {
+	l.acceptByte('-', '-')
+	if !l.acceptByte('0', '0') {
 		l.skipDigits()
 	}
-	if l.accept('.', '.') {
+	if l.acceptByte('.', '.') {
 		l.skipDigits()
 	}
-	if l.accept('e', 'E') {
-		_ = l.accept('+', '-')
+	if l.acceptByte('e', 'E') {
+		_ = l.acceptByte('+', '-')
 		l.skipDigits()
 	}
 	s.To = l.Pos
 	return s
 }
 
-// accept takes one byte if it is either of two.
-func (l *Lexer) accept(a, b byte) bool {
+// acceptByte consumes the next byte if it is a or b.
+func (l *Lexer) acceptByte(a, b byte) bool {
 	if !l.Ensure(l.Pos + 1) {
 		return false
 	}
@@ -229,7 +223,7 @@ func (l *Lexer) skipDigits() {
 
 func isDigit(c byte) bool { return '0' <= c && c <= '9' }
 
-// rawValue takes one value and returns its bytes.
+// rawValue consumes one value and returns its bytes.
 func (l *Lexer) rawValue() []byte {
 	l.peek()
 	from := l.Pos
@@ -237,7 +231,6 @@ func (l *Lexer) rawValue() []byte {
 	return l.Data[from:l.Pos]
 }
 
-// unquote is the text of a value that is a string.
 func unquote(value []byte) []byte {
 	l := NewLexer(value)
 	return l.Text(l.readString())

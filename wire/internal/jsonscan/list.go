@@ -73,14 +73,11 @@ func (l *Lexer) scanItems(list *metadata.List, m *metadata.Fields, onItem func(i
 	l.Invalid = listInvalid
 }
 
-// TypeMeta is the pair of members that say what an item of a list is, spelled
-// as JSON with their commas, for items that do not say so themselves: built-in
-// kinds are listed without kind and apiVersion, and watched with them. With
-// this, one state of an object has the same members whichever way it came.
+// TypeMeta holds encoded kind and apiVersion members for list items. Built-in kinds have them in a
+// watch but not in a list, so adding them makes both forms equal.
 type TypeMeta struct{ kind, apiVersion string }
 
-// itemTypeMeta derives what the items are from what the list is: a PodList has Pods.
-// A plain List says nothing.
+// itemTypeMeta derives Pod from PodList. It returns the zero value for a generic List.
 func itemTypeMeta(listKind, apiVersion string) TypeMeta {
 	kind, ok := strings.CutSuffix(listKind, "List")
 	if !ok || kind == "" || apiVersion == "" {
@@ -104,8 +101,8 @@ func encodeMember(name, value string) string {
 	return string(append(b, `",`...))
 }
 
-// AppendPrefix appends what has to stand before an object, in place of its bracket, so
-// that it has what m has not found in it. Mostly that is nothing.
+// AppendPrefix appends an opening brace and the members of t that the object lacks, to replace the
+// object's own brace. It appends nothing if the object has both members.
 func (t TypeMeta) AppendPrefix(dst []byte, m *metadata.Fields, object []byte) []byte {
 	lacksKind := m.Kind.To == 0 && t.kind != ""
 	lacksVersion := m.APIVersion.To == 0 && t.apiVersion != ""
@@ -120,7 +117,7 @@ func (t TypeMeta) AppendPrefix(dst []byte, m *metadata.Fields, object []byte) []
 		dst = append(dst, t.apiVersion...)
 	}
 	if isWhitespace(object[1 : len(object)-1]) {
-		dst = dst[:len(dst)-1] // an empty object: no comma
+		dst = dst[:len(dst)-1] // Drop the trailing comma in an empty object.
 	}
 	return dst
 }

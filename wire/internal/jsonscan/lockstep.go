@@ -25,23 +25,21 @@ type lockstep struct {
 	ignored fieldpath.Ignored
 }
 
-// result is what a walk in lockstep has found.
-type result uint8
+type comparison uint8
 
 const (
-	same result = iota
+	same comparison = iota
 	different
-	undecided // there are members in another order, escapes, a name that comes twice: see differ
+	undecided // reordered members, escapes or duplicate names require DifferSorted
 )
 
-// compareValues compares the two values that come next, and passes over them unless it
-// is unsure.
-func (w *lockstep) compareValues(active fieldpath.Set, level, depth int) result {
+// compareValues compares the next two values, and consumes them unless it is undecided.
+func (w *lockstep) compareValues(active fieldpath.Set, level, depth int) comparison {
 	first, other := w.a.peek(), w.b.peek()
 	switch {
 	case w.skipIfEqual():
 		return same
-	case depth > maxChangedDepth:
+	case depth > maxCompareDepth:
 		return undecided
 	case first == '{' && other == '{':
 		return w.compareObjects(active, level, depth+1)
@@ -55,8 +53,8 @@ func (w *lockstep) compareValues(active fieldpath.Set, level, depth int) result 
 	return different
 }
 
-// skipIfEqual passes over both values if their bytes are equal. A value that the
-// other one begins with is the other one, unless that is a number and goes on.
+// skipIfEqual consumes both values if their bytes are equal. A prefix match is enough, except for
+// numbers: 1 is a prefix of 12.
 func (w *lockstep) skipIfEqual() bool {
 	from := w.a.pos
 	value := w.a.rawValue()
@@ -69,15 +67,14 @@ func (w *lockstep) skipIfEqual() bool {
 	return true
 }
 
-// isNumberByte is true of all that a number has behind its first byte.
 func isNumberByte(c byte) bool {
 	return isDigit(c) || c == '.' || c|0x20 == 'e' || c == '+' || c == '-'
 }
 
-// needsDecoding reports whether a string may be spelled in another way.
+// needsDecoding reports whether a quoted string has escapes or non-ASCII bytes.
 func needsDecoding(value []byte) bool { return indexSpecial(value, 1) < len(value)-1 }
 
-func (w *lockstep) compareArrays(active fieldpath.Set, level, depth int) result {
+func (w *lockstep) compareArrays(active fieldpath.Set, level, depth int) comparison {
 	outcome := same
 	a, b := w.a.enter(), w.b.enter()
 	for a && b && outcome == same {
@@ -93,10 +90,9 @@ func (w *lockstep) compareArrays(active fieldpath.Set, level, depth int) result 
 	return different
 }
 
-// compareObjects compares two objects. A member that differs decides, but only at
-// their end: if its name comes again, the last one counts.
-func (w *lockstep) compareObjects(active fieldpath.Set, level, depth int) result {
-	var differing []byte // the name of the member that differs
+// compareObjects reads on after a difference, because a duplicate member could override it.
+func (w *lockstep) compareObjects(active fieldpath.Set, level, depth int) comparison {
+	var differing []byte // name of the first member that differs
 	a, b := w.a.enter(), w.b.enter()
 	for {
 		name, rest, isPlain := w.nextComparedName(&w.a, a, active, level)
@@ -126,9 +122,8 @@ func (w *lockstep) compareObjects(active fieldpath.Set, level, depth int) result
 	}
 }
 
-// nextComparedName passes over members that are excepted, and takes the name of the
-// next one that counts, with the paths that lead on into it. There is none if
-// it is nil. A name that is not plain may be another's.
+// nextComparedName skips ignored members and returns the next name, or nil at the end. isPlain is
+// false if a name would need decoding to be compared.
 func (w *lockstep) nextComparedName(c *cursor, more bool, active fieldpath.Set, level int) (name []byte, rest fieldpath.Set, isPlain bool) {
 	for ; more; more = c.nextElement() {
 		name, isPlain = c.readName()

@@ -6,8 +6,9 @@ import (
 	"millrace/wire/internal/metadata"
 )
 
-// scanObject takes one API object and fills m. A nameless one is fine here:
-// bookmarks have no name.
+// scanObject fills m from one API object. It matches the standard decoder for
+// PartialObjectMetadata: the last duplicate key wins, duplicate maps and owners merge, null leaves
+// a string unchanged and empties a map, and any field of the wrong type is an error.
 func (l *Lexer) scanObject(m *metadata.Fields) {
 	m.Reset()
 	if !l.expectBracket('{', "an object") {
@@ -45,10 +46,9 @@ func (l *Lexer) scanMetadata(m *metadata.Fields) {
 	}
 }
 
-// scanMetadataField takes the value of one field of metadata: all of ObjectMeta, in its
-// order.
+// scanMetadataField handles every ObjectMeta field. Unused fields are only type-checked.
 func (l *Lexer) scanMetadataField(m *metadata.Fields, key input.Span) {
-	var unread input.Span
+	var unused input.Span
 	var number int64
 	var flag bool
 	switch string(l.Text(key)) {
@@ -57,7 +57,7 @@ func (l *Lexer) scanMetadataField(m *metadata.Fields, key input.Span) {
 	case "namespace":
 		l.stringField(&m.Namespace)
 	case "generateName", "selfLink":
-		l.stringField(&unread)
+		l.stringField(&unused)
 	case "uid":
 		l.stringField(&m.UID)
 	case "resourceVersion":
@@ -108,9 +108,9 @@ func (l *Lexer) checkAnnotations() {
 		return
 	}
 	for more := l.enter('{'); more; more = l.nextElement('{') {
-		var unread input.Span
+		var unused input.Span
 		l.readKey()
-		l.stringField(&unread)
+		l.stringField(&unused)
 	}
 }
 
@@ -119,8 +119,8 @@ func (l *Lexer) checkFinalizers() {
 		return
 	}
 	for more := l.enter('['); more; more = l.nextElement('[') {
-		var unread input.Span
-		l.stringField(&unread)
+		var unused input.Span
+		l.stringField(&unused)
 	}
 }
 
@@ -188,11 +188,11 @@ func (l *Lexer) checkManagedFieldsEntry() {
 		return
 	}
 	for more := l.enter('{'); more; more = l.nextElement('{') {
-		var unread input.Span
+		var unused input.Span
 		var flag bool
 		switch string(l.Text(l.readKey())) {
 		case "manager", "operation", "apiVersion", "fieldsType", "subresource":
-			l.stringField(&unread)
+			l.stringField(&unused)
 		case "time":
 			l.timeField(&flag)
 		default:
@@ -203,17 +203,15 @@ func (l *Lexer) checkManagedFieldsEntry() {
 
 // Annotation returns the value of an object's annotation and whether it is set.
 func Annotation(object []byte, key string) (string, bool) {
-	value, ok := lookup(object, fieldpath.Path{"metadata", "annotations", key})
+	value, ok := lookupPath(object, fieldpath.Path{"metadata", "annotations", key})
 	if !ok || len(value) < 2 || value[0] != '"' {
 		return "", false
 	}
 	return string(unquote(value)), true
 }
 
-// lookup finds the value of one field in JSON that has been scanned before. Of
-// a member that comes twice it finds the last one that leads there. It does not
-// walk through lists.
-func lookup(data []byte, p fieldpath.Path) (value []byte, ok bool) {
+// lookupPath returns the value at p. The last duplicate wins, and arrays are not searched.
+func lookupPath(data []byte, p fieldpath.Path) (value []byte, ok bool) {
 	l := NewLexer(data)
 	if len(p) == 0 {
 		return data, true
@@ -227,7 +225,7 @@ func lookup(data []byte, p fieldpath.Path) (value []byte, ok bool) {
 		if !matches {
 			continue
 		}
-		if v, found := lookup(inner, p[1:]); found {
+		if v, found := lookupPath(inner, p[1:]); found {
 			value, ok = v, true
 		}
 	}

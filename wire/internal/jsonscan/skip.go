@@ -5,21 +5,17 @@ import (
 	"math/bits"
 )
 
-// expectation is what has to come next, within a value that is passed over.
-type expectation uint8
+// expectedToken is the kind of token that must come next while skipping a value.
+type expectedToken uint8
 
 const (
-	wantValue     expectation = iota
-	wantName                  // of a member
-	wantSeparator             // a comma or the bracket that closes; nothing if none is open
+	wantValue expectedToken = iota
+	wantName
+	wantSeparator // a comma or closing bracket, or the end if no bracket is open
 )
 
-// skipValue takes one value of any kind, however deep, in one loop: hostile nesting
-// must not become a deep Go stack.
-//
-// What is plain goes by in stride; the rest, of which there is little, is taken
-// by the lexer's own methods, which know all of JSON, wait for what has not
-// arrived, and say what is wrong.
+// skipValue validates and skips one value; a scan spends most of its time here. It does not
+// recurse, so deep nesting cannot grow the stack.
 func (l *Lexer) skipValue() {
 	if l.brackets == nil {
 		l.brackets = l.bracketsBuf[:0]
@@ -35,8 +31,8 @@ func (l *Lexer) skipValue() {
 	}
 }
 
-// skipToken takes what comes next, whatever it is.
-func (l *Lexer) skipToken(brackets []byte, want expectation) ([]byte, expectation) {
+// skipToken is the slow path, which handles all of JSON, reads more input and reports errors.
+func (l *Lexer) skipToken(brackets []byte, want expectedToken) ([]byte, expectedToken) {
 	c := l.peek()
 	switch {
 	case want == wantName:
@@ -54,8 +50,8 @@ func (l *Lexer) skipToken(brackets []byte, want expectation) ([]byte, expectatio
 	return brackets, wantSeparator
 }
 
-// skipOpenBracket takes an opening bracket, and the closing one if nothing is between them.
-func (l *Lexer) skipOpenBracket(brackets []byte, bracket byte) ([]byte, expectation) {
+// skipOpenBracket also consumes the closing bracket of an empty object or array.
+func (l *Lexer) skipOpenBracket(brackets []byte, bracket byte) ([]byte, expectedToken) {
 	if l.depth+len(brackets) >= maxDepth {
 		l.FailJSON("too deep")
 		return brackets, wantSeparator
@@ -65,24 +61,23 @@ func (l *Lexer) skipOpenBracket(brackets []byte, bracket byte) ([]byte, expectat
 		l.Pos++
 		return brackets, wantSeparator
 	}
-	return append(brackets, bracket), expectationInside(bracket)
+	return append(brackets, bracket), expectedInside(bracket)
 }
 
-// expectationInside is what comes first, and behind each comma, between such brackets.
-func expectationInside(bracket byte) expectation {
+// expectedInside returns the token expected after the given opening bracket or a comma.
+func expectedInside(bracket byte) expectedToken {
 	if bracket == '{' {
 		return wantName
 	}
 	return wantValue
 }
 
-// skipSeparator takes what stands behind a value.
-func (l *Lexer) skipSeparator(brackets []byte) ([]byte, expectation) {
+func (l *Lexer) skipSeparator(brackets []byte) ([]byte, expectedToken) {
 	open := brackets[len(brackets)-1]
 	switch l.peek() {
 	case ',':
 		l.Pos++
-		return brackets, expectationInside(open)
+		return brackets, expectedInside(open)
 	case closingBracket(open):
 		l.Pos++
 		return brackets[:len(brackets)-1], wantSeparator
@@ -92,13 +87,13 @@ func (l *Lexer) skipSeparator(brackets []byte) ([]byte, expectation) {
 	}
 }
 
-// skipFast goes on from a step to the next one that needs a closer look, and says
-// where that is. It knows how a server writes JSON: without white space, with
-// whole numbers. It never fails.
-func skipFast(data []byte, i int, brackets []byte, want expectation, depthLimit int) (int, []byte, expectation) {
+// skipFast skips the compact JSON that API servers write. It stops at any token that needs
+// skipToken, such as whitespace, a fraction or an error. Each fastSkip function returns the offset
+// after its token, or 0 if the token needs skipToken.
+func skipFast(data []byte, i int, brackets []byte, want expectedToken, depthLimit int) (int, []byte, expectedToken) {
 	for i < len(data) {
 		c := data[i]
-		end := 0 // where what is taken ends; 0: it is not taken
+		end := 0 // offset after the token, or 0 if the fast path cannot handle it
 		switch {
 		case want == wantSeparator:
 			if len(brackets) == 0 {
@@ -106,7 +101,7 @@ func skipFast(data []byte, i int, brackets []byte, want expectation, depthLimit 
 			}
 			switch open := brackets[len(brackets)-1]; c {
 			case ',':
-				i, want = i+1, expectationInside(open)
+				i, want = i+1, expectedInside(open)
 				continue
 			case closingBracket(open):
 				i, brackets = i+1, brackets[:len(brackets)-1]
@@ -123,7 +118,7 @@ func skipFast(data []byte, i int, brackets []byte, want expectation, depthLimit 
 			end = fastSkipScalar(data, i)
 		case len(brackets) < depthLimit && i+1 < len(data) && data[i+1] > ' ':
 			if data[i+1] != closingBracket(c) {
-				i, brackets, want = i+1, append(brackets, c), expectationInside(c)
+				i, brackets, want = i+1, append(brackets, c), expectedInside(c)
 				continue
 			}
 			end = i + 2
@@ -136,7 +131,6 @@ func skipFast(data []byte, i int, brackets []byte, want expectation, depthLimit 
 	return i, brackets, want
 }
 
-// fastSkipName is behind a name and its colon; 0 as below.
 func fastSkipName(data []byte, i int) int {
 	if data[i] != '"' {
 		return 0
@@ -148,8 +142,6 @@ func fastSkipName(data []byte, i int) int {
 	return i + 1
 }
 
-// fastSkipString is behind the quote that closes the string whose text begins at i;
-// 0 if that is not at hand, or nothing to take without a closer look.
 func fastSkipString(data []byte, i int) int {
 	for i+8 <= len(data) {
 		found := specialMask(binary.LittleEndian.Uint64(data[i:]))
@@ -172,7 +164,7 @@ func fastSkipString(data []byte, i int) int {
 	return 0
 }
 
-// isShortEscape is true of what stands behind the backslash of an escape of two bytes.
+// isShortEscape reports whether a backslash followed by c is a complete escape sequence.
 func isShortEscape(c byte) bool {
 	switch c {
 	case '"', '\\', '/', 'b', 'f', 'n', 'r', 't':
@@ -182,7 +174,6 @@ func isShortEscape(c byte) bool {
 	}
 }
 
-// fastSkipScalar is behind a number, true, false or null; 0 as above.
 func fastSkipScalar(data []byte, i int) int {
 	if isDigit(data[i]) {
 		return fastSkipInteger(data, i)
@@ -190,7 +181,6 @@ func fastSkipScalar(data []byte, i int) int {
 	return fastSkipLiteral(data, i)
 }
 
-// fastSkipInteger is behind a number that has nothing but digits; 0 if it has.
 func fastSkipInteger(data []byte, i int) int {
 	from := i
 	for i < len(data) && isDigit(data[i]) {
@@ -202,7 +192,6 @@ func fastSkipInteger(data []byte, i int) int {
 	return i
 }
 
-// fastSkipLiteral is behind true, false or null.
 func fastSkipLiteral(data []byte, i int) int {
 	rest := data[i:]
 	switch {

@@ -5,10 +5,8 @@ import (
 	"math/bits"
 )
 
-// indexSpecial returns the place of the first byte from i on that ends a string,
-// escapes, is a control character, or is beyond ASCII. Most of an object is the
-// inside of strings, so this is where a scan spends its time: it looks at eight
-// bytes at once, as one number.
+// indexSpecial returns the offset of the first quote, backslash, control character or non-ASCII
+// byte at or after i, or len(data). It tests eight bytes at a time.
 func indexSpecial(data []byte, i int) int {
 	for ; i+8 <= len(data); i += 8 {
 		if found := specialMask(binary.LittleEndian.Uint64(data[i:])); found != 0 {
@@ -24,13 +22,11 @@ func indexSpecial(data []byte, i int) int {
 const (
 	lowBits      = 0x0101010101010101
 	highBits     = 0x80 * lowBits
-	spacePadding = ' ' * lowBits &^ 0xff // seven plain bytes, and room for one
+	spacePadding = ' ' * lowBits &^ 0xff // spaces in all but the lowest byte
 )
 
-// specialMask sets the high bit of each byte that is not plain. A subtraction sets
-// it where the byte was smaller, and also where it was beyond ASCII, which is
-// not plain either. Of several, the lowest is exact; a borrow may make those
-// above it wrong, which nobody looks at.
+// specialMask sets the high bit of each special byte in x. Only the lowest set bit is reliable,
+// because a subtraction can borrow from the bytes above.
 func specialMask(x uint64) uint64 {
 	return ((x ^ '"'*lowBits - lowBits) | (x ^ '\\'*lowBits - lowBits) | (x - ' '*lowBits) | x) & highBits
 }

@@ -2,7 +2,7 @@ package jsonscan
 
 import "testing"
 
-func TestPastPlainFindsTheFirstByteThatIsNotPlain(t *testing.T) {
+func TestIndexSpecialFindsFirstSpecialByte(t *testing.T) {
 	plain := func(c byte) bool { return c >= ' ' && c < 0x80 && c != '"' && c != '\\' }
 	for length := range 20 {
 		for at := range length {

@@ -7,7 +7,6 @@ import (
 	"millrace/wire/internal/input"
 )
 
-// acceptNull takes the word null if it comes next.
 func (l *Lexer) acceptNull() bool {
 	if l.peek() != 'n' {
 		return false
@@ -16,8 +15,7 @@ func (l *Lexer) acceptNull() bool {
 	return true
 }
 
-// expectBracket reports whether an object or array comes next, without taking its
-// bracket.
+// expectBracket reports whether bracket comes next. If not, it rejects and skips the value.
 func (l *Lexer) expectBracket(bracket byte, want string) bool {
 	if l.peek() == bracket {
 		return true
@@ -26,6 +24,7 @@ func (l *Lexer) expectBracket(bracket byte, want string) bool {
 	return false
 }
 
+// stringField reads a string. A null leaves dst unchanged.
 func (l *Lexer) stringField(dst *input.Span) {
 	switch {
 	case l.acceptNull():
@@ -52,8 +51,7 @@ func (l *Lexer) intField(dst *int64) {
 	*dst = n
 }
 
-// boolField sets to false for null: it stands for an optional flag, and null
-// takes the flag away.
+// boolField reads an optional boolean. A null sets dst to false.
 func (l *Lexer) boolField(dst *bool) {
 	switch l.peek() {
 	case 'n':
@@ -70,7 +68,7 @@ func (l *Lexer) boolField(dst *bool) {
 	}
 }
 
-// timeField notes whether there is a time; null takes it away.
+// timeField validates a timestamp and records in dst whether it is non-null.
 func (l *Lexer) timeField(dst *bool) {
 	if l.acceptNull() {
 		*dst = false

@@ -24,8 +24,10 @@ type Fields struct {
 	ManagedFields input.Range // range of the last JSON "managedFields" value
 }
 
+// MapEntry locates one label or annotation.
 type MapEntry struct{ Key, Value input.Span }
 
+// OwnerReference locates the fields of one owner reference.
 type OwnerReference struct {
 	APIVersion, Kind, Name, UID input.Span
 	Controller                  bool
@@ -39,30 +41,27 @@ func (m *Fields) Reset() {
 }
 
 const (
-	// MaxOwners is how many owners an object may have. Of owners that have a
-	// name and a UID, as a server demands, no more than this fit into what etcd
-	// takes; without a bound, three bytes of a hostile object, {}, would become
-	// seventy of ours.
+	// MaxOwners is more valid owner references than fit in an etcd object. The limit bounds memory,
+	// because each three-byte "{}," would take about 70 bytes.
 	MaxOwners = 1 << 15
-	// maxReusedOwners is more than usual: room for as many is not kept.
+	// maxReusedOwners keeps later objects from paying to zero one unusually large slice.
 	maxReusedOwners = 16
 )
 
-// ErrManyOwners is the fault of an object with more than 32768 owners. The
-// ordinary decoder would take it.
+// ErrManyOwners means that an object has more than MaxOwners owner references.
 var ErrManyOwners = errors.New("more owners than an object can have")
 
-// ClearOwners also wipes what lies behind the end of the list: an element that is
-// decoded a second time keeps the fields that the second text does not mention.
+// ClearOwners empties Owners and zeroes its spare capacity, which GrowOwners reuses.
 func (m *Fields) ClearOwners() {
 	if cap(m.Owners) > maxReusedOwners {
-		m.Owners = nil // or every later object would pay for it
+		m.Owners = nil
 		return
 	}
 	clear(m.Owners[:cap(m.Owners)])
 	m.Owners = m.Owners[:0]
 }
 
+// GrowOwners adds one element. Like the standard decoder, it does not zero reused capacity.
 func (m *Fields) GrowOwners() {
 	if n := len(m.Owners); n < cap(m.Owners) {
 		m.Owners = m.Owners[:n+1]

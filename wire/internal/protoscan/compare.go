@@ -19,17 +19,14 @@ func Differ(apiVersion, kind, a, b []byte, ignored fieldpath.Ignored) bool {
 
 type comparer struct{ ignored fieldpath.Ignored }
 
-// comparedField is a field that counts.
 type comparedField struct {
 	number       int32
 	raw          []byte // tag and value
 	messageType  messageType
-	ignoredBelow fieldpath.Set // those that lead on into it
-	inner        message       // if there are any
+	ignoredBelow fieldpath.Set // ignored paths that continue into this field
+	inner        message       // set only if ignoredBelow is not empty
 }
 
-// messagesDiffer compares two messages of one shape. steps is how many names have
-// been passed on the way here.
 func (w *comparer) messagesDiffer(a, b message, s messageType, active fieldpath.Set, level int) bool {
 	for {
 		x, more := w.nextCompared(&a, s, active, level)
@@ -37,7 +34,7 @@ func (w *comparer) messagesDiffer(a, b message, s messageType, active fieldpath.
 		switch {
 		case !more && !other:
 			return false
-		case x.number != y.number: // 0 if there is no further one
+		case x.number != y.number: // The number is 0 at the end of a message.
 			return true
 		case bytes.Equal(x.raw, y.raw):
 		case x.ignoredBelow == 0 || w.messagesDiffer(x.inner, y.inner, x.messageType, x.ignoredBelow, level+1):
@@ -46,8 +43,7 @@ func (w *comparer) messagesDiffer(a, b message, s messageType, active fieldpath.
 	}
 }
 
-// nextCompared takes the next field that counts. Metadata of which only
-// excepted fields are left does not.
+// nextCompared is nextNotIgnored, but also skips metadata that has only ignored fields.
 func (w *comparer) nextCompared(m *message, s messageType, active fieldpath.Set, level int) (comparedField, bool) {
 	for {
 		c, ok := w.nextNotIgnored(m, s, active, level)
@@ -61,8 +57,7 @@ func (w *comparer) nextCompared(m *message, s messageType, active fieldpath.Set,
 	}
 }
 
-// nextNotIgnored passes over fields, and members of maps, that are excepted, and
-// takes the next one.
+// nextNotIgnored returns the next field or map entry that is not ignored.
 func (w *comparer) nextNotIgnored(m *message, s messageType, active fieldpath.Set, level int) (comparedField, bool) {
 	for {
 		from := m.pos

@@ -19,10 +19,10 @@ type Cutter struct {
 	edits []edit // sorted and disjoint
 }
 
-// edit puts a length in the place of some bytes, or nothing.
+// edit deletes a byte range, or replaces it with a new length prefix.
 type edit struct {
 	input.Range
-	length int // negative: nothing
+	length int // the new length, or -1 to delete the range
 }
 
 // Cut returns a copy of an object, with its envelope, that lacks the fields at paths.
@@ -50,8 +50,8 @@ func (c *Cutter) Cut(apiVersion, kind, body []byte, paths fieldpath.List) []byte
 	return input.BuilderBytes(&b)
 }
 
-// walkNested notes what becomes of the message whose length begins at from and which
-// ends at to, and tells how many bytes less it will be, its length included.
+// walkNested records the edits for the length-prefixed message in [from, to), and returns the
+// number of bytes saved, including in the length prefix.
 func (c *Cutter) walkNested(from, to int, s messageType, active fieldpath.Set, level int) (saved int) {
 	w := message{data: c.data, pos: from, end: to}
 	body := w.readBytes()

@@ -6,16 +6,13 @@ import (
 	"millrace/wire/internal/input"
 )
 
-// magic stands before every protobuf object that comes alone, and in every
-// watch event. Its last byte is the version of what follows: a runtime.Unknown,
-// which says what the object is and has the object in it.
-const magic = "k8s\x00"
+// magicPrefix precedes the runtime.Unknown envelope of every Kubernetes protobuf object.
+const magicPrefix = "k8s\x00"
 
-var errMagic = errors.New("no magic number of Kubernetes protobuf at its beginning")
+var errMissingMagic = errors.New("no magic number of Kubernetes protobuf at its beginning")
 
-// The fields of runtime.Unknown, and of the TypeMeta in it. contentEncoding (3)
-// and contentType (4) say nothing here, as they say nothing to the ordinary
-// decoder.
+// Field numbers of runtime.Unknown and its TypeMeta. Like the standard decoder, this package
+// ignores contentEncoding (3) and contentType (4).
 const (
 	typeMetaField = 1
 	rawField      = 2
@@ -24,18 +21,18 @@ const (
 	kindField       = 2
 )
 
-// Envelope is what stands around an object: what it is, and where it is.
+// Envelope locates the type and the body of an object in a runtime.Unknown.
 type Envelope struct{ APIVersion, Kind, Body input.Span }
 
 // OpenEnvelope parses the envelope in the given span of data.
 func OpenEnvelope(data []byte, span input.Span) (Envelope, error) {
 	w := message{data: data, pos: span.From, end: span.To}
 	var e Envelope
-	if w.end-w.pos <= len(magic) || string(w.data[w.pos:w.pos+len(magic)]) != magic {
-		return e, errMagic
+	if w.end-w.pos <= len(magicPrefix) || string(w.data[w.pos:w.pos+len(magicPrefix)]) != magicPrefix {
+		return e, errMissingMagic
 	}
-	w.pos += len(magic)
-	e.Body = input.Span{From: w.end, To: w.end} // of an envelope without a body
+	w.pos += len(magicPrefix)
+	e.Body = input.Span{From: w.end, To: w.end} // A missing body is empty.
 	for n, k, ok := w.nextField(); ok; n, k, ok = w.nextField() {
 		switch n {
 		case typeMetaField:
@@ -66,19 +63,18 @@ func (e *Envelope) scanTypeMeta(w *message) {
 	}
 }
 
-// AppendEnvelope appends the envelope of a body of that length, up to where the
-// body has to follow. There is one way in which that is spelled, so a body has
-// the same bytes whichever way it came: in an event, or bare in a list.
+// AppendEnvelope appends the bytes that precede a body. The encoding is canonical, so an object has
+// the same bytes whether it came from a list or a watch.
 func AppendEnvelope(b, apiVersion, kind []byte, bodySize int) []byte {
 	typeMetaSize := 2 + sizeOfVarint(uint64(len(apiVersion))) + len(apiVersion) + sizeOfVarint(uint64(len(kind))) + len(kind)
-	b = append(b, magic...)
+	b = append(b, magicPrefix...)
 	b = appendVarint(appendTag(b, typeMetaField), uint64(typeMetaSize))
 	b = appendBytes(appendTag(b, apiVersionField), apiVersion)
 	b = appendBytes(appendTag(b, kindField), kind)
 	return appendVarint(appendTag(b, rawField), uint64(bodySize))
 }
 
-// appendTag is the tag of a block.
+// appendTag appends the tag of a length-delimited field.
 func appendTag(b []byte, number byte) []byte { return append(b, number<<3|byte(wireBytes)) }
 
 func appendBytes(b, value []byte) []byte {

@@ -9,24 +9,24 @@ import (
 	"millrace/wire/internal/input"
 )
 
-// lengthSize is the size of the big-endian length that precedes each watch frame.
-const lengthSize = 4
+// frameHeaderSize is the size of the big-endian length that precedes each watch frame.
+const frameHeaderSize = 4
 
 // ReadFrame waits for the next watch frame and moves past it. An error ends the stream.
 func ReadFrame(in *input.Buffer) (input.Span, error) {
 	in.Begin()
-	if !in.Ensure(lengthSize) {
+	if !in.Ensure(frameHeaderSize) {
 		return input.Span{}, incompleteFrameError(in)
 	}
 	n := binary.BigEndian.Uint32(in.Data)
-	if n > input.MaxFrame-lengthSize {
+	if n > input.MaxFrame-frameHeaderSize {
 		return input.Span{}, fmt.Errorf("read watch event of %d bytes: %w", n, input.ErrTooLarge)
 	}
-	in.Pos = lengthSize + int(n)
+	in.Pos = frameHeaderSize + int(n)
 	if !in.Ensure(in.Pos) {
 		return input.Span{}, incompleteFrameError(in)
 	}
-	return input.Span{From: lengthSize, To: in.Pos}, nil
+	return input.Span{From: frameHeaderSize, To: in.Pos}, nil
 }
 
 func incompleteFrameError(in *input.Buffer) error {

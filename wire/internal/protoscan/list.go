@@ -17,13 +17,13 @@ type ItemFunc func(apiVersion, kind, body []byte)
 // ScanList scans one page of a list. For each item it fills m and calls onItem. It reads
 // the envelope field by field, so only one item is in memory at a time.
 func ScanList(in *input.Buffer, list *metadata.List, m *metadata.Fields, onItem ItemFunc) {
-	if !in.Ensure(len(magic)) || string(in.Data[:len(magic)]) != magic {
+	if !in.Ensure(len(magicPrefix)) || string(in.Data[:len(magicPrefix)]) != magicPrefix {
 		if in.Err == nil {
-			in.Err = errMagic
+			in.Err = errMissingMagic
 		}
 		return
 	}
-	in.Pos = len(magic)
+	in.Pos = len(magicPrefix)
 	r := listReader{in: in, list: list, remaining: math.MaxInt64}
 	for r.hasNextField() {
 		switch number, k := r.readTag(); {
@@ -124,8 +124,6 @@ func (r *listReader) scanListMeta() {
 	r.propagateError(&w)
 }
 
-// tag, varint and block are what a message has under these names, read off the
-// stream.
 func (r *listReader) readTag() (number int32, k wireType) {
 	tag := r.readVarint()
 	return int32(tag >> 3), wireType(tag & 7)
@@ -154,7 +152,7 @@ func (r *listReader) readVarint() uint64 {
 	return 0
 }
 
-// block waits for a block; without one, the message is empty.
+// readMessage waits for a length-delimited field. It returns an empty message on error.
 func (r *listReader) readMessage() message {
 	length := r.readVarint()
 	return r.readBytes(length)
@@ -176,7 +174,7 @@ func (r *listReader) readBytes(n uint64) message {
 	return message{}
 }
 
-// took makes the fault of a message of the list's own the list's.
+// propagateError stops the list if w has failed, and reports whether the scan can continue.
 func (r *listReader) propagateError(w *message) bool {
 	if r.in.Err == nil {
 		r.in.Err = w.err
@@ -184,7 +182,6 @@ func (r *listReader) propagateError(w *message) bool {
 	return r.in.Err == nil
 }
 
-// pass passes over a field that says nothing to us.
 func (r *listReader) skipField(number int32, k wireType) {
 	switch {
 	case r.in.Err != nil:

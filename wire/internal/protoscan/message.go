@@ -6,26 +6,21 @@ import (
 	"millrace/wire/internal/input"
 )
 
-// A message walks over one protobuf message, field by field, and checks that
-// every field ends where its message does. It remembers nothing but positions,
-// which count from the beginning of data, so that a position within a message
-// within a message means something to everybody.
-//
-// After the first error it stands still, as the lexer does: next returns no
-// further field, and err says why.
+// message iterates over the fields of one protobuf message and checks their bounds. Offsets are
+// relative to data, which nested messages share. Iteration stops at the first error.
 type message struct {
 	data     []byte
 	pos, end int
-	err      error // *SyntaxError
+	err      error
 }
 
-// wireType is how a field is spelled: the low three bits of its tag.
+// wireType is a field's encoding, stored in the low three bits of its tag.
 type wireType uint8
 
 const (
 	wireVarint     wireType = 0
 	wireFixed64    wireType = 1
-	wireBytes      wireType = 2 // a length, and so many bytes: a string or a message
+	wireBytes      wireType = 2 // length-delimited: a string or a message
 	wireStartGroup wireType = 3
 	wireEndGroup   wireType = 4
 	wireFixed32    wireType = 5
@@ -37,8 +32,7 @@ func (w *message) fail(problem string) {
 	}
 }
 
-// nextField takes the tag of the next field; false at the end of the message and
-// after an error. Of the number only 32 bits count, as everywhere.
+// nextField reads the next tag. Like generated code, it truncates the number to 32 bits.
 func (w *message) nextField() (number int32, k wireType, ok bool) {
 	if w.pos >= w.end || w.err != nil {
 		return 0, 0, false
@@ -55,8 +49,7 @@ func (w *message) nextField() (number int32, k wireType, ok bool) {
 	return number, k, w.err == nil
 }
 
-// readVarint takes a number of at most ten bytes; it may be spelled longer than it
-// need be, and what goes beyond 64 bits is dropped.
+// readVarint accepts non-minimal encodings of up to ten bytes, and drops bits beyond 64.
 func (w *message) readVarint() uint64 {
 	if w.pos < w.end && w.data[w.pos] < 0x80 {
 		w.pos++
@@ -79,7 +72,6 @@ func (w *message) readVarint() uint64 {
 	return 0
 }
 
-// readBytes takes the length of a block, and the block.
 func (w *message) readBytes() input.Span {
 	n := w.readVarint()
 	if w.err == nil && n > uint64(w.end-w.pos) {
@@ -93,7 +85,6 @@ func (w *message) readBytes() input.Span {
 	return s
 }
 
-// bytesField takes the value of a field that must be a block.
 func (w *message) bytesField(k wireType) input.Span {
 	if !w.expectType(k, wireBytes) {
 		return input.Span{}
@@ -101,7 +92,6 @@ func (w *message) bytesField(k wireType) input.Span {
 	return w.readBytes()
 }
 
-// varintField takes the value of a field that must be a number.
 func (w *message) varintField(k wireType) uint64 {
 	if !w.expectType(k, wireVarint) {
 		return 0
@@ -116,13 +106,11 @@ func (w *message) expectType(k, want wireType) bool {
 	return w.err == nil
 }
 
-// messageField is the message in a field that must be one.
 func (w *message) messageField(k wireType) message {
 	s := w.bytesField(k)
 	return message{data: w.data, pos: s.From, end: s.To, err: w.err}
 }
 
-// skipField passes over the value of a field.
 func (w *message) skipField(k wireType) {
 	switch k {
 	case wireVarint:
@@ -150,22 +138,20 @@ func (w *message) advance(n int) {
 	w.pos += n
 }
 
-// skipGroup passes over a group, however deep, in one loop. Nobody has written
-// groups for long; the ordinary decoder passes over them, and so do we.
+// skipGroup skips a deprecated protobuf group without recursion, as generated code does.
 func (w *message) skipGroup() {
-	for open := 1; open > 0 && w.err == nil; {
+	for depth := 1; depth > 0 && w.err == nil; {
 		switch k := wireType(w.readVarint() & 7); k {
 		case wireStartGroup:
-			open++
+			depth++
 		case wireEndGroup:
-			open--
+			depth--
 		default:
 			w.skipField(k)
 		}
 	}
 }
 
-// appendVarint spells a number as short as it can be.
 func appendVarint(b []byte, n uint64) []byte {
 	for ; n >= 0x80; n >>= 7 {
 		b = append(b, byte(n)|0x80)
@@ -173,7 +159,6 @@ func appendVarint(b []byte, n uint64) []byte {
 	return append(b, byte(n))
 }
 
-// sizeOfVarint is how many bytes appendVarint appends.
 func sizeOfVarint(n uint64) int {
 	size := 1
 	for ; n >= 0x80; n >>= 7 {
@@ -182,5 +167,4 @@ func sizeOfVarint(n uint64) int {
 	return size
 }
 
-// newMessage is the message that is all of data.
 func newMessage(data []byte) message { return message{data: data, end: len(data)} }

@@ -40,7 +40,7 @@ func scanObject(in *input.Buffer, m *metadata.Fields, body input.Span) {
 	}
 }
 
-// scanObjectMeta takes one ObjectMeta. One that comes twice is laid over the first.
+// scanObjectMeta reads one ObjectMeta. A duplicate is merged into the earlier one.
 func (w *message) scanObjectMeta(m *metadata.Fields) {
 	for n, k, ok := w.nextField(); ok; n, k, ok = w.nextField() {
 		switch n {
@@ -71,7 +71,7 @@ func (w *message) scanObjectMeta(m *metadata.Fields) {
 			inner.scanOwnerReference(&m.Owners[len(m.Owners)-1])
 			w.err = inner.err
 		default:
-			w.checkField(k, metaField(n))
+			w.checkField(k, objectMetaField(n))
 		}
 	}
 }
@@ -100,7 +100,7 @@ type MapEntryError struct{ Err error }
 
 func (e *MapEntryError) Error() string { return "map entry: " + e.Err.Error() }
 
-// mapEntryField takes a member of a map: a message of key (1) and value (2).
+// mapEntryField reads a map entry, which has its key in field 1 and its value in field 2.
 func (w *message) mapEntryField(k wireType) metadata.MapEntry {
 	var e metadata.MapEntry
 	inner := w.messageField(k)
@@ -123,7 +123,7 @@ func (w *message) mapEntryField(k wireType) metadata.MapEntry {
 	return e
 }
 
-// checkField passes over a field of which the kind is known, and what is in it.
+// checkField skips a field, and validates its wire type and contents if they are known.
 func (w *message) checkField(k wireType, f field) {
 	switch {
 	case f.name == "":
@@ -137,8 +137,7 @@ func (w *message) checkField(k wireType, f field) {
 	}
 }
 
-// checkMessage passes over a message of a shape, and over those in it: shapes are not
-// deep.
+// checkMessage validates a nested message. The schema bounds the recursion depth.
 func (w *message) checkMessage(k wireType, s messageType) {
 	inner := w.messageField(k)
 	for n, k, ok := inner.nextField(); ok; n, k, ok = inner.nextField() {

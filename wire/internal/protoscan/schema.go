@@ -6,27 +6,24 @@ import (
 	"millrace/wire/internal/fieldpath"
 )
 
-// A shape is a message whose fields have names here. JSON brings the names of
-// its fields along, protobuf only their numbers, so what is known of an object
-// is what all objects of Kubernetes have in common: their metadata, and where
-// built-in kinds keep their status. Numbers are for ever (that is the contract
-// of protobuf); these are from meta/v1/generated.proto.
+// messageType identifies a message whose field names are known. Protobuf carries only field
+// numbers, so this file lists the stable numbers from meta/v1/generated.proto.
 type messageType uint8
 
 const (
-	opaque              messageType = iota // nothing is known of it
-	apiObject                              // an API object
-	apiObjectWithStatus                    // an API object whose kind has its status in field 3
+	unknownMessage messageType = iota // a message with unknown fields
+	apiObject
+	apiObjectWithStatus // an API object whose status is field 3
 	objectMeta
 	ownerReference
 	managedFieldsEntry
 	timestamp
-	fieldsV1 // FieldsV1: its one field is JSON
-	mapEntry // a member of a map: what it is called is in it
+	fieldsV1 // metav1.FieldsV1, whose only field holds JSON
+	mapEntry // a key and a value
 	scalar   // a string or a number
 )
 
-// field is what is known of one field. Its name is empty where nothing is.
+// field describes a protobuf field. The zero value means that the field is unknown.
 type field struct {
 	name        string
 	wireType    wireType
@@ -39,17 +36,16 @@ func varintNamed(name string) field { return field{name, wireVarint, scalar} }
 
 func messageNamed(name string, s messageType) field { return field{name, wireBytes, s} }
 
-// field is what this message has under that number.
 func (s messageType) field(n int32) field {
 	switch s {
 	case apiObject, apiObjectWithStatus:
 		return objectField(s, n)
 	case objectMeta:
-		return metaField(n)
+		return objectMetaField(n)
 	case ownerReference:
 		return ownerField(n)
 	case managedFieldsEntry:
-		return managerField(n)
+		return managedFieldsEntryField(n)
 	case timestamp:
 		return timeField(n)
 	case fieldsV1:
@@ -71,13 +67,13 @@ func objectField(s messageType, n int32) field {
 	case n == metadataField:
 		return messageNamed("metadata", objectMeta)
 	case n == statusField && s == apiObjectWithStatus:
-		return messageNamed("status", opaque)
+		return messageNamed("status", unknownMessage)
 	default:
 		return field{}
 	}
 }
 
-func metaField(n int32) field {
+func objectMetaField(n int32) field {
 	switch n {
 	case 1:
 		return stringNamed("name")
@@ -135,7 +131,7 @@ func ownerField(n int32) field {
 	}
 }
 
-func managerField(n int32) field {
+func managedFieldsEntryField(n int32) field {
 	switch n {
 	case 1:
 		return stringNamed("manager")
@@ -167,15 +163,13 @@ func timeField(n int32) field {
 	}
 }
 
-// canResolve reports whether a path can be followed in messages of this shape, as
-// far as it goes: that a field of that name is not there is an answer, that
-// nobody here knows the names is none.
+// canResolve reports whether p names a known field, or one that is known not to exist.
 func (s messageType) canResolve(p fieldpath.Path) bool {
 	for _, name := range p {
 		switch s {
 		case mapEntry, scalar, timestamp:
-			return true // the keys of a map are in it, and nothing is within a string
-		case opaque, fieldsV1:
+			return true // Map keys are in the data, and scalars have no subfields.
+		case unknownMessage, fieldsV1:
 			return false
 		default:
 		}
@@ -188,7 +182,6 @@ func (s messageType) canResolve(p fieldpath.Path) bool {
 	return true
 }
 
-// fieldByName is the field of that name.
 func (s messageType) fieldByName(name string) field {
 	const maxFieldNumber = 17
 	for n := int32(1); n <= maxFieldNumber; n++ {
@@ -199,9 +192,8 @@ func (s messageType) fieldByName(name string) field {
 	return field{}
 }
 
-// objectType is what is known of objects of a kind. Whether its status is in field
-// 3 is known for the kinds of the built-in groups that have one (it is in field
-// 3 for all of them; others have something else there: a Secret its type).
+// objectType returns the message type for a kind. Built-in kinds with a status keep it in field 3,
+// but other kinds use that number differently: a Secret stores its type there.
 func objectType(apiVersion, kind []byte) messageType {
 	group, _, _ := strings.Cut(string(apiVersion), "/")
 	if strings.Contains(group, ".") && !strings.HasSuffix(group, ".k8s.io") {
@@ -220,8 +212,7 @@ func objectType(apiVersion, kind []byte) messageType {
 	}
 }
 
-// hasNamedFields reports whether there are fields in messages of this shape that a path
-// may name.
+// hasNamedFields reports whether a path can descend into this message type.
 func (s messageType) hasNamedFields() bool {
 	return s == objectMeta || s == ownerReference || s == managedFieldsEntry
 }

@@ -26,7 +26,8 @@ func within(buffer []byte, p *byte) bool {
 	return from <= at && at < from+uintptr(cap(buffer))
 }
 
-func TestAnObjectKeepsNothingOfTheBufferItWasReadFrom(t *testing.T) {
+// Guarantee 2: owned objects are independent of the buffer and share repeated data.
+func TestObjectDoesNotAliasInput(t *testing.T) {
 	frame := []byte(`{"kind":"Pod","metadata":{"name":"name","namespace":"space","uid":"uid","resourceVersion":"12","labels":{"key":"value"},"ownerReferences":[{"apiVersion":"v1","kind":"Kind","name":"owner","uid":"u2"}]}}`)
 	o, err := Scan(JSON, frame)
 	if err != nil {
@@ -47,7 +48,7 @@ func TestAnObjectKeepsNothingOfTheBufferItWasReadFrom(t *testing.T) {
 }
 
 // Issue 113305 of kubernetes: one object kept the memory of its whole list.
-func TestOneObjectDoesNotKeepItsList(t *testing.T) {
+func TestObjectDoesNotRetainList(t *testing.T) {
 	const n = 5000
 	body := strings.NewReader(`{"items":[` + strings.Repeat(`{"metadata":{"name":"a","labels":{"app":"web"}},"x":"`+strings.Repeat("y", 1000)+`"},`, n-1) + `{"metadata":{"name":"z"}}]}`)
 	heap := func() uint64 {
@@ -75,7 +76,8 @@ func TestOneObjectDoesNotKeepItsList(t *testing.T) {
 	runtime.KeepAlive(body)
 }
 
-func TestObjectsOfOneScannerShareTheirStrings(t *testing.T) {
+// Guarantee 2: owned objects are independent of the buffer and share repeated data.
+func TestScannerSharesStrings(t *testing.T) {
 	const item = `{"metadata":{"name":"%s","namespace":"space","labels":{"app.kubernetes.io/name":"web"},"ownerReferences":[{"kind":"TaskRun","uid":"u"}]}}`
 	var s Scanner
 	var objects []*Object
@@ -104,7 +106,7 @@ func TestObjectsOfOneScannerShareTheirStrings(t *testing.T) {
 	same("an owner's uid", string(a.owners[0].UID), string(b.owners[0].UID))
 }
 
-func TestAnInternerIsBoundedAndKeepsWhatRepeats(t *testing.T) {
+func TestInternerIsBoundedAndKeepsRepeatedStrings(t *testing.T) {
 	var in interner
 	repeats := in.get("repeats")
 	for i := range 50 * maxInternedStrings {
@@ -125,7 +127,7 @@ func TestAnInternerIsBoundedAndKeepsWhatRepeats(t *testing.T) {
 	}
 }
 
-func TestManyLabelsKeepTheLastValueOfEach(t *testing.T) {
+func TestDuplicateLabelKeepsLastValue(t *testing.T) {
 	for _, n := range []int{1, maxLinearLabels - 1, maxLinearLabels, 10 * maxLinearLabels} {
 		var b strings.Builder
 		for round := range 2 {
@@ -145,14 +147,14 @@ func TestManyLabelsKeepTheLastValueOfEach(t *testing.T) {
 	}
 }
 
-func TestAnObjectDoesNotTellWhatIsInIt(t *testing.T) {
+func TestObjectStringHidesContents(t *testing.T) {
 	o := object(t, `{"metadata":{"namespace":"n","name":"a","resourceVersion":"7"},"data":{"password":"hunter2"}}`)
 	if got := fmt.Sprintf("%v %s", o, o); got != "n/a@7 n/a@7" {
 		t.Error(got)
 	}
 }
 
-func TestSizeCountsWhatIsKept(t *testing.T) {
+func TestSizeIncludesBytesAndLabels(t *testing.T) {
 	small := object(t, `{"metadata":{"name":"a"}}`)
 	if n := small.Size(); n < len(small.raw)+100 || n > len(small.raw)+300 {
 		t.Errorf("%d bytes for %d bytes of JSON", n, len(small.raw))
@@ -163,7 +165,7 @@ func TestSizeCountsWhatIsKept(t *testing.T) {
 	}
 }
 
-func TestABufferThatGrewIsGivenBack(t *testing.T) {
+func TestReadBufferShrinksAfterSmallFrames(t *testing.T) {
 	big := `{"type":"ADDED","object":{"metadata":{"name":"a"},"x":"` + strings.Repeat("y", 1<<20) + `"}}` + "\n"
 	small := `{"type":"ADDED","object":{"metadata":{"name":"b"}}}` + "\n"
 	r := new(Scanner).Events(JSON, strings.NewReader(big+strings.Repeat(small, 20000)))
@@ -184,7 +186,7 @@ func TestABufferThatGrewIsGivenBack(t *testing.T) {
 	}
 }
 
-func TestAStreamOfBigFramesKeepsItsBuffer(t *testing.T) {
+func TestReadBufferIsReusedForLargeFrames(t *testing.T) {
 	big := `{"type":"ADDED","object":{"metadata":{"name":"a"},"x":"` + strings.Repeat("y", 100<<10) + `"}}` + "\n"
 	r := new(Scanner).Events(JSON, strings.NewReader(strings.Repeat(big, 200)))
 	if _, err := r.Next(); err != nil {
@@ -198,5 +200,12 @@ func TestAStreamOfBigFramesKeepsItsBuffer(t *testing.T) {
 	}
 	if unsafe.SliceData(r.lexer.Storage()) != store {
 		t.Error("the buffer was made anew")
+	}
+}
+
+func TestScanErrorUnescapesKeyAndResourceVersion(t *testing.T) {
+	_, err := Scan(JSON, []byte(`{"metadata":{"namespace":"\u0061","name":"\u0062","resourceVersion":"\u0037","uid":1}}`))
+	if err == nil || !strings.HasPrefix(err.Error(), `scan object a/b at resourceVersion "7"`) {
+		t.Error(err)
 	}
 }

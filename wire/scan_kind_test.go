@@ -15,7 +15,9 @@ import (
 // A scanner that is told what its objects are takes nothing for one that says of
 // itself that it is another thing, whatever its name. Those that say nothing are
 // what their list is.
-func TestAnObjectOfAnotherKindIsNone(t *testing.T) {
+//
+// Guarantee 7: a bad object yields one ScanError.
+func TestOnlyRejectsOtherKinds(t *testing.T) {
 	about := metav1.ObjectMeta{Namespace: "ci", Name: "b", ResourceVersion: "7"}
 	asPod := &corev1.Pod{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}, ObjectMeta: about}
 	asMap := &corev1.ConfigMap{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"}, ObjectMeta: about}

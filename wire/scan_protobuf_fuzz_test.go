@@ -71,6 +71,8 @@ func protobufSeeds(tb testing.TB) [][]byte {
 
 // FuzzScanProtobuf holds the scanner against the ordinary decoder, as FuzzScan
 // does: either both fail, or both agree. The exception is ErrMapEntry.
+//
+// Guarantee 1: a scan agrees with the standard decoder.
 func FuzzScanProtobuf(f *testing.F) {
 	for _, s := range protobufSeeds(f) {
 		f.Add(s)
@@ -196,7 +198,8 @@ func (w tagger) block(depth, number int) []byte {
 	}
 }
 
-func TestScanSeesWhatTheOrdinaryDecoderSeesInRandomMessages(t *testing.T) {
+// Guarantee 1: a scan agrees with the standard decoder.
+func TestProtobufScanMatchesDecoderOnRandomMessages(t *testing.T) {
 	good, bad := 0, 0
 	for seed := range uint64(20000) {
 		w := tagger{rand.New(rand.NewPCG(seed, 3))}

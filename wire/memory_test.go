@@ -46,7 +46,8 @@ var hostile = map[string]string{
 // is the owner {} that needs so many; all others need less than ten.
 const mostRetained = 32
 
-func TestAHostileObjectIsHeldInProportionToItsBytes(t *testing.T) {
+// Guarantee 8: resource use is bounded for any input.
+func TestMemoryIsProportionalToInput(t *testing.T) {
 	facets := []wire.Facet{wire.NewFacet(`status.results[].name`), wire.NewFacet(`status.results[#]`), wire.NewFacet(`status.conditions[type=Ready].status`)}
 	for what, raw := range hostile {
 		t.Run(what, func(t *testing.T) {
@@ -90,7 +91,7 @@ func heap() int64 {
 	return int64(m.HeapAlloc)
 }
 
-func TestMoreOwnersThanAnObjectCanHaveAreRefused(t *testing.T) {
+func TestTooManyOwnersAreRejected(t *testing.T) {
 	const most = 1 << 15
 	raw := func(n int) string {
 		return `{"metadata":{"name":"a","namespace":"n","ownerReferences":[` + repeated(n, same(`{}`)) + `]}}`
@@ -112,7 +113,9 @@ func TestMoreOwnersThanAnObjectCanHaveAreRefused(t *testing.T) {
 }
 
 // Size is what a cache adds up, and what a person reads as its memory.
-func TestSizeIsTheMemoryThatAnObjectTakes(t *testing.T) {
+//
+// Guarantee 8: resource use is bounded for any input.
+func TestObjectSizeMatchesHeapUsage(t *testing.T) {
 	phase := wire.NewFacet(`status.phase`)
 	for name, raw := range map[string]string{"pod": pod, "big pod": string(bigPod)} {
 		const n = 2000
@@ -136,7 +139,9 @@ func TestSizeIsTheMemoryThatAnObjectTakes(t *testing.T) {
 }
 
 // Of an object that is packed, too, and whose facets are nobody else's.
-func TestSizeIsTheMemoryThatAPackedObjectTakes(t *testing.T) {
+//
+// Guarantee 8: resource use is bounded for any input.
+func TestPackedSizeMatchesHeapUsage(t *testing.T) {
 	const n = 500
 	s := wire.NewScanner(wire.NewFacet(`status.log`))
 	p, err := dictionary(t, scan(t, pod)).Packer()

@@ -22,7 +22,9 @@ func path(tb testing.TB, text string) wire.Path {
 }
 
 // What is cut out of the bytes is what is missing in the decoded pod.
-func TestWhatIsCutOutOfProtobufIsMissingWhenDecoded(t *testing.T) {
+//
+// Guarantee 3: Cut removes only the named fields.
+func TestProtobufCutMatchesDecoder(t *testing.T) {
 	cuts := map[string]func(*corev1.Pod){
 		"metadata.managedFields":   func(p *corev1.Pod) { p.ManagedFields = nil },
 		lastApplied.String():       func(p *corev1.Pod) { delete(p.Annotations, lastApplied[2]) },
@@ -75,7 +77,7 @@ func TestWhatIsCutOutOfProtobufIsMissingWhenDecoded(t *testing.T) {
 
 // A path that cannot be followed is an error, and what Scan has read stays
 // known whatever is cut.
-func TestAPathThatProtobufDoesNotShowIsAnError(t *testing.T) {
+func TestProtobufCutRejectsUnsupportedPath(t *testing.T) {
 	p := podOf(t, []byte(pod))
 	for _, text := range []string{"spec", "spec.containers.env", "kind", "status.phase", "metadata.managedFields.fieldsV1.f:a", "typo"} {
 		if _, err := scanProtobuf(t, p).Cut(managedFields, path(t, text)); !errors.Is(err, wire.ErrPath) {

@@ -60,7 +60,7 @@ func TestChangedInProtobuf(t *testing.T) {
 }
 
 // Metadata with nothing in it that counts is like none.
-func TestMetadataOfWhichNothingCountsIsNoChange(t *testing.T) {
+func TestChangedIgnoresMetadataWithOnlyIgnoredFields(t *testing.T) {
 	object := func(fields ...[]byte) *wire.Object {
 		o, err := wire.Scan(wire.Protobuf, around(t, bytes.Join(fields, nil)))
 		if err != nil {
@@ -77,7 +77,9 @@ func TestMetadataOfWhichNothingCountsIsNoChange(t *testing.T) {
 }
 
 // Two states of a pod have changed if their decoded pods differ in what counts.
-func TestChangedInProtobufAgreesWithDecoding(t *testing.T) {
+//
+// Guarantee 5: Changed compares content.
+func TestChangedInProtobufMatchesDecoder(t *testing.T) {
 	status := wire.Path{"status"}
 	changed := 0
 	for seed := range uint64(2000) {
@@ -125,14 +127,14 @@ func edit(r *rand.Rand, p, other *corev1.Pod) {
 	}
 }
 
-func TestAnotherEncodingIsAChange(t *testing.T) {
+func TestDifferentEncodingCountsAsChanged(t *testing.T) {
 	if !wire.Changed(scan(t, pod), scanProtobuf(t, podOf(t, []byte(pod)))) {
 		t.Error("unchanged")
 	}
 }
 
 // A secret has its type where a pod has its status.
-func TestAFieldOfAnotherNameIsNotTheStatus(t *testing.T) {
+func TestSecretTypeIsNotTreatedAsStatus(t *testing.T) {
 	secret := func(kind string) *wire.Object {
 		s := &corev1.Secret{Type: corev1.SecretType(kind)}
 		s.Kind, s.APIVersion = "Secret", "v1"
@@ -145,7 +147,7 @@ func TestAFieldOfAnotherNameIsNotTheStatus(t *testing.T) {
 
 // The kinds of which the status can be excepted are those that have one, in the
 // field that we take for it. Kinds that nobody can watch are left out.
-func TestTheStatusIsKnownOfEveryKindThatHasOne(t *testing.T) {
+func TestStatusFieldIsKnownForBuiltInKinds(t *testing.T) {
 	known := 0
 	for gvk, typ := range scheme.Scheme.AllKnownTypes() {
 		meta, isObject := typ.FieldByName("ObjectMeta")

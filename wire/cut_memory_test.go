@@ -11,7 +11,7 @@ import (
 
 // What was cut is to be free: the object before, and with it its bytes, may not
 // hang on what both have in common.
-func TestACutObjectKeepsNothingOfTheOneBefore(t *testing.T) {
+func TestCutResultDoesNotRetainOriginal(t *testing.T) {
 	two := strings.Replace(pod, `"ownerReferences":[`, `"ownerReferences":[{"kind":"Job","name":"j","uid":"u"},`, 1)
 	for _, raw := range []string{pod, two, `{"metadata":{"name":"a","managedFields":[]}}`} {
 		o := scan(t, raw)

@@ -149,12 +149,8 @@ func (g gardener) paths() []wire.Path {
 	return all[:g.IntN(4)]
 }
 
-// Claim 5: the walk in lockstep says nothing that taking both objects apart does
-// not say, for objects that differ in little, whatever it is: values, order,
-// names that come twice, escapes, forms of numbers, white space. About half of
-// the answers are that nothing has changed, a seventh that something has, and a
-// third is left.
-func TestChangedInLockstepAgreesWithTakingApart(t *testing.T) {
+// Guarantee 5: Changed compares content.
+func TestChangedFastPathMatchesSlowPath(t *testing.T) {
 	var unchanged, changed, left, scanned int
 	for seed := range uint64(5_000) {
 		g := gardener{rand.New(rand.NewPCG(seed, 6))}
@@ -198,7 +194,7 @@ func TestChangedInLockstepAgreesWithTakingApart(t *testing.T) {
 
 // What comes from a server all the time has to be decided by the walk alone, and
 // costs no memory.
-func TestAnUpdateOfTheStatusIsDecidedInOnePassWithoutAllocation(t *testing.T) {
+func TestChangedDoesNotAllocateForStatusUpdate(t *testing.T) {
 	old := scan(t, `{"kind":"Pod","metadata":{"name":"x","resourceVersion":"1","labels":{"a":"b"}},"spec":{"l":[1,{"m":"n"}]},"status":{"phase":"Pending"}}`)
 	for name, test := range map[string]struct {
 		now  string
@@ -223,7 +219,7 @@ func TestAnUpdateOfTheStatusIsDecidedInOnePassWithoutAllocation(t *testing.T) {
 }
 
 // More exceptions than the walk can follow at once are followed all the same.
-func TestAnyNumberOfFieldsMayBeExcepted(t *testing.T) {
+func TestChangedAcceptsManyExceptions(t *testing.T) {
 	var except []wire.Path
 	var a, b []string
 	for i := range 100 {

@@ -80,7 +80,8 @@ func sameObject(t *testing.T, what string, got, want *wire.Object) {
 	check(t, what, facts(got), facts(want))
 }
 
-func TestALentObjectIsTheOneThatComesAlone(t *testing.T) {
+// Guarantee 11: a borrowed object is complete and is copied at most once.
+func TestBorrowedObjectEqualsScannedObject(t *testing.T) {
 	lending(t, func(way string, o *wire.Object) {
 		want := alone(t, o.Format())
 		sameObject(t, way, o, want)
@@ -101,7 +102,8 @@ func TestALentObjectIsTheOneThatComesAlone(t *testing.T) {
 	})
 }
 
-func TestWhatIsCutOutOfALentObjectIsItsOwn(t *testing.T) {
+// Guarantee 11: a borrowed object is complete and is copied at most once.
+func TestCutOfBorrowedObjectIsOwned(t *testing.T) {
 	for _, paths := range [][]wire.Path{
 		{managedFields, lastApplied},
 		{managedFields},
@@ -126,7 +128,8 @@ func TestWhatIsCutOutOfALentObjectIsItsOwn(t *testing.T) {
 	})
 }
 
-func TestOneCopyIsMadeOfAnEvent(t *testing.T) {
+// Guarantee 11: a borrowed object is complete and is copied at most once.
+func TestEventIsCopiedOnce(t *testing.T) {
 	frame := `{"type":"MODIFIED","object":` + string(bigPod) + `}`
 	r := new(wire.Scanner).Events(wire.JSON, &again{of: []byte(frame)})
 	size := len(bigPod)
@@ -166,7 +169,7 @@ func bytesPerRun(t *testing.T, f func()) int {
 }
 
 // The mistake that a loan invites, and what comes of it.
-func TestWhoKeepsALentObjectHasTheNextOne(t *testing.T) {
+func TestBorrowedObjectIsOverwrittenByNext(t *testing.T) {
 	r := events(event("ADDED", "a", "1") + event("ADDED", "b", "2"))
 	lent := next(t, r)
 	key, version, own := lent.Key(), lent.ResourceVersion(), lent.Own()

@@ -16,7 +16,9 @@ import (
 
 // One pod, read in both formats, is the same pod: what is known of it, and what
 // it decodes to.
-func TestAPodIsTheSameInBothFormats(t *testing.T) {
+//
+// Guarantee 10: an object is the same in every format and from every source.
+func TestPodIsSameInBothFormats(t *testing.T) {
 	for seed := range uint64(200) {
 		p := randomPod(rand.New(rand.NewPCG(seed, 9)))
 		agree(t, scanProtobuf(t, p), &metav1.PartialObjectMetadata{ObjectMeta: p.ObjectMeta})
@@ -41,7 +43,7 @@ func TestAPodIsTheSameInBothFormats(t *testing.T) {
 	}
 }
 
-func TestWhatIsDecodedFromProtobufDoesNotPointIntoTheObject(t *testing.T) {
+func TestProtobufDecodeDoesNotAliasObject(t *testing.T) {
 	o := scanProtobuf(t, podOf(t, []byte(pod)))
 	p, err := wire.Decode[corev1.Pod](o)
 	if err != nil {
@@ -54,7 +56,7 @@ func TestWhatIsDecodedFromProtobufDoesNotPointIntoTheObject(t *testing.T) {
 	}
 }
 
-func TestAProtobufObjectKeepsNothingOfTheBufferItWasReadFrom(t *testing.T) {
+func TestProtobufObjectDoesNotAliasInput(t *testing.T) {
 	raw := sealed(t, podOf(t, []byte(pod)))
 	o, err := wire.Scan(wire.Protobuf, raw)
 	if err != nil {
@@ -70,7 +72,7 @@ func TestAProtobufObjectKeepsNothingOfTheBufferItWasReadFrom(t *testing.T) {
 	}
 }
 
-func TestATypeThatDoesNotFitProtobufIsATypedError(t *testing.T) {
+func TestProtobufTypeMismatchIsDecodeError(t *testing.T) {
 	o := scanProtobuf(t, podOf(t, []byte(pod)))
 	_, noUnmarshal := wire.Decode[unstructured.Unstructured](o)
 	_, noStruct := wire.Decode[string](o)

@@ -157,7 +157,8 @@ func (w *writer) anything(depth int) {
 	}
 }
 
-func TestScanSeesWhatTheOrdinaryDecoderSeesInRandomObjects(t *testing.T) {
+// Guarantee 1: a scan agrees with the standard decoder.
+func TestScanMatchesDecoderOnRandomObjects(t *testing.T) {
 	passed := 0
 	for seed := range uint64(8000) {
 		w := writer{Rand: rand.New(rand.NewPCG(seed, 1))}

@@ -46,12 +46,12 @@ func badFrames(tb testing.TB) [][]byte {
 	}
 }
 
-func TestAProtobufStreamTellsItsEventsInOrder(t *testing.T) {
+func TestProtobufEventsArriveInOrder(t *testing.T) {
 	expect(t, told(protobufEvents(podEvent(t, "ADDED", "a", "1"), podEvent(t, "MODIFIED", "a", "2"), podEvent(t, "DELETED", "a", "3"))),
 		"ADDED n/a@1 false", "MODIFIED n/a@2 false", "DELETED n/a@3 false", "EOF")
 }
 
-func TestAProtobufBookmarkTellsWhenTheInitialEventsEnd(t *testing.T) {
+func TestProtobufBookmarkMarksInitialEventsEnd(t *testing.T) {
 	const end = metav1.InitialEventsAnnotationKey
 	expect(t, told(protobufEvents(protobufBookmark(t, "9", map[string]string{"a": "true", end: "true", "z": "x"}), protobufBookmark(t, "10", map[string]string{end: "false"}), protobufBookmark(t, "11", nil))),
 		"BOOKMARK /@9 true", "BOOKMARK /@10 false", "BOOKMARK /@11 false", "EOF")
@@ -63,7 +63,7 @@ func TestAProtobufBookmarkTellsWhenTheInitialEventsEnd(t *testing.T) {
 	expect(t, told(protobufEvents(framed(t, "BOOKMARK", around(t, tagged(1, 2, twice))))), "BOOKMARK /@9 true", "EOF")
 }
 
-func TestAProtobufErrorEventCarriesItsStatus(t *testing.T) {
+func TestProtobufErrorEventHasStatus(t *testing.T) {
 	status := apierrors.NewResourceExpired("too old resource version: 1 (5)").Status()
 	status.TypeMeta = metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}
 	e, err := protobufEvents(framed(t, "ERROR", sealed(t, &status))).Next()
@@ -72,7 +72,7 @@ func TestAProtobufErrorEventCarriesItsStatus(t *testing.T) {
 	}
 }
 
-func TestAProtobufErrorEventWithoutAStatusIsStillAnError(t *testing.T) {
+func TestProtobufErrorEventWithoutStatusGetsFallback(t *testing.T) {
 	other := around(t, tagged(2, 2, []byte("Failure"))) // would be a Status, if only it said so
 	for _, object := range [][]byte{nil, []byte("gone"), sealed(t, podOf(t, bigPod)), around(t, []byte("\xff")), other} {
 		e, err := protobufEvents(framed(t, "ERROR", object)).Next()
@@ -82,7 +82,7 @@ func TestAProtobufErrorEventWithoutAStatusIsStillAnError(t *testing.T) {
 	}
 }
 
-func TestAProtobufStreamTellsTheSameInAnyPieces(t *testing.T) {
+func TestProtobufStreamIsIndependentOfReadSize(t *testing.T) {
 	stream := bytes.Join([][]byte{podEvent(t, "ADDED", "a", "1"), framed(t, "MODIFIED", sealed(t, podOf(t, bigPod))), framed(t, "ADDED", nil), protobufBookmark(t, "9", nil)}, nil)
 	want := told(protobufEvents(stream))
 	if len(want) != 5 || want[4] != "EOF" {
@@ -92,7 +92,7 @@ func TestAProtobufStreamTellsTheSameInAnyPieces(t *testing.T) {
 	expect(t, told(new(wire.Scanner).Events(wire.Protobuf, iotest.DataErrReader(bytes.NewReader(stream)))), want...)
 }
 
-func TestAProtobufEventIsToldWhenItsLastByteIsThere(t *testing.T) {
+func TestProtobufEventIsDeliveredOnLastByte(t *testing.T) {
 	r, w := io.Pipe()
 	got := make(chan string)
 	go func() {
@@ -117,7 +117,8 @@ func TestAProtobufEventIsToldWhenItsLastByteIsThere(t *testing.T) {
 	}
 }
 
-func TestABadProtobufFrameIsToldAndTheStreamGoesOn(t *testing.T) {
+// Guarantee 7: a bad object yields one ScanError.
+func TestProtobufStreamContinuesAfterBadFrame(t *testing.T) {
 	for _, bad := range badFrames(t) {
 		lines := told(protobufEvents(podEvent(t, "ADDED", "a", "1"), bad, podEvent(t, "ADDED", "b", "2")))
 		if len(lines) != 4 || lines[0] != "ADDED n/a@1 false" || !strings.HasPrefix(lines[1], "bad ") || lines[2] != "ADDED n/b@2 false" || lines[3] != "EOF" {
@@ -127,7 +128,7 @@ func TestABadProtobufFrameIsToldAndTheStreamGoesOn(t *testing.T) {
 }
 
 // The error of a bad object says which one it was, as far as that was read.
-func TestABadProtobufObjectIsToldWithItsKey(t *testing.T) {
+func TestProtobufScanErrorHasKey(t *testing.T) {
 	meta := slices.Concat(tagged(1, 2, []byte("web")), tagged(3, 2, []byte("shop")), tagged(6, 2, []byte("41")), tagged(7, 2, nil))
 	_, err := protobufEvents(framed(t, "ADDED", around(t, tagged(1, 2, meta)))).Next()
 	bad, ok := errors.AsType[*wire.ScanError](err)
@@ -139,7 +140,7 @@ func TestABadProtobufObjectIsToldWithItsKey(t *testing.T) {
 	}
 }
 
-func TestAProtobufStreamThatEndsWithinAFrameIsUnexpected(t *testing.T) {
+func TestTruncatedProtobufFrameIsUnexpectedEOF(t *testing.T) {
 	whole := podEvent(t, "ADDED", "a", "1")
 	for n := 1; n < len(whole); n++ {
 		lines := told(protobufEvents(whole, whole[:n]))
@@ -148,7 +149,9 @@ func TestAProtobufStreamThatEndsWithinAFrameIsUnexpected(t *testing.T) {
 }
 
 // A length is believed when the bytes are there.
-func TestAHugeLengthCostsNothing(t *testing.T) {
+//
+// Guarantee 8: resource use is bounded for any input.
+func TestHugeFrameLengthIsNotPreallocated(t *testing.T) {
 	long := binary.BigEndian.AppendUint32(nil, wire.MaxFrame-4)
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
@@ -167,6 +170,8 @@ func TestAHugeLengthCostsNothing(t *testing.T) {
 
 // FuzzProtobufEvents: whatever comes in, a stream ends, has no more to tell
 // than it has bytes, and tells the same in any pieces.
+//
+// Guarantee 8: resource use is bounded for any input.
 func FuzzProtobufEvents(f *testing.F) {
 	good := podEvent(f, "ADDED", "a", "1")
 	f.Add(slices.Concat(good, protobufBookmark(f, "9", map[string]string{metav1.InitialEventsAnnotationKey: "true"})))
@@ -186,7 +191,7 @@ func FuzzProtobufEvents(f *testing.F) {
 	})
 }
 
-func TestAnErrorOfTheSourceEndsAProtobufStream(t *testing.T) {
+func TestSourceErrorEndsProtobufStream(t *testing.T) {
 	removed := errors.New("connection reset")
 	whole := podEvent(t, "ADDED", "a", "1")
 	for n := range whole {
@@ -203,7 +208,7 @@ func TestAnErrorOfTheSourceEndsAProtobufStream(t *testing.T) {
 }
 
 // The buffer that one long frame took is given back when it is not needed.
-func TestOneLongFrameDoesNotStayInMemory(t *testing.T) {
+func TestProtobufReadBufferShrinksAfterLargeFrame(t *testing.T) {
 	long := framed(t, "ADDED", around(t, slices.Concat(tagged(1, 2, tagged(1, 2, []byte("long"))), tagged(2, 2, make([]byte, 8<<20)))))
 	small := podEvent(t, "ADDED", "a", "1")
 	r := new(wire.Scanner).Events(wire.Protobuf, io.MultiReader(bytes.NewReader(long), &again{of: small}))

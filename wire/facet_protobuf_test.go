@@ -62,7 +62,8 @@ func podWithStatus(r *rand.Rand) *corev1.Pod {
 	return p
 }
 
-func TestAFacetOfAPodIsTheSameInBothFormats(t *testing.T) {
+// Guarantee 10: an object is the same in every format and from every source.
+func TestFacetIsSameInBothFormats(t *testing.T) {
 	s := wire.NewScanner(podFacets...)
 	told := map[string]int{}
 	for seed := range uint64(1000) {
@@ -119,7 +120,9 @@ func sameFacets(t *testing.T, s *wire.Scanner, o *wire.Object, p *corev1.Pod, to
 
 // What a message says twice is laid together: its lists are one list, in which an
 // item that comes later is not the first one of its kind.
-func TestTheListsOfAMessageThatComesTwiceAreOne(t *testing.T) {
+//
+// Guarantee 12: a facet is correct or unknown.
+func TestFacetListsMergeAcrossDuplicateMessages(t *testing.T) {
 	s := wire.NewScanner(podFacets...)
 	for _, conditions := range [][]corev1.PodCondition{
 		{{Type: "Ready", Status: "True"}, {Type: "Ready", Status: "False"}},
@@ -144,6 +147,8 @@ func TestTheListsOfAMessageThatComesTwiceAreOne(t *testing.T) {
 }
 
 // FuzzProtobufFacets holds facets in protobuf against decoding.
+//
+// Guarantee 12: a facet is correct or unknown.
 func FuzzProtobufFacets(f *testing.F) {
 	for _, s := range protobufSeeds(f) {
 		f.Add(s)
@@ -172,7 +177,8 @@ func FuzzProtobufFacets(f *testing.F) {
 	})
 }
 
-func TestWhatIsNotKnownInProtobufIsTold(t *testing.T) {
+// Guarantee 12: a facet is correct or unknown.
+func TestUnsupportedProtobufFacetIsUnknown(t *testing.T) {
 	phase, ip, none := wire.NewFacetOf[corev1.Pod](`status.phase`), wire.NewFacet(`status.podIP`), wire.NewFacet(`status.phase`)
 	raw := sealed(t, podOf(t, []byte(pod)))
 	see := func(what string, s *wire.Scanner, raw []byte, f wire.Facet, want string) {
@@ -193,7 +199,7 @@ func TestWhatIsNotKnownInProtobufIsTold(t *testing.T) {
 	see("a phase that is none", wire.NewScanner(phase), around(t, append(tagged(1, 2, tagged(1, 2, []byte("a"))), tagged(3, 2, tagged(1, 0, []byte{1}))...)), phase, " false")
 }
 
-func TestAPathThatIsNoneInProtobufIsNamed(t *testing.T) {
+func TestNewFacetOfPanicsOnUnsupportedPath(t *testing.T) {
 	for path, why := range map[string]string{
 		`status.nothing`:             "no field nothing",
 		`kind`:                       "no field kind",

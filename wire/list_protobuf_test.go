@@ -60,7 +60,7 @@ var aPodList = func() *corev1.PodList {
 	return list
 }()
 
-func TestAProtobufListOfThousandsIsReadInAnyPieces(t *testing.T) {
+func TestProtobufListIsIndependentOfReadSize(t *testing.T) {
 	var streamed bytes.Buffer
 	encoder := protobuf.NewSerializerWithOptions(nil, nil, protobuf.SerializerOptions{StreamingCollectionsEncoding: true})
 	if err := encoder.Encode(aPodList, &streamed); err != nil {
@@ -90,7 +90,8 @@ func TestAProtobufListOfThousandsIsReadInAnyPieces(t *testing.T) {
 	}
 }
 
-func TestAProtobufObjectIsTheSameFromAListAndFromAWatch(t *testing.T) {
+// Guarantee 10: an object is the same in every format and from every source.
+func TestProtobufObjectIsSameFromListAndWatch(t *testing.T) {
 	p := podOf(t, []byte(pod))
 	items, _, err := protobufList(bytes.NewReader(listOf(t, "PodList", tagged(2, 2, marshalled(t, p)))))
 	if err != nil {
@@ -102,7 +103,7 @@ func TestAProtobufObjectIsTheSameFromAListAndFromAWatch(t *testing.T) {
 	}
 }
 
-func TestABadItemDoesNotSpoilAProtobufList(t *testing.T) {
+func TestProtobufListContinuesAfterBadItem(t *testing.T) {
 	for _, bad := range [][]byte{
 		tagged(2, 2, nil),
 		tagged(2, 2, []byte{0x0a, 0x7f}),
@@ -124,7 +125,8 @@ func TestABadItemDoesNotSpoilAProtobufList(t *testing.T) {
 	}
 }
 
-func TestProtobufItemsAreHandedOverBeforeTheListHasArrived(t *testing.T) {
+// Guarantee 6: objects are delivered as they arrive.
+func TestProtobufListStreamsItems(t *testing.T) {
 	r, w := io.Pipe()
 	seen := make(chan string)
 	done := make(chan error)
@@ -155,7 +157,7 @@ func TestProtobufItemsAreHandedOverBeforeTheListHasArrived(t *testing.T) {
 	check(t, "end", <-done, nil)
 }
 
-func TestAProtobufListThatBreaksOffIsAnError(t *testing.T) {
+func TestTruncatedProtobufListIsError(t *testing.T) {
 	whole := listOf(t, "PodList", tagged(1, 2, tagged(2, 2, []byte("7"))), item(t, "a"), item(t, "b"))
 	inner := len(whole) - len("\x1a\x00\x22\x00")
 	for n := range inner {
@@ -174,7 +176,7 @@ func TestAProtobufListThatBreaksOffIsAnError(t *testing.T) {
 	}
 }
 
-func TestWhatIsNoProtobufListIsRefused(t *testing.T) {
+func TestProtobufNonListIsRejected(t *testing.T) {
 	raw := tagged(2, 2, item(t, "a"))
 	podList := slices.Concat([]byte("k8s\x00"), tagged(1, 2, tagged(2, 2, []byte("PodList"))))
 	one := tagged(1, 2, tagged(1, 2, []byte("a")))
@@ -202,7 +204,7 @@ func TestWhatIsNoProtobufListIsRefused(t *testing.T) {
 	}
 }
 
-func TestAnEmptyProtobufListIsAList(t *testing.T) {
+func TestEmptyProtobufListIsAccepted(t *testing.T) {
 	items, about, err := protobufList(bytes.NewReader(sealed(t, &corev1.PodList{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PodList"},
 		ListMeta: metav1.ListMeta{ResourceVersion: "7"},
@@ -212,7 +214,7 @@ func TestAnEmptyProtobufListIsAList(t *testing.T) {
 	}
 }
 
-func TestTheCallerCanStopAProtobufList(t *testing.T) {
+func TestCallbackErrorStopsProtobufList(t *testing.T) {
 	enough := errors.New("enough")
 	n := 0
 	_, err := new(wire.Scanner).List(wire.Protobuf, bytes.NewReader(sealed(t, aPodList)), func(*wire.Object, error) error {
@@ -226,6 +228,8 @@ func TestTheCallerCanStopAProtobufList(t *testing.T) {
 
 // FuzzProtobufList: what the ordinary decoder takes as a list of pods' metadata
 // has the same items here; what it refuses may be taken up to where it is bad.
+//
+// Guarantee 8: resource use is bounded for any input.
 func FuzzProtobufList(f *testing.F) {
 	f.Add(listOf(f, "PodList", tagged(1, 2, tagged(2, 2, []byte("7"))), item(f, "a"), item(f, "b")))
 	f.Add(listOf(f, "List", item(f, "a")))
@@ -259,7 +263,7 @@ func FuzzProtobufList(f *testing.F) {
 
 // What a newer server adds, to the list or to what stands around it, is passed
 // over.
-func TestUnknownFieldsOfAProtobufListArePassedOver(t *testing.T) {
+func TestProtobufListSkipsUnknownFields(t *testing.T) {
 	unknown := slices.Concat(tagged(90, 0, []byte{0x80, 0x01}), tagged(91, 1, []byte("12345678")), tagged(92, 2, []byte("text")), tagged(93, 5, []byte("1234")))
 	what := slices.Concat(unknown, tagged(1, 2, []byte("v1")), tagged(2, 2, []byte("PodList")), unknown)
 	about := slices.Concat(unknown, tagged(2, 2, []byte("7")), tagged(5, 2, []byte("shard")))
@@ -272,7 +276,7 @@ func TestUnknownFieldsOfAProtobufListArePassedOver(t *testing.T) {
 }
 
 // A list may be longer than MaxFrame, an item not.
-func TestAnItemThatIsTooLongIsNotReadToItsEnd(t *testing.T) {
+func TestProtobufListItemSizeIsLimited(t *testing.T) {
 	long := binary.AppendUvarint([]byte{0x12}, wire.MaxFrame+1)
 	prefix := binary.AppendUvarint(slices.Concat([]byte("k8s\x00"), tagged(1, 2, tagged(2, 2, []byte("PodList"))), []byte{0x12}), 1<<40)
 	r := io.MultiReader(bytes.NewReader(slices.Concat(prefix, item(t, "a"), long)), iotest.ErrReader(errors.New("it has read on")))
@@ -282,7 +286,7 @@ func TestAnItemThatIsTooLongIsNotReadToItsEnd(t *testing.T) {
 	}
 }
 
-func TestAnErrorOfTheSourceEndsAProtobufList(t *testing.T) {
+func TestSourceErrorEndsProtobufList(t *testing.T) {
 	removed := errors.New("connection reset")
 	whole := sealed(t, aPodList)
 	for _, n := range []int{0, 3, 5, 20, 1000, len(whole)} {
