@@ -7,8 +7,7 @@ import (
 	"millrace/wire"
 )
 
-// What no controller reads is cut from the bytes, without a decode; the rest is as the
-// server has spelled it.
+// Chain strips fields without decoding, and preserves all other bytes.
 func ExampleChain() {
 	pod, err := wire.Scan(wire.JSON, []byte(`{"metadata":{"name":"web","uid":"u1","managedFields":[{"manager":"kubectl"}]},`+
 		`"spec":{"nodeName":"n1","tolerations":[]},"status":{"phase":"Running"}}`))

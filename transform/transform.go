@@ -7,23 +7,19 @@ import (
 	"millrace/wire"
 )
 
-// Func makes the object that is kept of the one that came.
+// Func converts a received object into the object to cache. It must be idempotent and safe for
+// concurrent use, and must not change the key, UID or resourceVersion. An error drops that state of
+// the object for every reader.
 //
-// It must be total (an error loses that state of the object for everybody),
-// idempotent (what it has made it leaves alone), and it must not change key,
-// UID or resourceVersion. It may be called by several goroutines.
-//
-// The object is lent, as wire.Event says: a Func that wants to keep something of
-// it beyond its return keeps its Own(). What it returns need not be owned: the
-// FIFO sees to that.
+// The argument is borrowed, so call Own to retain it. The result may be borrowed too.
 type Func func(*wire.Object) (*wire.Object, error)
 
-// Cut takes fields out of the bytes.
+// Cut returns a Func that strips the fields at paths without decoding.
 func Cut(paths ...wire.Path) Func {
 	return func(o *wire.Object) (*wire.Object, error) { return o.Cut(paths...) }
 }
 
-// Chain applies one after the other, and stops at the first error.
+// Chain applies funcs in order and stops at the first error.
 func Chain(funcs ...Func) Func {
 	return func(o *wire.Object) (*wire.Object, error) {
 		for _, f := range funcs {
@@ -36,10 +32,8 @@ func Chain(funcs ...Func) Func {
 	}
 }
 
-// Default is what nearly everybody wants: without metadata.managedFields, which
-// is the largest part of many objects, and without the annotation in which
-// kubectl apply keeps a copy of what was applied. Neither is of use to a
-// controller that writes patches.
+// Default strips managedFields and kubectl's last-applied-configuration annotation. Both are large,
+// and a controller that writes patches needs neither.
 func Default() Func {
 	return Cut(
 		wire.Path{"metadata", "managedFields"},
@@ -47,10 +41,8 @@ func Default() Func {
 	)
 }
 
-// Typed decodes the object, lets change make it smaller, and encodes it again:
-// for what no path can say. It costs a decode and an encode for each event,
-// which is all that keeping bytes saves; and fields that T does not know are
-// lost. Facets keep the values that the API server sent. Take Cut where it can do it.
+// Typed decodes the object, calls change and encodes the result. Prefer Cut: Typed costs a decode
+// and an encode per event, and loses fields that T lacks. Facets keep their original values.
 func Typed[T any](change func(*T)) Func {
 	return func(o *wire.Object) (*wire.Object, error) {
 		t, err := wire.Decode[T](o)

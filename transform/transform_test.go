@@ -32,7 +32,8 @@ func apply(tb testing.TB, f transform.Func, o *wire.Object) *wire.Object {
 	return made
 }
 
-func TestDefaultCutsWhatNoControllerReads(t *testing.T) {
+// Guarantee 1: Cut is idempotent and preserves other bytes.
+func TestDefaultStripsManagedFieldsAndLastApplied(t *testing.T) {
 	got := string(apply(t, transform.Default(), scan(t, pod)).Bytes())
 	want := strings.NewReplacer(
 		`"kubectl.kubernetes.io/last-applied-configuration":"{}",`, "",
@@ -43,7 +44,8 @@ func TestDefaultCutsWhatNoControllerReads(t *testing.T) {
 	}
 }
 
-func TestATransformLeavesAloneWhatItHasMade(t *testing.T) {
+// Guarantee 1: Cut is idempotent and preserves other bytes.
+func TestTransformIsIdempotent(t *testing.T) {
 	for name, f := range map[string]transform.Func{
 		"default": transform.Default(),
 		"chain":   transform.Chain(transform.Default(), transform.Cut(wire.Path{"spec"})),
@@ -56,7 +58,8 @@ func TestATransformLeavesAloneWhatItHasMade(t *testing.T) {
 	}
 }
 
-func TestACutKeepsTheFacts(t *testing.T) {
+// Guarantee 2: scanned metadata is unchanged.
+func TestCutKeepsScannedMetadata(t *testing.T) {
 	o := scan(t, pod)
 	made := apply(t, transform.Cut(wire.Path{"metadata"}), o)
 	label, _ := made.Label("app")
@@ -65,7 +68,7 @@ func TestACutKeepsTheFacts(t *testing.T) {
 	}
 }
 
-func TestAChainEndsAtTheFirstError(t *testing.T) {
+func TestChainStopsAtFirstError(t *testing.T) {
 	no := errors.New("no")
 	called := false
 	f := transform.Chain(
@@ -78,7 +81,7 @@ func TestAChainEndsAtTheFirstError(t *testing.T) {
 	}
 }
 
-func TestTypedChangesADecodedObject(t *testing.T) {
+func TestTypedModifiesDecodedObject(t *testing.T) {
 	f := transform.Typed(func(p *corev1.Pod) { p.Spec.Containers = nil })
 	made := apply(t, f, scan(t, pod))
 	p, err := wire.Decode[corev1.Pod](made)
@@ -90,7 +93,7 @@ func TestTypedChangesADecodedObject(t *testing.T) {
 	}
 }
 
-func TestTypedRefusesWhatDoesNotFit(t *testing.T) {
+func TestTypedReturnsDecodeError(t *testing.T) {
 	f := transform.Typed(func(*corev1.Pod) {})
 	var decode *wire.DecodeError
 	if _, err := f(scan(t, `{"metadata":{"name":"a"},"spec":5}`)); !errors.As(err, &decode) {
@@ -98,7 +101,7 @@ func TestTypedRefusesWhatDoesNotFit(t *testing.T) {
 	}
 }
 
-// A resource whose status nobody here reads, and whose objects are large.
+// Cut shrinks a large object whose status is never read.
 func ExampleCut() {
 	smaller := transform.Chain(
 		transform.Default(),
