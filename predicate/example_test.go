@@ -8,7 +8,7 @@ import (
 	"millrace/wire"
 )
 
-// A reconciler that writes the status of its objects is not woken by that.
+// GenerationChanged filters out a reconciler's own status updates.
 func Example() {
 	scan := func(text string) *wire.Object {
 		o, err := wire.Scan(wire.JSON, []byte(text))

@@ -5,27 +5,23 @@ import (
 	"millrace/wire"
 )
 
-// Func says whether a change is worth a reconcile.
+// Func reports whether a change should trigger a reconcile.
 type Func func(indexer.Change) bool
 
-// GenerationChanged lets an update pass if somebody has changed what is asked
-// for: the generation moved, a deletionTimestamp was set, or the object is
-// another one (a new UID). A resync passes: that its object has not changed is
-// the point of it. Everything that is not an update passes too.
+// GenerationChanged passes updates that change the generation or UID, or set a deletionTimestamp.
+// It also passes resyncs and all changes that are not updates.
 func GenerationChanged(c indexer.Change) bool {
-	before, after, ok := update(c)
+	before, after, ok := updateStates(c)
 	return !ok || c.Resync ||
 		before.Generation() != after.Generation() ||
 		before.Deleting() != after.Deleting() ||
 		before.UID() != after.UID()
 }
 
-// LabelChanged lets an update pass if a label was set, changed or taken away, a
-// deletionTimestamp was set, or the object is another one. A resync passes, and
-// everything that is not an update. Labels move no generation: who watches both
-// says Or(GenerationChanged, LabelChanged).
+// LabelChanged is like GenerationChanged, but compares labels instead of the generation. Labels do
+// not affect the generation, so use Or to watch both.
 func LabelChanged(c indexer.Change) bool {
-	before, after, ok := update(c)
+	before, after, ok := updateStates(c)
 	return !ok || c.Resync ||
 		!sameLabels(before, after) ||
 		before.Deleting() != after.Deleting() ||
@@ -33,57 +29,52 @@ func LabelChanged(c indexer.Change) bool {
 }
 
 func sameLabels(a, b *wire.Object) bool {
-	more := 0
+	countDiff := 0
 	for key, value := range a.Labels() {
 		if other, ok := b.Label(key); !ok || other != value {
 			return false
 		}
-		more++
+		countDiff++
 	}
 	for range b.Labels() {
-		more--
+		countDiff--
 	}
-	return more == 0
+	return countDiff == 0
 }
 
-// NoGeneration lets an update pass if the server counts no generation for the
-// object, neither before nor after. It is meant as the other half of
-// GenerationChanged, which sees nothing happen to such an object. Everything
-// that is not an update passes.
+// NoGeneration passes updates of objects whose generation is always 0, which GenerationChanged
+// would drop. It also passes all changes that are not updates.
 func NoGeneration(c indexer.Change) bool {
-	before, after, ok := update(c)
+	before, after, ok := updateStates(c)
 	return !ok || before.Generation() == 0 && after.Generation() == 0
 }
 
-// Dependent is for objects that a reconciler has made for another one. It drops
-// creations (the reconciler has just made it), generic changes, and updates of
-// nothing but the status, managedFields and resourceVersion, resyncs among
-// them. Deletions always pass: the reconciler will want to make it again.
-//
-// It must not stand between a Pod and its TaskRun; see the package.
+// Dependent filters changes to objects that a reconciler created. It passes deletions, and updates
+// outside status, managedFields and resourceVersion. It drops creations, generic changes and
+// resyncs. Do not use it for a TaskRun's Pod; see the package documentation.
 func Dependent(c indexer.Change) bool {
 	switch c.Type {
 	case indexer.Created, indexer.Generic:
 		return false
 	case indexer.Updated, indexer.Deleted:
 	}
-	before, after, ok := update(c)
+	before, after, ok := updateStates(c)
 	if !ok || before.Generation() != after.Generation() {
 		return true
 	}
 	return wire.Changed(before, after, wire.Path{"status"})
 }
 
-// update is the two states of an update that can be judged.
-func update(c indexer.Change) (before, after *wire.Object, ok bool) {
+// updateStates returns the old and new objects. ok is true for an update that has both.
+func updateStates(c indexer.Change) (before, after *wire.Object, ok bool) {
 	ok = c.Type == indexer.Updated && c.Old != nil && c.New != nil
 	return c.Old, c.New, ok
 }
 
-// And passes what all of them pass; without any, everything.
-func And(all ...Func) Func {
+// And passes a change if every predicate does. With no predicates it passes all changes.
+func And(predicates ...Func) Func {
 	return func(c indexer.Change) bool {
-		for _, p := range all {
+		for _, p := range predicates {
 			if !p(c) {
 				return false
 			}
@@ -92,10 +83,10 @@ func And(all ...Func) Func {
 	}
 }
 
-// Or passes what one of them passes; without any, nothing.
-func Or(some ...Func) Func {
+// Or passes a change if any predicate does. With no predicates it passes none.
+func Or(predicates ...Func) Func {
 	return func(c indexer.Change) bool {
-		for _, p := range some {
+		for _, p := range predicates {
 			if p(c) {
 				return true
 			}
@@ -104,7 +95,7 @@ func Or(some ...Func) Func {
 	}
 }
 
-// Not passes what p does not.
+// Not inverts p.
 func Not(p Func) Func {
 	return func(c indexer.Change) bool { return !p(c) }
 }

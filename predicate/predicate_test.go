@@ -33,8 +33,11 @@ func (f facts) object(tb testing.TB) *wire.Object {
 	return o
 }
 
-// The table of the package doc, and its margins.
-func TestTable(t *testing.T) {
+// Guarantee 1: nil objects pass.
+// Guarantee 2: merged events are evaluated together.
+// Guarantee 3: a new UID passes.
+// Guarantee 6: the documented table holds.
+func TestPredicatesMatchDocumentedTable(t *testing.T) {
 	base := facts{generation: 1}
 	zero := facts{}
 	updated := func(before, after facts) indexer.Change {
@@ -97,8 +100,8 @@ func check(t *testing.T, what string, got, want bool) {
 	}
 }
 
-// And and Or ask from left to right and no further than they must.
-func TestAndOrNot(t *testing.T) {
+// Guarantee 5: And and Or short-circuit.
+func TestCombinatorsShortCircuit(t *testing.T) {
 	asked := ""
 	say := func(name string, answer bool) Func {
 		return func(indexer.Change) bool {
@@ -147,7 +150,7 @@ func BenchmarkDependent(b *testing.B) {
 	}
 }
 
-// Predicates are asked for every event: those here do not allocate.
+// Guarantee 4: predicates do not allocate.
 func TestPredicatesDoNotAllocate(t *testing.T) {
 	c := indexer.Change{Type: indexer.Updated, Old: facts{generation: 1, labels: `,"m":"1"`}.object(t), New: facts{generation: 1, status: "s", labels: `,"m":"1"`}.object(t)}
 	for name, p := range map[string]Func{"GenerationChanged": GenerationChanged, "NoGeneration": NoGeneration, "Dependent": Dependent, "LabelChanged": LabelChanged} {
