@@ -13,8 +13,7 @@ import (
 	"millrace/workqueue"
 )
 
-// A pod changes; the TaskRun that owns it is to be reconciled, and the reason
-// travels with its key.
+// A change to a pod enqueues the TaskRun that owns it, with the cause.
 func ExampleEnqueueOwner() {
 	scan := func(text string) *wire.Object {
 		o, err := wire.Scan(wire.JSON, []byte(text))

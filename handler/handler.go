@@ -8,48 +8,43 @@ import (
 	"millrace/workqueue"
 )
 
-// Queue is what handlers need of a queue; a *workqueue.Queue with keys of this
-// type is one.
+// Queue is the part of workqueue.Queue that handlers use.
 type Queue interface {
-	// Add asks for a run, after the backoff if there is one.
+	// Add enqueues a key, which waits for any backoff to end.
 	Add(types.NamespacedName, workqueue.Cause)
-	// AddUrgent asks for a run now, whatever has failed before, and before those that
-	// are only asked for.
+	// AddUrgent enqueues a key at high priority and ends its backoff.
 	AddUrgent(types.NamespacedName, workqueue.Cause)
-	// AddLow asks for a run when nobody has news.
+	// AddLow enqueues a key at low priority.
 	AddLow(types.NamespacedName, workqueue.Cause)
-	// Reset forgets the failures of an object that is gone, those to come of its run
-	// that is at work included.
+	// Reset clears a key's failures, including any from the reconcile now in flight.
 	Reset(types.NamespacedName)
 }
 
-// Enqueue adds the key of the object itself. The source is the resource's name,
-// as causes show it. Whatever one of the urgent predicates passes is urgent,
-// besides what always is (the package's third claim). A created object is not: there
-// is no failure of its own, and nothing of it is at work that others should wait for.
+// Enqueue returns a handler that enqueues the changed object's key. source names the resource in
+// each Cause. A change is urgent if it invalidates earlier failures or passes an urgent predicate.
+// A creation is not urgent by default, because a new object has no backoff or running work.
 func Enqueue(source string, q Queue, urgent ...predicate.Func) func(indexer.Change) {
-	to := target{source, q, predicate.Or(append(urgent, voidsFailures)...)}
+	e := enqueuer{source, q, predicate.Or(append(urgent, invalidatesFailures)...)}
 	return func(c indexer.Change) {
 		if c.Type == indexer.Created && !c.Initial {
 			q.Reset(c.Key)
 		}
-		to.send(c.Key, "", c)
+		e.enqueue(c.Key, "", c)
 	}
 }
 
-// EnqueueMapped adds the keys that keysOf finds for a change. An update may have
-// moved the object from one key's concern to another's: keysOf should look at
-// Old as well as New. Either may be nil.
+// EnqueueMapped returns a handler that enqueues the keys from keysOf. An update can change the
+// mapping, so keysOf should check both Old and New. Either may be nil.
 func EnqueueMapped(source string, q Queue, keysOf func(indexer.Change) []types.NamespacedName, urgent ...predicate.Func) func(indexer.Change) {
-	to := target{source, q, predicate.Or(urgent...)}
+	e := enqueuer{source, q, predicate.Or(urgent...)}
 	return func(c indexer.Change) {
 		for _, key := range keysOf(c) {
-			to.send(key, c.Key.Name, c)
+			e.enqueue(key, c.Key.Name, c)
 		}
 	}
 }
 
-// When calls handle for the changes that p passes.
+// When calls handle for the changes that pass p.
 func When(p predicate.Func, handle func(indexer.Change)) func(indexer.Change) {
 	return func(c indexer.Change) {
 		if p(c) {
@@ -58,9 +53,8 @@ func When(p predicate.Func, handle func(indexer.Change)) func(indexer.Change) {
 	}
 }
 
-// WhenElse calls handle for the changes that p passes, and otherwise for the rest.
-// Give otherwise the same handler with a Queue that only writes down, and it is
-// known for which keys a change was dropped, and where.
+// WhenElse calls handle for the changes that pass p, and otherwise for the rest. To record which
+// keys p filtered out, pass the same handler with a recording Queue as otherwise.
 func WhenElse(p predicate.Func, handle, otherwise func(indexer.Change)) func(indexer.Change) {
 	return func(c indexer.Change) {
 		if p(c) {
@@ -71,9 +65,9 @@ func WhenElse(p predicate.Func, handle, otherwise func(indexer.Change)) func(ind
 	}
 }
 
-// voidsFailures passes what was not so when the key last failed, and was not
-// done by its reconcile: those write no spec.
-func voidsFailures(c indexer.Change) bool {
+// invalidatesFailures passes changes that may fix a failing key and that its own reconcile cannot
+// have caused, since reconcilers do not write the spec.
+func invalidatesFailures(c indexer.Change) bool {
 	switch c.Type {
 	case indexer.Deleted:
 		return true
@@ -84,31 +78,28 @@ func voidsFailures(c indexer.Change) bool {
 	return false
 }
 
-// target is a queue and what to tell it.
-type target struct {
-	source string
-	queue  Queue
-	urgent predicate.Func
+type enqueuer struct {
+	source   string
+	queue    Queue
+	isUrgent predicate.Func
 }
 
-// send adds a key to the lane that the change belongs to. The child is the
-// object that brings the news to a key that is not its own.
-func (t target) send(key types.NamespacedName, child string, c indexer.Change) {
+// enqueue adds key at the change's priority. child names the changed object if it is not key.
+func (t enqueuer) enqueue(key types.NamespacedName, child string, c indexer.Change) {
 	cause := causeOf(c)
 	cause.Source, cause.Name = t.source, child
 	switch {
 	case c.Initial, c.Resync:
 		t.queue.AddLow(key, cause)
-	case t.urgent(c):
+	case t.isUrgent(c):
 		t.queue.AddUrgent(key, cause)
 	default:
 		t.queue.Add(key, cause)
 	}
 }
 
-// causeOf says what happened.
 func causeOf(c indexer.Change) workqueue.Cause {
-	cause := workqueue.Cause{Event: event(c), Count: 1 + c.Merged, First: c.Received}
+	cause := workqueue.Cause{Event: eventName(c), Count: 1 + c.Merged, First: c.Received}
 	if c.Old != nil {
 		cause.OldRV = c.Old.ResourceVersion()
 	}
@@ -118,7 +109,7 @@ func causeOf(c indexer.Change) workqueue.Cause {
 	return cause
 }
 
-func event(c indexer.Change) string {
+func eventName(c indexer.Change) string {
 	switch {
 	case c.Resync:
 		return "resync"

@@ -84,8 +84,9 @@ func merged(n int, c indexer.Change) indexer.Change {
 	return c
 }
 
-// Each change of an object, its lane and its cause.
-func TestEnqueueChoosesTheLane(t *testing.T) {
+// Guarantee 2: initial and resync changes get low priority.
+// Guarantee 3: Enqueue ends or resets a backoff that no longer applies.
+func TestEnqueueSetsPriorityAndCause(t *testing.T) {
 	b := &book{}
 	h := Enqueue("taskruns", b)
 	one, status, spec := object(t, "1", 1), object(t, "2", 1), object(t, "3", 2)
@@ -108,9 +109,8 @@ func TestEnqueueChoosesTheLane(t *testing.T) {
 	b.expect(t, "add default/a: taskruns generic")
 }
 
-// An object made again under its name: the failures of the first one are not
-// the second one's.
-func TestRecreatedObjectStartsClean(t *testing.T) {
+// Guarantee 3: Enqueue ends or resets a backoff that no longer applies.
+func TestRecreatedObjectResetsFailures(t *testing.T) {
 	b := &book{}
 	h := Enqueue("taskruns", b)
 	h(deleted(object(t, "1", 1)))
@@ -131,8 +131,8 @@ const (
 
 var taskRun = schema.GroupKind{Group: "tekton.dev", Kind: "TaskRun"}
 
-// Group and kind must match, the version need not, and all owners count.
-func TestEnqueueOwnerFindsEveryOwnerOfTheKind(t *testing.T) {
+// Guarantee 5: every matching owner is enqueued.
+func TestEnqueueOwnerMatchesGroupAndKind(t *testing.T) {
 	b := &book{}
 	h := EnqueueOwner("pods", taskRun, b)
 	h(created(object(t, "1", 1, other+"p", ours+"x", foreign+"f", core+"c", older+"y", ours+"x")))
@@ -149,8 +149,8 @@ func TestEnqueueOwnerFindsEveryOwnerOfTheKind(t *testing.T) {
 	b.expect(t, "add default/c: pods create a →1")
 }
 
-// An owner that lost a child hears of it, and nobody twice.
-func TestEnqueueOwnerTellsOldAndNewOwner(t *testing.T) {
+// Guarantee 5: every matching owner is enqueued.
+func TestEnqueueOwnerEnqueuesOldAndNewOwner(t *testing.T) {
 	b := &book{}
 	h := EnqueueOwner("pods", taskRun, b)
 	h(updated(object(t, "1", 1, ours+"x", ours+"y", ours+"x"), object(t, "2", 1, older+"y", ours+"z")))
@@ -160,8 +160,8 @@ func TestEnqueueOwnerTellsOldAndNewOwner(t *testing.T) {
 		"add default/x: pods update a 1→2")
 }
 
-// A child's news are urgent where the wiring says so, and never in a replay.
-func TestUrgentNewsOfAChild(t *testing.T) {
+// Guarantee 4: a child's change is not urgent by default.
+func TestChildChangeIsUrgentOnlyByPredicate(t *testing.T) {
 	b := &book{}
 	ended := func(c indexer.Change) bool { return c.New != nil && c.New.ResourceVersion() == "9" }
 	h := EnqueueOwner("pods", taskRun, b, ended)
@@ -178,10 +178,8 @@ func TestUrgentNewsOfAChild(t *testing.T) {
 	b.expect(t, "add default/x: pods delete a 9→")
 }
 
-// Whatever of a change is missing, nobody panics and nothing is dropped, as
-// controller-runtime drops a tombstone without an object: the key is there
-// always, and is what is told.
-func TestNothingIsMissedWhereAnObjectIsMissing(t *testing.T) {
+// Guarantee 6: nil objects are safe.
+func TestNilObjectStillEnqueuesKey(t *testing.T) {
 	full := object(t, "1", 1, ours+"x")
 	for _, typ := range []indexer.ChangeType{indexer.Created, indexer.Updated, indexer.Deleted, indexer.Generic} {
 		for _, c := range []indexer.Change{{}, {Old: full}, {New: full}, {FinalStateUnknown: true}, {Resync: true}, {Initial: true}} {
@@ -206,15 +204,15 @@ func TestNothingIsMissedWhereAnObjectIsMissing(t *testing.T) {
 	}
 }
 
-// More may be urgent for the object itself.
-func TestUrgentNewsOfTheObject(t *testing.T) {
+// Guarantee 3: Enqueue ends or resets a backoff that no longer applies.
+func TestEnqueueAcceptsUrgentPredicates(t *testing.T) {
 	b := &book{}
 	h := Enqueue("taskruns", b, func(c indexer.Change) bool { return true })
 	h(updated(object(t, "1", 1), object(t, "2", 1)))
 	b.expect(t, "urgent default/a: taskruns update 1→2")
 }
 
-// A map may name any keys, of any namespace, from old and new.
+// Guarantee 4: a child's change is not urgent by default.
 func TestEnqueueMapped(t *testing.T) {
 	b := &book{}
 	h := EnqueueMapped("tasks", b, func(c indexer.Change) []types.NamespacedName {
@@ -244,8 +242,8 @@ func (nobody) AddUrgent(types.NamespacedName, workqueue.Cause) {}
 func (nobody) AddLow(types.NamespacedName, workqueue.Cause)    {}
 func (nobody) Reset(types.NamespacedName)                      {}
 
-// The first claim's last part.
-func TestHandlersAllocateNothing(t *testing.T) {
+// Guarantee 1: handlers do not allocate.
+func TestHandlersDoNotAllocate(t *testing.T) {
 	urgent := func(c indexer.Change) bool { return c.Type == indexer.Deleted }
 	change := updated(object(t, "1", 1, ours+"x"), object(t, "2", 1, ours+"y"))
 	for name, h := range map[string]func(indexer.Change){
@@ -276,7 +274,8 @@ func BenchmarkEnqueueOwner(b *testing.B) {
 	}
 }
 
-func TestWhatAPredicateDropsIsToldForTheKeysThatItWouldHaveWoken(t *testing.T) {
+// Guarantee 7: WhenElse reports dropped keys.
+func TestWhenElseReportsDroppedKeys(t *testing.T) {
 	var queue, dropped book
 	to := func(q Queue) func(indexer.Change) {
 		return EnqueueOwner("pods", schema.GroupKind{Group: "tekton.dev", Kind: "TaskRun"}, q)
@@ -291,7 +290,8 @@ func TestWhatAPredicateDropsIsToldForTheKeysThatItWouldHaveWoken(t *testing.T) {
 	dropped.expect(t)
 }
 
-func TestACauseSaysWhenItsEventReachedTheProcess(t *testing.T) {
+// Guarantee 8: a Cause has the receive time.
+func TestCauseRecordsReceiveTime(t *testing.T) {
 	received := time.Now().Add(-time.Second)
 	q := workqueue.New(workqueue.Config[types.NamespacedName]{Trace: workqueue.Trace[types.NamespacedName]{
 		OnAsk: func(_ types.NamespacedName, a workqueue.Asked) {

@@ -11,29 +11,26 @@ import (
 	"millrace/wire"
 )
 
-// EnqueueOwner adds the keys of all owners of a kind that the object has, or had
-// before the change. They are taken to live in the namespace of the object, as
-// owners with a namespace must. Whatever one of the urgent predicates passes is
-// urgent; without any, nothing is.
+// EnqueueOwner returns a handler that enqueues the object's current and previous owners of the
+// given kind, in the object's namespace. A change is urgent only if it passes an urgent predicate.
 func EnqueueOwner(source string, kind schema.GroupKind, q Queue, urgent ...predicate.Func) func(indexer.Change) {
-	to := target{source, q, predicate.Or(urgent...)}
+	e := enqueuer{source, q, predicate.Or(urgent...)}
 	return func(c indexer.Change) {
 		after, before := ownersOf(c.New), ownersOf(c.Old)
 		for i, o := range after {
-			if isA(o, kind) && !named(after[:i], kind, o.Name) {
-				to.send(beside(c.Key, o.Name), c.Key.Name, c)
+			if hasGroupKind(o, kind) && !containsOwner(after[:i], kind, o.Name) {
+				e.enqueue(keyInSameNamespace(c.Key, o.Name), c.Key.Name, c)
 			}
 		}
 		for i, o := range before {
-			if isA(o, kind) && !named(before[:i], kind, o.Name) && !named(after, kind, o.Name) {
-				to.send(beside(c.Key, o.Name), c.Key.Name, c)
+			if hasGroupKind(o, kind) && !containsOwner(before[:i], kind, o.Name) && !containsOwner(after, kind, o.Name) {
+				e.enqueue(keyInSameNamespace(c.Key, o.Name), c.Key.Name, c)
 			}
 		}
 	}
 }
 
-// beside is the key of another object in the same namespace.
-func beside(key types.NamespacedName, name string) types.NamespacedName {
+func keyInSameNamespace(key types.NamespacedName, name string) types.NamespacedName {
 	key.Name = name
 	return key
 }
@@ -45,23 +42,21 @@ func ownersOf(o *wire.Object) []wire.Owner {
 	return o.Owners()
 }
 
-// named says whether an owner of that kind and name is among them, of any UID:
-// the key is the same.
-func named(owners []wire.Owner, kind schema.GroupKind, name string) bool {
+// containsOwner ignores the UID, because owners with the same name have the same key.
+func containsOwner(owners []wire.Owner, kind schema.GroupKind, name string) bool {
 	for _, o := range owners {
-		if o.Name == name && isA(o, kind) {
+		if o.Name == name && hasGroupKind(o, kind) {
 			return true
 		}
 	}
 	return false
 }
 
-// isA compares without the version: an owner reference keeps the one that its
-// writer spoke.
-func isA(o wire.Owner, kind schema.GroupKind) bool {
+// hasGroupKind ignores the version, which depends on the client that wrote the reference.
+func hasGroupKind(o wire.Owner, kind schema.GroupKind) bool {
 	group, _, found := strings.Cut(o.APIVersion, "/")
 	if !found {
-		group = "" // "v1": the core group has no name
+		group = "" // The core group has no name: its apiVersion is "v1".
 	}
 	return o.Kind == kind.Kind && group == kind.Group
 }
