@@ -23,8 +23,7 @@ func Get[T any](ctx context.Context, request *rest.Request, kind string) (*T, er
 	return decode[T](raw, kind)
 }
 
-// decode checks the kind first, because a metadata-only response would decode as a run that has not
-// started.
+// decode checks the kind, because a metadata-only response would look like an unstarted run.
 func decode[T any](raw []byte, kind string) (*T, error) {
 	var typeMeta metav1.TypeMeta
 	if err := json.Unmarshal(raw, &typeMeta); err != nil {

@@ -10,8 +10,7 @@ import (
 	"millrace/reconcile"
 )
 
-// Gate delays a key's reconcile until the caches have observed its previous writes. *reconcile.Gate
-// implements it.
+// Gate is the part of *reconcile.Gate that makes a reconcile wait for its previous writes.
 type Gate interface {
 	Wrote(key types.NamespacedName, cache reconcile.Cache, resourceVersion string)
 	Doubt(key types.NamespacedName)

@@ -20,11 +20,8 @@ func Same[T any](a, b T) bool {
 	return errA == nil && errB == nil && bytes.Equal(rawA, rawB)
 }
 
-// StatusPatch returns a JSON merge patch (RFC 7386) of the changed status fields, with a
-// resourceVersion precondition.
-//
-// It skips unchanged fields and sends a changed list without diffing it. Otherwise the cost of
-// recording one child would grow with the size of the PipelineRun.
+// StatusPatch returns a JSON merge patch (RFC 7386) with a resourceVersion precondition. It skips
+// unchanged fields and does not diff lists, so that a large PipelineRun is cheap to patch.
 func StatusPatch[T any](before, after T, resourceVersion string) ([]byte, error) {
 	oldStatus, newStatus := reflect.ValueOf(before), reflect.ValueOf(after)
 	metadata, err := json.Marshal(map[string]string{"resourceVersion": resourceVersion})
@@ -78,7 +75,7 @@ func fieldPatch(oldField, newField reflect.Value) ([]byte, error) {
 	return diffJSON(before, after)
 }
 
-// equalFields compares two field values. Identical pointers are not followed, and empty equals nil.
+// equalFields does not follow identical pointers, and treats empty as equal to nil.
 func equalFields(a, b reflect.Value) bool {
 	if a.Kind() == reflect.Pointer && a.Pointer() == b.Pointer() || isEmpty(a) && isEmpty(b) {
 		return true
@@ -128,8 +125,7 @@ func Merged(base, overrides map[string]string) map[string]string {
 	return out
 }
 
-// MetadataPatch returns a merge patch that adds labels and annotations, with a resourceVersion
-// precondition.
+// MetadataPatch returns a merge patch that adds labels and annotations at one resourceVersion.
 func MetadataPatch(labels, annotations map[string]string, resourceVersion string) ([]byte, error) {
 	metadata := map[string]any{"resourceVersion": resourceVersion}
 	if len(labels) > 0 {

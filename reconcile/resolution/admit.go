@@ -34,8 +34,7 @@ func (s *Scope) setDefaults(definition any) {
 	}
 }
 
-// validate applies the rules of the validating webhook. As in Tekton, they do not cover
-// the definition's name.
+// validate applies the webhook's rules. As in Tekton, it skips the definition's name.
 func (s *Scope) validate(definition any) error {
 	if s.Rules == nil {
 		return nil
@@ -73,8 +72,7 @@ func metadataOf(definition any) metav1.Object {
 	return &metav1.ObjectMeta{}
 }
 
-// admit applies the cluster's admission policies. As in Tekton, a policy can change the
-// spec but not the metadata.
+// admit applies admission policies. As in Tekton, a policy can change only the spec.
 func admit[T any](ctx context.Context, s *Scope, kind string, definition *T, out Outcome) (*T, Outcome, error) {
 	if s.Admit == nil {
 		return definition, out, nil

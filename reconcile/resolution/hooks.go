@@ -38,8 +38,7 @@ func IsRemote(resolver string) bool {
 	return slices.Contains([]string{"git", "bundles", "http", "hub"}, resolver)
 }
 
-// IsCustom reports whether resolver is not built in, so that only an external controller can
-// answer for it.
+// IsCustom reports whether resolver is not built in, and so needs an external controller.
 func IsCustom(resolver string) bool {
 	return resolver != "" && resolver != ClusterResolver && !IsRemote(resolver)
 }

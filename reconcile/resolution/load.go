@@ -124,6 +124,5 @@ func (s *Scope) verify(ctx context.Context, doc Document) (Verdict, error) {
 	return s.Verify(ctx, doc)
 }
 
-// ErrInvalid is wrapped by the error of a remote definition that fails validation or
-// that an admission policy denies.
+// ErrInvalid marks a remote definition that validation or an admission policy rejected.
 var ErrInvalid = errors.New("validation failed for referenced object")

@@ -33,8 +33,7 @@ type Scope struct {
 	GetRequest func(context.Context, types.NamespacedName) (*crds.ResolutionRequest, error)
 	Timeout    time.Duration // limits one resolution; default: one minute
 	Now        time.Time
-	// Rules are the cluster's validation options and defaults. Default: Tekton's defaults,
-	// and no validation.
+	// Rules holds the cluster's defaults and validation options. Nil skips validation.
 	Rules *validation.Options
 
 	resolvedBytes int
@@ -116,7 +115,7 @@ func Overdue(pending []Outcome, timeout time.Duration, now time.Time) bool {
 
 // Finder reads an object from the cluster. It returns the object, a permanent reason
 // why there is none, or a transient error.
-type Finder[T any] func(context.Context, types.NamespacedName) (object *T, none, err error)
+type Finder[T any] func(context.Context, types.NamespacedName) (object *T, permanent, err error)
 
 // fromRequest reads the run's ResolutionRequest from the API server.
 func (s *Scope) fromRequest(ctx context.Context, ref crds.ResolverRef) ([]byte, Outcome, error) {

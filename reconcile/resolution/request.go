@@ -27,8 +27,7 @@ func RequestPath(namespace, name string) string {
 	return path
 }
 
-// RequestName hashes the run and the params as Tekton does, so that creating a request is
-// idempotent.
+// RequestName hashes the run and the params as Tekton does, which makes creation idempotent.
 func RequestName(namespace, run string, ref crds.ResolverRef) string {
 	sum := fnv.New128a()
 	sum.Write([]byte(namespace + "/" + run))
@@ -79,8 +78,7 @@ func Read[T any](request *crds.ResolutionRequest, kind string, now time.Time) (*
 	return object, sourceOf(request.Status), nil
 }
 
-// resolvedData returns a request's document. It accepts data without a condition, which is what
-// Tekton's resolvers write.
+// resolvedData returns a request's document. Tekton's resolvers set data but no condition.
 func resolvedData(request *crds.ResolutionRequest, now time.Time, timeout time.Duration) ([]byte, error) {
 	switch condition := request.Succeeded(); {
 	case condition.Status == "False":

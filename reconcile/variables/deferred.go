@@ -16,8 +16,7 @@ import (
 const (
 	LaterResult  = "(steps."
 	LaterAttempt = "(context.task.retry-count)"
-	// LaterArtifact matches the artifact references among LaterResult. A script accepts no other
-	// step reference.
+	// LaterArtifact matches artifact references, the only step references allowed in a script.
 	LaterArtifact = "(steps.*.outputs."
 )
 
@@ -66,8 +65,7 @@ func (d *Draft) Settle(prefixes []string) string {
 	return out.String()
 }
 
-// forEachDeferred calls visit for every "(" that follows a dollar sign and starts one of the
-// prefixes.
+// forEachDeferred visits every "(" that follows a "$" and starts one of the prefixes.
 func forEachDeferred(text string, prefixes []string, visit func(offset, dollars int)) {
 	for offset := 0; len(prefixes) > 0; offset++ {
 		next := strings.IndexByte(text[offset:], '(')

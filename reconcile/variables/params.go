@@ -60,8 +60,7 @@ func Check(specs crds.ParamSpecs, given crds.Params) error {
 	return checkKeys(specs, given)
 }
 
-// matchesType also accepts a whole reference such as $(tasks.x.results.y[*]) for an array or
-// object.
+// matchesType accepts a whole reference, such as $(tasks.x.results.y[*]), for any type.
 func matchesType(want crds.ParamType, value crds.ParamValue) bool {
 	got := value.Type
 	if got == "" {

@@ -24,8 +24,7 @@ const LiteralsAnnotation = "millrace.dev/literals"
 // maxLiteralsBytes is half of what Kubernetes allows for an object's annotations.
 const maxLiteralsBytes = 128 << 10
 
-// literals is the annotation's value. It maps the path of each marked string to
-// the lengths of the pieces between its marks.
+// literals maps the path of each marked string to the lengths of its unmarked pieces.
 type literals map[string][]int
 
 // Seal returns a child run's spec without the marks of Literal, and records their

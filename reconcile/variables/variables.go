@@ -103,8 +103,7 @@ func (v Set) Text(s string) string {
 	return out.Settle(v.Later())
 }
 
-// writeReference writes the value of a reference, or the reference itself if it is deferred or
-// unknown.
+// writeReference writes a reference's value, or its text if it is deferred or unknown.
 func (v Set) writeReference(out *Draft, name string) {
 	value, known := v.lookup(name)
 	result, isResult := v.stepResult(name)
@@ -145,8 +144,7 @@ func (v Set) writeValue(out *Draft, value string) {
 	}
 }
 
-// deferStepResult writes a deferred reference, and records a fault if the field does not accept
-// one.
+// deferStepResult writes a deferred reference, and records a fault if it is misplaced.
 func (v Set) deferStepResult(out *Draft, name string) {
 	if !v.TakesResults && v.Faults != nil {
 		v.Faults.Misplaced = appendFault(v.Faults.Misplaced, "$("+name+")")
@@ -167,8 +165,7 @@ func (v Set) stepResult(name string) (string, bool) {
 	return "", false
 }
 
-// Elements substitutes one element of command or args. A whole array reference expands to the
-// array's elements.
+// Elements substitutes one element of command or args, expanding a whole array reference.
 func (v Set) Elements(s string) []string {
 	name, whole := reference.Whole(s)
 	array, ok := v.Arrays[strings.TrimSuffix(name, "[*]")]
@@ -187,8 +184,7 @@ func (v Set) Elements(s string) []string {
 	return elements
 }
 
-// Param substitutes the references in a param value. A whole array or object reference yields a
-// value of that type.
+// Param substitutes a param value. A whole array or object reference changes its type.
 func (v Set) Param(value crds.ParamValue) crds.ParamValue {
 	switch value.Type {
 	case crds.ParamTypeArray:
@@ -319,8 +315,7 @@ type Replacer interface {
 // Overspent returns an error once the substituted values exceed MaxReplaced.
 func (v Set) Overspent() error { return v.Budget.Overspent() }
 
-// In returns the Replacer for a field. It defers step results in the fields where the entrypoint
-// substitutes them.
+// In returns the Replacer for a field, which determines whether step results are allowed.
 func (v Set) In(field string) Replacer { return v.forField(field) }
 
 func (v Set) forField(field string) Set {
