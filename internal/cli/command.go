@@ -29,9 +29,8 @@ type App struct {
 	Wiring  manager.Wiring
 }
 
-// millrace is the command line: without a command it is the controller, which is what
-// the Deployment starts. A command more is a line more.
-func (a App) millrace(getenv func(string) string, out, errOut io.Writer) *cobra.Command {
+// rootCommand returns the command tree. Without a subcommand, it runs the controller.
+func (a App) rootCommand(getenv func(string) string, out, errOut io.Writer) *cobra.Command {
 	root := a.controllerCommand(getenv)
 	root.SetOut(out)
 	root.SetErr(errOut)
@@ -52,44 +51,44 @@ func (a App) millrace(getenv func(string) string, out, errOut io.Writer) *cobra.
 		switch c.Name() {
 		case "help":
 			c.Short, c.Long = "show help for a command", ""
-			c.Run, c.RunE = nil, helpOf
+			c.Run, c.RunE = nil, runHelp
 		case "completion":
 			c.Use, c.DisableFlagsInUseLine = "completion SHELL", true
 			c.Short, c.Long = "print a shell completion script", ""
 		}
 	}
-	completeWords(root)
+	registerFlagCompletions(root)
 	return root
 }
 
 // Exit codes.
 const (
 	exitFailed = 1
-	exitUsage  = 2   // nothing was tried: flags, variables or the file are wrong
-	exitKilled = 128 // and the number of the signal
+	exitUsage  = 2   // invalid flags, environment variables or config file
+	exitKilled = 128 // plus the signal number
 )
 
-// Execute runs the command that args ask for, and returns the exit code.
+// Execute runs the command in args and returns the exit code.
 func (a App) Execute(ctx context.Context, args []string, getenv func(string) string, out, errOut io.Writer) int {
 	build, _ := debug.ReadBuildInfo()
 	a.Version = versionOf(a.Version, build)
-	root := a.millrace(getenv, out, errOut)
-	root.SetArgs(append([]string{}, args...)) // nil would be those of the process
+	root := a.rootCommand(getenv, out, errOut)
+	root.SetArgs(append([]string{}, args...)) // cobra would replace nil with os.Args
 	root.SetHelpFunc(func(c *cobra.Command, _ []string) {
-		io.WriteString(c.OutOrStdout(), help(c)) //nolint:errcheck // who asked has gone
+		io.WriteString(c.OutOrStdout(), helpText(c)) //nolint:errcheck // the output is closed
 	})
-	// What is wrong is told here, once, and without the whole of the help behind it.
+	// Errors are printed below, once and without the usage text.
 	root.SilenceErrors, root.SilenceUsage = true, true
-	begun := false
-	root.PersistentPreRun = func(*cobra.Command, []string) { begun = true }
+	started := false
+	root.PersistentPreRun = func(*cobra.Command, []string) { started = true }
 	err := root.ExecuteContext(ctx)
-	var wrong *usageError
+	var usage *usageError
 	switch {
 	case err == nil:
 		return 0
-	case errors.Is(err, errTold):
+	case errors.Is(err, errAlreadyReported):
 		return exitFailed
-	case begun && !errors.As(err, &wrong):
+	case started && !errors.As(err, &usage):
 		root.PrintErrln("millrace:", err)
 		return exitFailed
 	default:
@@ -98,13 +97,13 @@ func (a App) Execute(ctx context.Context, args []string, getenv func(string) str
 	}
 }
 
-// A usageError is one of who has called.
+// A usageError reports an invalid invocation.
 type usageError struct{ error }
 
 func (e *usageError) Unwrap() error { return e.error }
 
-// errTold is an error that has been told already.
-var errTold = errors.New("told")
+// errAlreadyReported means that the command has already printed or logged its error.
+var errAlreadyReported = errors.New("told")
 
 func (a App) controllerCommand(getenv func(string) string) *cobra.Command {
 	c := &cobra.Command{
@@ -120,18 +119,18 @@ func (a App) controllerCommand(getenv func(string) string) *cobra.Command {
 				return &usageError{err}
 			}
 			cfg.Version = a.Version
-			return a.control(c.Context(), cfg)
+			return a.runController(c.Context(), cfg)
 		},
 	}
 	config.AddFlags(c.Flags())
 	return c
 }
 
-// control is the controller, as a process.
-func (a App) control(ctx context.Context, cfg config.Config) error {
+// runController sets up the process and runs the controller.
+func (a App) runController(ctx context.Context, cfg config.Config) error {
 	setUpLog(cfg)
 	defer klog.Flush()
-	ctx, stop := untilTold(ctx)
+	ctx, stop := signalContext(ctx)
 	defer stop()
 	restConfig, err := cfg.RESTConfig()
 	if err == nil {
@@ -139,71 +138,67 @@ func (a App) control(ctx context.Context, cfg config.Config) error {
 	}
 	if err != nil {
 		klog.ErrorS(err, "Millrace is exiting")
-		return errTold
+		return errAlreadyReported
 	}
 	return nil
 }
 
-// untilTold is ctx until the first SIGINT or SIGTERM, which stops gently. The second one ends
-// the process at once, with the exit code that a shell has for who was killed by it: Go's
-// runtime would exit with 2 where the process is the first of its container, and that is
-// for wrong flags. Call stop when all has ended.
-func untilTold(ctx context.Context) (told context.Context, stop func()) {
-	told, tell := context.WithCancel(ctx)
-	signals, over := make(chan os.Signal, 2), make(chan struct{})
+// signalContext returns a context that the first SIGINT or SIGTERM cancels. A second signal exits
+// at once with 128 plus the signal number. As PID 1, Go's runtime would exit with 2, which means a
+// usage error here. Call stop after shutdown.
+func signalContext(ctx context.Context) (signalCtx context.Context, stop func()) {
+	signalCtx, cancel := context.WithCancel(ctx)
+	signals, done := make(chan os.Signal, 2), make(chan struct{})
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
-	var listening sync.WaitGroup
-	listening.Go(func() {
+	var wg sync.WaitGroup
+	wg.Go(func() {
 		for {
 			select {
 			case s := <-signals:
-				if number, ok := s.(syscall.Signal); ok && told.Err() != nil {
-					lastWords(s)
+				if number, ok := s.(syscall.Signal); ok && signalCtx.Err() != nil {
+					logForcedExit(s)
 					os.Exit(exitKilled + int(number))
 				}
-				tell()
-			case <-over:
+				cancel()
+			case <-done:
 				return
 			}
 		}
 	})
-	return told, func() {
+	return signalCtx, func() {
 		signal.Stop(signals)
-		close(over)
-		listening.Wait()
-		tell()
+		close(done)
+		wg.Wait()
+		cancel()
 	}
 }
 
-// lastWords says why the process ends, if somebody takes that within a second: who reads
-// its log may have stopped reading, and a line blocks then for good. The goroutine ends
-// with the process.
-func lastWords(s os.Signal) {
-	said := make(chan struct{})
+// logForcedExit logs why the process exits. It waits at most a second, because the write blocks if
+// nothing reads stderr.
+func logForcedExit(s os.Signal) {
+	logged := make(chan struct{})
 	go func() {
-		defer close(said)
+		defer close(logged)
 		klog.InfoS("Received a second signal during shutdown; exiting immediately", "signal", s.String())
 		klog.Flush()
 	}()
 	select {
-	case <-said:
+	case <-logged:
 	case <-time.After(time.Second):
 	}
 }
 
-// helpOf is the command help. Cobra's own shows the help of the program, and is content,
-// where no command has the name.
-func helpOf(c *cobra.Command, name []string) error {
-	asked, rest, err := c.Root().Find(name)
+// runHelp implements the help command. Unlike cobra's, it fails for an unknown command.
+func runHelp(c *cobra.Command, name []string) error {
+	target, rest, err := c.Root().Find(name)
 	if err != nil || len(rest) > 0 {
 		return &usageError{fmt.Errorf("unknown command %q", strings.Join(name, " "))}
 	}
-	return asked.Help()
+	return target.Help()
 }
 
-// help is what --help says of a command: how it is called, the commands below it, and
-// its flags, each with the environment variable that may stand in its place.
-func help(c *cobra.Command) string {
+// helpText returns a command's usage, subcommands and flags, with each flag's environment variable.
+func helpText(c *cobra.Command) string {
 	var text strings.Builder
 	text.WriteString(cmp.Or(c.Long, c.Short) + "\n\nusage: " + c.UseLine() + "\n")
 	if c.HasAvailableSubCommands() {

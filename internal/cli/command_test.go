@@ -53,7 +53,7 @@ func sameAs(t *testing.T, golden, text string) {
 	}
 }
 
-func TestHelpTellsEveryCommandAndEveryFlagWithItsVariableAndDefault(t *testing.T) {
+func TestHelpListsEveryCommandAndFlag(t *testing.T) {
 	code, out, errOut := called(t, nil, "--help")
 	if code != 0 || errOut != "" {
 		t.Errorf("%d %q", code, errOut)
@@ -65,9 +65,9 @@ func TestHelpTellsEveryCommandAndEveryFlagWithItsVariableAndDefault(t *testing.T
 }
 
 // Of every command: its flags as they can be typed, long and short.
-func TestHelpTellsHowAFlagIsShort(t *testing.T) {
+func TestHelpShowsShorthandFlags(t *testing.T) {
 	short := 0
-	root := App{}.millrace(os.Getenv, io.Discard, io.Discard)
+	root := App{}.rootCommand(os.Getenv, io.Discard, io.Discard)
 	for _, c := range append(root.Commands(), root) {
 		args := slices.Concat(strings.Fields(c.CommandPath())[1:], []string{"--help"})
 		_, out, _ := called(t, nil, args...)
@@ -88,7 +88,7 @@ func TestHelpTellsHowAFlagIsShort(t *testing.T) {
 }
 
 // What is wrong with the call is told in one line, which names it, and nothing is begun.
-func TestAWrongCallIsToldInOneLine(t *testing.T) {
+func TestUsageErrorIsOneLine(t *testing.T) {
 	for name, c := range map[string]struct {
 		args []string
 		env  map[string]string
@@ -130,7 +130,7 @@ func TestVersion(t *testing.T) {
 }
 
 // The manual page that is checked in is the program's.
-func TestTheManualPageIsTheProgramsOwn(t *testing.T) {
+func TestManPageIsUpToDate(t *testing.T) {
 	code, out, errOut := called(t, nil, "man")
 	if code != 0 || errOut != "" {
 		t.Errorf("%d %q", code, errOut)
@@ -144,7 +144,7 @@ func TestTheManualPageIsTheProgramsOwn(t *testing.T) {
 }
 
 // A shell completes commands, and words where there are only some.
-func TestAShellCanComplete(t *testing.T) {
+func TestShellCompletesCommandsAndValues(t *testing.T) {
 	if code, out, _ := called(t, nil, "completion", "bash"); code != 0 || !strings.Contains(out, "__start_millrace") {
 		t.Errorf("%d %.200q", code, out)
 	}
@@ -164,7 +164,7 @@ func TestAShellCanComplete(t *testing.T) {
 }
 
 // As kubectl does, names come from the cluster; where there is none, nothing does.
-func TestAShellCanCompleteTheNamesOfRuns(t *testing.T) {
+func TestShellCompletesRunNames(t *testing.T) {
 	listed := map[string]string{"/api/v1/namespaces": "ci", "/apis/tekton.dev/v1/namespaces/ci/taskruns": "build", "/apis/tekton.dev/v1/namespaces/ci/pipelineruns": "bump"}
 	kubeconfig := kubeconfigOf(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
@@ -228,7 +228,7 @@ func configMapServer(t *testing.T, flags, defaults map[string]string) string {
 
 // Each value is printed with where it comes from, those of the cluster too; and what
 // makes no difference there is said to.
-func TestConfigPrintsEveryValueAndWhereItComesFrom(t *testing.T) {
+func TestConfigPrintsEveryValueAndItsOrigin(t *testing.T) {
 	t.Chdir(t.TempDir())
 	if err := os.WriteFile("millrace.yaml", []byte(header+"workers: 4\nmanagedBy: [a, b]\n"), 0o600); err != nil {
 		t.Fatal(err)

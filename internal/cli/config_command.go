@@ -37,7 +37,7 @@ func configCommand(getenv func(string) string) *cobra.Command {
 				return &usageError{err}
 			}
 			report := configReport{Options: optionsOf(origins)}
-			found, err := askCluster(c.Context(), cfg)
+			found, err := readConfigMaps(c.Context(), cfg)
 			if err != nil {
 				report.NoCluster = err.Error()
 			} else {
@@ -51,18 +51,18 @@ func configCommand(getenv func(string) string) *cobra.Command {
 	return c
 }
 
-// A configReport is what millrace config prints; its JSON is for programs.
+// A configReport is the output of millrace config.
 type configReport struct {
 	Options  []optionReport  `json:"options"`
 	Settings []settingReport `json:"settings,omitempty"`
-	// NoCluster is why the settings are not here.
+	// NoCluster explains why the cluster's settings are missing.
 	NoCluster string `json:"noCluster,omitempty"`
 }
 
 type optionReport struct {
 	Flag  string `json:"flag"`
 	Env   string `json:"env"`
-	Field string `json:"field,omitempty"` // of the config file
+	Field string `json:"field,omitempty"` // the field in the config file
 	Value any    `json:"value"`
 	From  string `json:"from"`
 
@@ -72,7 +72,7 @@ type optionReport struct {
 type settingReport struct {
 	ConfigMap string `json:"configMap"`
 	Key       string `json:"key"`
-	Value     string `json:"value"` // that is in force
+	Value     string `json:"value"` // the effective value
 	From      string `json:"from"`
 	Problem   string `json:"problem,omitempty"`
 }
@@ -85,8 +85,8 @@ func optionsOf(origins []config.Origin) []optionReport {
 	return all
 }
 
-// askCluster reads the ConfigMaps, if there is a cluster to be reached within seconds.
-func askCluster(ctx context.Context, cfg config.Config) (map[string]*corev1.ConfigMap, error) {
+// readConfigMaps reads the settings from the cluster, with a short timeout.
+func readConfigMaps(ctx context.Context, cfg config.Config) (map[string]*corev1.ConfigMap, error) {
 	rc, err := cfg.RESTConfig()
 	if err != nil {
 		return nil, err
@@ -99,7 +99,7 @@ func askCluster(ctx context.Context, cfg config.Config) (map[string]*corev1.Conf
 	return manager.GetConfigMaps(ctx, cfg.Namespace, core)
 }
 
-// settingsOf are the keys that are served, then those that make no difference.
+// settingsOf reports the supported keys, followed by the ignored ones.
 func settingsOf(namespace string, found map[string]*corev1.ConfigMap) []settingReport {
 	s := settings.New(settings.Trace{})
 	given := map[string]map[string]string{}
@@ -123,7 +123,7 @@ func settingsOf(namespace string, found map[string]*corev1.ConfigMap) []settingR
 		for i := range all {
 			if r := &all[i]; r.ConfigMap == c.ConfigMap && r.Key == c.Key {
 				r.Problem = fmt.Sprintf("%q %s: %s", c.Value, c.Fault, c.Wants)
-				if r.Value == settings.Keys()[i].Text() { // otherwise it applies without its unknown fields
+				if r.Value == settings.Keys()[i].Text() { // otherwise the value applies without its unknown fields
 					r.From = config.ByDefault
 				}
 			}
@@ -156,10 +156,10 @@ func (r configReport) table(out io.Writer) error {
 	options := make([]string, 0, 1+len(r.Options))
 	options = append(options, "OPTION\tVALUE\tFROM")
 	for _, o := range r.Options {
-		options = append(options, o.Flag+"\t"+onOneLine(o.text)+"\t"+o.From)
+		options = append(options, o.Flag+"\t"+tableCell(o.text)+"\t"+o.From)
 	}
 	if r.NoCluster != "" {
-		return errors.Join(aligned(out, options), aligned(out, []string{"", "Could not read the cluster's ConfigMaps: " + r.NoCluster}))
+		return errors.Join(writeColumns(out, options), writeColumns(out, []string{"", "Could not read the cluster's ConfigMaps: " + r.NoCluster}))
 	}
 	inCluster := []string{"", "SETTING\tVALUE\tFROM"}
 	for _, s := range r.Settings {
@@ -167,13 +167,13 @@ func (r configReport) table(out io.Writer) error {
 		if s.Problem != "" {
 			from += " (" + s.Problem + ")"
 		}
-		inCluster = append(inCluster, s.ConfigMap+": "+s.Key+"\t"+onOneLine(s.Value)+"\t"+from)
+		inCluster = append(inCluster, s.ConfigMap+": "+s.Key+"\t"+tableCell(s.Value)+"\t"+from)
 	}
-	return errors.Join(aligned(out, options), aligned(out, inCluster))
+	return errors.Join(writeColumns(out, options), writeColumns(out, inCluster))
 }
 
-// aligned writes lines whose tabs are columns.
-func aligned(out io.Writer, lines []string) error {
+// writeColumns writes tab-separated lines as aligned columns.
+func writeColumns(out io.Writer, lines []string) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	_, err := io.WriteString(w, strings.Join(lines, "\n")+"\n")
 	if err = errors.Join(err, w.Flush()); err != nil {
@@ -182,8 +182,8 @@ func aligned(out io.Writer, lines []string) error {
 	return nil
 }
 
-// onOneLine is a value in a table; an empty one is still there to see.
-func onOneLine(text string) string {
+// tableCell formats a value on one line, and makes an empty value visible.
+func tableCell(text string) string {
 	if text == "" || strings.ContainsFunc(text, unicode.IsControl) {
 		return fmt.Sprintf("%q", text)
 	}

@@ -13,7 +13,7 @@ import (
 const header = "apiVersion: " + config.APIVersion + "\nkind: " + config.Kind + "\n"
 
 // An empty value is from who has emptied it.
-func TestWhatGivesWayToAFlagIsFromThatFlag(t *testing.T) {
+func TestOverriddenValueHasTheFlagAsOrigin(t *testing.T) {
 	traces := map[string]string{"OTEL_EXPORTER_OTLP_TRACES_ENDPOINT": "http://a/x", "KUBECONFIG": "/nowhere"}
 	for want, c := range map[string]struct {
 		env  map[string]string
@@ -42,7 +42,7 @@ func TestSecretsAreNotShown(t *testing.T) {
 }
 
 // In the form of a map, or of a list, people write headers elsewhere.
-func TestASecretInTheWrongFormIsNotShown(t *testing.T) {
+func TestMalformedSecretIsNotShown(t *testing.T) {
 	for _, headers := range []string{`{Authorization: "Bearer s3cr3t"}`, `["Authorization=Bearer s3cr3t"]`} {
 		file := filepath.Join(t.TempDir(), "millrace.yaml")
 		if err := os.WriteFile(file, []byte(header+"tracing: {headers: "+headers+"}\n"), 0o600); err != nil {

@@ -36,7 +36,7 @@ func lintCommand() *cobra.Command {
 				return &usageError{err}
 			}
 			cfg.Strict = strict
-			defer debug.SetGCPercent(debug.SetGCPercent(75)) // the controller's setting trades time for memory
+			defer debug.SetGCPercent(debug.SetGCPercent(75)) // the controller's GC setting is too slow for lint
 			report, err := lint.Check(paths, c.InOrStdin(), cfg)
 			if err != nil {
 				return &usageError{err}
@@ -47,7 +47,7 @@ func lintCommand() *cobra.Command {
 			if err := printFindings(c.OutOrStdout(), format, report); err != nil || report.Errors == 0 {
 				return err
 			}
-			return errTold
+			return errAlreadyReported
 		},
 	}
 	c.Flags().VarP(option.Choice(&format, "text", "json"), "output", "o", "text or json")
@@ -84,8 +84,8 @@ func printFindings(out io.Writer, format string, report lint.Report) error {
 		return printAs(out, format, report)
 	}
 	for _, f := range report.Findings {
-		if f.Message = onOneLine(f.Message); f.Field != "" {
-			f.Field = onOneLine(f.Field)
+		if f.Message = tableCell(f.Message); f.Field != "" {
+			f.Field = tableCell(f.Field)
 		}
 		if _, err := fmt.Fprintln(out, f); err != nil {
 			return err

@@ -11,7 +11,7 @@ import (
 )
 
 // The test is its own child: only a process can be ended by a signal.
-func TestALogThatNobodyReadsEndsNothing(t *testing.T) {
+func TestClosedStderrDoesNotKillTheProcess(t *testing.T) {
 	const child = "MILLRACE_TEST_LOGS_IN_VAIN"
 	if format := os.Getenv(child); format != "" {
 		setUpLog(config.Config{LogFormat: format})
@@ -25,7 +25,7 @@ func TestALogThatNobodyReadsEndsNothing(t *testing.T) {
 			t.Fatal(err)
 		}
 		read.Close() //nolint:errcheck // it is to be gone
-		cmd := exec.Command(os.Args[0], "-test.run=^TestALogThatNobodyReadsEndsNothing$")
+		cmd := exec.Command(os.Args[0], "-test.run=^TestClosedStderrDoesNotKillTheProcess$")
 		cmd.Env = append(os.Environ(), child+"="+format)
 		cmd.Stderr = write
 		cmd.Run()     //nolint:errcheck // its exit code says it

@@ -10,9 +10,8 @@ import (
 	"millrace/internal/cli/logs"
 )
 
-// logsCommand prints what the steps of a run print.
 func logsCommand(getenv func(string) string) *cobra.Command {
-	var cluster access
+	var cluster clusterFlags
 	var cfg logs.Config
 	c := &cobra.Command{
 		Use:   "logs NAMESPACE/NAME [flags]",
@@ -23,11 +22,11 @@ func logsCommand(getenv func(string) string) *cobra.Command {
 			"Logs that could not be read are reported at the end.",
 		Args: cobra.ExactArgs(1), ValidArgsFunction: completeRun,
 		RunE: func(c *cobra.Command, args []string) error {
-			key, err := keyOf(args[0])
+			key, err := parseKey(args[0])
 			if err != nil {
 				return &usageError{err}
 			}
-			rc, err := cluster.rest()
+			rc, err := cluster.restConfig()
 			if err != nil {
 				return err
 			}
@@ -45,7 +44,6 @@ func logsCommand(getenv func(string) string) *cobra.Command {
 	return c
 }
 
-// isTerminal tells whether somebody reads along, and no program.
 func isTerminal(out io.Writer) bool {
 	file, ok := out.(*os.File)
 	return ok && term.IsTerminal(int(file.Fd()))

@@ -9,7 +9,7 @@ import (
 
 // A pipeline of three tasks, of which one has a log that cannot be read: the others are
 // printed, and what has failed is told at the end.
-func TestLogsTellAtTheEndWhatHasFailed(t *testing.T) {
+func TestLogsReportFailuresAtTheEnd(t *testing.T) {
 	const done = `"conditions":[{"type":"Succeeded","status":"True"}]`
 	kubeconfig := kubeconfigOf(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
@@ -43,8 +43,8 @@ func TestLogsTellAtTheEndWhatHasFailed(t *testing.T) {
 }
 
 // Many tasks are as many logs, all at once.
-func TestWhoAsksForMuchIsNotHeldBack(t *testing.T) {
-	rc, err := access{kubeconfig: kubeconfigOf(t, http.NotFoundHandler())}.rest()
+func TestLogsAreNotRateLimited(t *testing.T) {
+	rc, err := clusterFlags{kubeconfig: kubeconfigOf(t, http.NotFoundHandler())}.restConfig()
 	if err != nil || rc.QPS >= 0 {
 		t.Errorf("%v: client-go holds requests back", err)
 	}

@@ -18,14 +18,13 @@ func manCommand() *cobra.Command {
 			"millrace man > /usr/local/share/man/man1/millrace.1",
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			_, err := io.WriteString(c.OutOrStdout(), manual(c.Root()))
+			_, err := io.WriteString(c.OutOrStdout(), manPage(c.Root()))
 			return err
 		},
 	}
 }
 
-// manual is the page of the whole program.
-func manual(root *cobra.Command) string {
+func manPage(root *cobra.Command) string {
 	return man.Page(root, man.Config{
 		Variable: func(f *pflag.Flag) string {
 			if env := f.Annotations[config.EnvAnnotation]; len(env) > 0 {

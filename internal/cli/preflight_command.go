@@ -8,7 +8,7 @@ import (
 )
 
 func preflightCommand() *cobra.Command {
-	var cluster access
+	var cluster clusterFlags
 	var format string
 	var options preflight.Options
 	c := &cobra.Command{
@@ -19,7 +19,7 @@ func preflightCommand() *cobra.Command {
 			"The exit code is 1 if there is a blocker.",
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			rc, err := cluster.rest()
+			rc, err := cluster.restConfig()
 			if err != nil {
 				return err
 			}
@@ -33,7 +33,7 @@ func preflightCommand() *cobra.Command {
 				err = printAs(c.OutOrStdout(), format, report)
 			}
 			if err == nil && report.Blockers > 0 {
-				return errTold
+				return errAlreadyReported
 			}
 			return err
 		},

@@ -14,7 +14,7 @@ import (
 )
 
 func pruneCommand() *cobra.Command {
-	var access access
+	var access clusterFlags
 	var cluster prune.Cluster
 	var format string
 	var dryRun bool
@@ -32,7 +32,7 @@ func pruneCommand() *cobra.Command {
 			if len(args) > 0 {
 				cluster.Namespace = args[0]
 			}
-			rc, err := access.rest()
+			rc, err := access.restConfig()
 			if err != nil {
 				return err
 			}
@@ -44,15 +44,15 @@ func pruneCommand() *cobra.Command {
 				return err
 			}
 			for _, ignored := range plan.Ignored {
-				c.PrintErrln("millrace: warning:", onOneLine(ignored.String()))
+				c.PrintErrln("millrace: warning:", tableCell(ignored.String()))
 			}
 			if err := printPlan(c.OutOrStdout(), format, plan); err != nil || len(plan.Problems) == 0 {
 				return err
 			}
 			for _, problem := range plan.Problems {
-				c.PrintErrln("millrace:", onOneLine(problem.String()))
+				c.PrintErrln("millrace:", tableCell(problem.String()))
 			}
-			return errTold
+			return errAlreadyReported
 		},
 	}
 	c.Flags().BoolVar(&dryRun, "dry-run", false, "required; this command deletes nothing")
@@ -67,11 +67,11 @@ func printPlan(out io.Writer, format string, plan prune.Plan) error {
 		return printAs(out, format, plan)
 	}
 	if len(plan.Deletions) == 0 {
-		return aligned(out, []string{"No runs would be deleted."})
+		return writeColumns(out, []string{"No runs would be deleted."})
 	}
 	lines := []string{"NAMESPACE\tRUN\tCOMPLETED\tREASON"}
 	for _, d := range plan.Deletions {
 		lines = append(lines, d.Namespace+"\t"+strings.TrimSuffix(d.Resource, "s")+"/"+d.Name+"\t"+d.Completed.Format(time.RFC3339)+"\t"+d.Reason)
 	}
-	return aligned(out, lines)
+	return writeColumns(out, lines)
 }

@@ -25,6 +25,6 @@ func TestReleasedFlags(t *testing.T) {
 			add(sub)
 		}
 	}
-	add(App{}.millrace(func(string) string { return "" }, io.Discard, io.Discard))
+	add(App{}.rootCommand(func(string) string { return "" }, io.Discard, io.Discard))
 	released.Check(t, "flags", entries)
 }

@@ -11,7 +11,7 @@ import (
 )
 
 func rerunCommand(getenv func(string) string) *cobra.Command {
-	var cluster access
+	var cluster clusterFlags
 	var failed, follow, dryRun bool
 	c := &cobra.Command{
 		Use:   "rerun NAMESPACE/NAME [flags]",
@@ -22,14 +22,14 @@ func rerunCommand(getenv func(string) string) *cobra.Command {
 			"It exits with 1 if the new run cannot start or, with -f, if it fails.",
 		Args: cobra.ExactArgs(1), ValidArgsFunction: completeRun,
 		RunE: func(c *cobra.Command, args []string) error {
-			key, err := keyOf(args[0])
+			key, err := parseKey(args[0])
 			if err != nil {
 				return &usageError{err}
 			}
 			if dryRun && follow {
 				return &usageError{errors.New("--dry-run creates no run to follow; remove --follow")}
 			}
-			rc, err := cluster.rest()
+			rc, err := cluster.restConfig()
 			if err != nil {
 				return err
 			}

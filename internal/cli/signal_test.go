@@ -123,7 +123,7 @@ func becomes(t *testing.T, probe string, code int, ended <-chan struct{}) {
 
 // The test is its own child: only a process can be ended by a signal. A reconcile is in
 // hand when the first one comes, and the server does not answer it.
-func TestASecondSignalEndsItAtOnce(t *testing.T) {
+func TestSecondSignalExitsImmediately(t *testing.T) {
 	const child = "MILLRACE_TEST_FLAGS_OF_WHO_IS_TOLD"
 	if flags := os.Getenv(child); flags != "" {
 		os.Exit(App{Wiring: createPods}.Execute(context.Background(), strings.Split(flags, " "), func(string) string { return "" }, os.Stdout, os.Stderr))
@@ -143,7 +143,7 @@ func TestASecondSignalEndsItAtOnce(t *testing.T) {
 			address := reserved(t)
 			flags := "--kubeconfig=" + kubeconfigOf(t, d) + " --bind-address=" + address + " --webhook-bind-address= --debug-bind-address=" +
 				" --entrypoint-image=registry.example.com/millrace --leader-elect=false --drain-timeout=1h"
-			cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestASecondSignalEndsItAtOnce$")
+			cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestSecondSignalExitsImmediately$")
 			cmd.Env = append(os.Environ(), child+"="+flags)
 			var said strings.Builder
 			cmd.Stderr = &said

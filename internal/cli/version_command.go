@@ -10,10 +10,10 @@ import (
 	"millrace/internal/config/option"
 )
 
-// A versionReport is what millrace version -o json prints, for programs.
+// A versionReport is the output of millrace version -o json.
 type versionReport struct {
 	Version   string `json:"version"`
-	Commit    string `json:"commit,omitempty"` // as it is in runs' annotation pipeline.tekton.dev/release
+	Commit    string `json:"commit,omitempty"` // matches the annotation pipeline.tekton.dev/release
 	GoVersion string `json:"goVersion"`
 	Platform  string `json:"platform"`
 }

@@ -12,11 +12,10 @@ import (
 	"millrace/internal/leader"
 )
 
-// whyCommand prints what /debug/key says of a key, of the replica that works on it.
 func whyCommand() *cobra.Command {
-	var cluster access
+	var cluster clusterFlags
 	var server, controller string
-	at := why.Install{Lease: leader.LeaseName}
+	install := why.Install{Lease: leader.LeaseName}
 	c := &cobra.Command{
 		Use:   "why NAMESPACE/NAME [flags]",
 		Short: "show why a run was reconciled and when its next reconcile is due",
@@ -24,7 +23,7 @@ func whyCommand() *cobra.Command {
 			"the events that enqueued it, the result of each reconcile, and its state in the work queue.",
 		Args: cobra.ExactArgs(1), ValidArgsFunction: completeRun,
 		RunE: func(c *cobra.Command, args []string) error {
-			key, err := keyOf(args[0])
+			key, err := parseKey(args[0])
 			if err != nil {
 				return &usageError{err}
 			}
@@ -35,11 +34,11 @@ func whyCommand() *cobra.Command {
 			if server != "" {
 				return why.At(c.Context(), server, q, c.OutOrStdout())
 			}
-			rc, err := cluster.rest()
+			rc, err := cluster.restConfig()
 			if err != nil {
 				return err
 			}
-			return why.In(c.Context(), rc, at, q, c.OutOrStdout())
+			return why.In(c.Context(), rc, install, q, c.OutOrStdout())
 		},
 	}
 	for _, row := range []struct {
@@ -48,10 +47,10 @@ func whyCommand() *cobra.Command {
 		help string
 	}{
 		{"controller", option.Choice(&controller, "either", "taskrun", "pipelinerun"), "taskrun or pipelinerun, if a TaskRun and a PipelineRun have the same name"},
-		{"namespace", option.Text(&at.Namespace, "tekton-pipelines"), "namespace where Millrace is installed"},
-		{"selector", option.Text(&at.Labels, "app.kubernetes.io/name=millrace,app.kubernetes.io/component=controller"), "labels of the controller's pods"},
-		{"port", option.Text(&at.Port, "6060"), "port of the controller's --debug-bind-address"},
-		{"service-account", option.Text(&at.ServiceAccount, "millrace-debug"), "ServiceAccount with permission to get /debug/*; the command requests a token for it"},
+		{"namespace", option.Text(&install.Namespace, "tekton-pipelines"), "namespace where Millrace is installed"},
+		{"selector", option.Text(&install.Labels, "app.kubernetes.io/name=millrace,app.kubernetes.io/component=controller"), "labels of the controller's pods"},
+		{"port", option.Text(&install.Port, "6060"), "port of the controller's --debug-bind-address"},
+		{"service-account", option.Text(&install.ServiceAccount, "millrace-debug"), "ServiceAccount with permission to get /debug/*; the command requests a token for it"},
 		{"server", option.Text(&server, ""), "URL to query directly, for example through kubectl port-forward: http://127.0.0.1:6060"},
 	} {
 		c.Flags().Var(row.to, row.flag, row.help)
@@ -60,7 +59,7 @@ func whyCommand() *cobra.Command {
 	return c
 }
 
-func keyOf(text string) (types.NamespacedName, error) {
+func parseKey(text string) (types.NamespacedName, error) {
 	namespace, name, ok := strings.Cut(text, "/")
 	if !ok || namespace == "" || name == "" || strings.Contains(name, "/") {
 		return types.NamespacedName{}, fmt.Errorf("%q must have the form NAMESPACE/NAME", text)

@@ -13,7 +13,7 @@ import (
 )
 
 // The command prints what a replica says; which one that is, internal/cli/why finds out.
-func TestWhyPrintsWhatTheReplicaSays(t *testing.T) {
+func TestWhyPrintsTheReplicaResponse(t *testing.T) {
 	inspector := inspect.New("v1", func() bool { return true })
 	inspector.Controller("taskrun", "taskruns")
 	shown := inspector.Controller("pipelinerun", "pipelineruns")

@@ -1,20 +1,7 @@
-// Package complete knows what a word on the command line may become, where it is the name
-// of something in a cluster:
+// Package complete provides shell completion for the names of namespaces and runs.
 //
-//	millrace logs ci/bu<TAB> ──shell──▶ millrace __complete logs ci/bu ──▶ Cluster ──LIST, names only──▶ API server
-//	                                                                          │
-//	                            ci/build, ci/bump ◀───────────────────────────┘
-//
-// What it promises to somebody who has pressed a key and waits:
-//
-//  1. An answer within Patience. What was not listed by then is left out
-//     (TestWhatTakesTooLongIsLeftOut).
-//  2. No errors. Who cannot be asked, or may not be, completes to nothing
-//     (TestNobodyIsToldOfTrouble).
-//  3. Only metadata is asked for, in pages: a run may be large, and there may be many
-//     (TestAWordBecomesWhatBeginsSo).
-//
-// It has no goroutine of its own.
+// It lists only metadata, in pages. A request that fails or exceeds [Patience] yields fewer
+// completions and no error.
 package complete
 
 import (
@@ -33,47 +20,44 @@ import (
 	"millrace/crds"
 )
 
-// Patience is how long anything takes at most.
+// Patience is the timeout of one completion.
 const Patience = 3 * time.Second
 
-// page is how many names are asked for at once.
-const page = 500
+const pageSize = 500
 
-// Cluster is asked for names. Make it with New.
+// Cluster lists names for completion. Create one with New.
 type Cluster struct {
-	client metadata.Interface
-	own    string
+	client           metadata.Interface
+	defaultNamespace string
 }
 
-// New is for the cluster that rc leads to; own is the namespace that is completed where
-// namespaces may not be listed. It asks for nothing.
-func New(rc *rest.Config, own string) (*Cluster, error) {
+// New returns a Cluster for rc. defaultNamespace is offered if namespaces cannot be listed.
+func New(rc *rest.Config, defaultNamespace string) (*Cluster, error) {
 	rc = metadata.ConfigFor(rc)
-	rc.WarningHandlerWithContext = rest.NoWarnings{} // it would be put into the command line
+	rc.WarningHandlerWithContext = rest.NoWarnings{} // a warning would corrupt the command line
 	client, err := metadata.NewForConfig(rc)
 	if err != nil {
 		return nil, fmt.Errorf("client for metadata: %w", err)
 	}
-	return &Cluster{client, own}, nil
+	return &Cluster{client, defaultNamespace}, nil
 }
 
-// Namespaces are those whose names begin so, sorted.
+// Namespaces returns the sorted names of the namespaces that start with prefix.
 func (c *Cluster) Namespaces(ctx context.Context, prefix string) []string {
 	ctx, cancel := context.WithTimeout(ctx, Patience)
 	defer cancel()
-	names, ok := c.names(ctx, schema.GroupVersionResource{Version: "v1", Resource: "namespaces"}, "", prefix)
-	if !ok && strings.HasPrefix(c.own, prefix) {
-		return []string{c.own}
+	names, ok := c.listNames(ctx, schema.GroupVersionResource{Version: "v1", Resource: "namespaces"}, "", prefix)
+	if !ok && strings.HasPrefix(c.defaultNamespace, prefix) {
+		return []string{c.defaultNamespace}
 	}
 	return names
 }
 
-// Runs are the TaskRuns and PipelineRuns, as NAMESPACE/NAME, that the word may become, each
-// with its kind behind a tab; sorted. A word that is only the beginning of a namespace
-// becomes NAMESPACE/, and whole is false.
+// Runs returns the sorted completions of word as "NAMESPACE/NAME\tKIND". If word has no slash yet,
+// it returns "NAMESPACE/" completions and whole is false.
 func (c *Cluster) Runs(ctx context.Context, word string) (words []string, whole bool) {
-	namespace, prefix, within := strings.Cut(word, "/")
-	if !within {
+	namespace, prefix, hasSlash := strings.Cut(word, "/")
+	if !hasSlash {
 		for _, name := range c.Namespaces(ctx, namespace) {
 			words = append(words, name+"/")
 		}
@@ -82,10 +66,10 @@ func (c *Cluster) Runs(ctx context.Context, word string) (words []string, whole 
 	ctx, cancel := context.WithTimeout(ctx, Patience)
 	defer cancel()
 	kinds := map[string]string{}
-	for _, of := range []struct{ resource, kind string }{{crds.ResourceTaskRuns, crds.KindTaskRun}, {crds.ResourcePipelineRuns, crds.KindPipelineRun}} {
-		names, _ := c.names(ctx, schema.GroupVersionResource{Group: crds.Group, Version: crds.Version, Resource: of.resource}, namespace, prefix)
+	for _, runType := range []struct{ resource, kind string }{{crds.ResourceTaskRuns, crds.KindTaskRun}, {crds.ResourcePipelineRuns, crds.KindPipelineRun}} {
+		names, _ := c.listNames(ctx, schema.GroupVersionResource{Group: crds.Group, Version: crds.Version, Resource: runType.resource}, namespace, prefix)
 		for _, name := range names {
-			kinds[name] = of.kind
+			kinds[name] = runType.kind
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(kinds)) {
@@ -94,11 +78,11 @@ func (c *Cluster) Runs(ctx context.Context, word string) (words []string, whole 
 	return words, true
 }
 
-// names are those of a resource that begin so, sorted; ok is false if the server did not
-// answer at all.
-func (c *Cluster) names(ctx context.Context, resource schema.GroupVersionResource, namespace, prefix string) (names []string, ok bool) {
-	for from := ""; ; {
-		list, err := c.client.Resource(resource).Namespace(namespace).List(ctx, metav1.ListOptions{Limit: page, Continue: from})
+// listNames returns the sorted names that start with prefix. ok is false if the first request
+// failed.
+func (c *Cluster) listNames(ctx context.Context, resource schema.GroupVersionResource, namespace, prefix string) (names []string, ok bool) {
+	for token := ""; ; {
+		list, err := c.client.Resource(resource).Namespace(namespace).List(ctx, metav1.ListOptions{Limit: pageSize, Continue: token})
 		if err != nil {
 			return names, ok
 		}
@@ -108,7 +92,7 @@ func (c *Cluster) names(ctx context.Context, resource schema.GroupVersionResourc
 				names = append(names, name)
 			}
 		}
-		if from = list.Continue; from == "" {
+		if token = list.Continue; token == "" {
 			return names, true
 		}
 	}

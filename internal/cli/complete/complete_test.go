@@ -66,7 +66,7 @@ func in(t *testing.T, handler http.Handler, own string) *complete.Cluster {
 
 const runs = "/apis/tekton.dev/v1/namespaces/ci/"
 
-func TestAWordBecomesWhatBeginsSo(t *testing.T) {
+func TestCompletesByPrefix(t *testing.T) {
 	c := in(t, names{
 		"/api/v1/namespaces":  {"ci", "cinema", "default"},
 		runs + "taskruns":     {"build", "build-1", "build-2", "test", "both"},
@@ -91,7 +91,7 @@ func TestAWordBecomesWhatBeginsSo(t *testing.T) {
 }
 
 // Most people may not list namespaces, and have one that they work in.
-func TestWhoMayNotListNamespacesHasTheirOwn(t *testing.T) {
+func TestForbiddenListOffersDefaultNamespace(t *testing.T) {
 	c := in(t, names{}, "team-a")
 	for word, want := range map[string][]string{"": {"team-a/"}, "te": {"team-a/"}, "x": nil} {
 		if got, _ := c.Runs(t.Context(), word); !slices.Equal(got, want) {
@@ -100,7 +100,7 @@ func TestWhoMayNotListNamespacesHasTheirOwn(t *testing.T) {
 	}
 }
 
-func TestNobodyIsToldOfTrouble(t *testing.T) {
+func TestErrorsYieldNoCompletions(t *testing.T) {
 	c := in(t, names{}, "team-a")
 	if got, _ := c.Runs(t.Context(), "team-a/"); got != nil {
 		t.Errorf("without a right: %q", got)
@@ -118,7 +118,7 @@ func (nobody) RoundTrip(r *http.Request) (*http.Response, error) {
 	return nil, context.Cause(r.Context())
 }
 
-func TestWhatTakesTooLongIsLeftOut(t *testing.T) {
+func TestSlowListIsOmitted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, err := complete.New(&rest.Config{Host: "http://server", Transport: nobody{}}, "own")
 		if err != nil {

@@ -23,8 +23,8 @@ const maxFindings = 100
 type document struct {
 	file   *file
 	text   []byte
-	offset int              // lines before text
-	counts map[Severity]int // of findings
+	offset int              // the number of lines before text in the file
+	counts map[Severity]int // the number of findings so far
 }
 
 // split separates the documents before parsing, so that a syntax error hides no other document.

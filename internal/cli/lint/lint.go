@@ -84,7 +84,7 @@ func Check(paths []string, stdin io.Reader, cfg Config) (Report, error) {
 	report, index := Report{Findings: []Finding{}}, newIndex(files)
 	for _, f := range files {
 		for _, o := range f.objects {
-			references{o, index, cfg.DefaultWorkspace}.check()
+			referenceChecker{o, index, cfg.DefaultWorkspace}.check()
 		}
 		f.dropTree()
 		slices.SortStableFunc(f.findings, func(a, b Finding) int { return cmp.Or(a.Line-b.Line, a.Column-b.Column) })

@@ -22,7 +22,7 @@ import (
 // An object is a Tekton object in a document.
 type object struct {
 	document              *document
-	prefix                string // its path within a List
+	prefix                string // the object's path within a List
 	kind, namespace, name string
 	value                 metav1.Object // nil if it cannot be decoded
 }

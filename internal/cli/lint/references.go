@@ -12,43 +12,43 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// references checks an object against the definitions that it refers to by name.
-// Admission cannot do this; on a cluster, each of these errors fails a run.
-type references struct {
+// A referenceChecker checks an object against the definitions that it refers to by name. Admission
+// cannot do this; on a cluster, each of these errors fails a run.
+type referenceChecker struct {
 	from             *object
 	index            index
 	defaultWorkspace bool
 }
 
-func (r references) errorf(at *field.Path, format string, args ...any) {
+func (r referenceChecker) errorf(at *field.Path, format string, args ...any) {
 	r.from.report(Error, at.String(), fmt.Sprintf(format, args...))
 }
 
-func (r references) check() {
+func (r referenceChecker) check() {
 	at := field.NewPath("spec")
 	switch v := r.from.value.(type) {
 	case *crds.Task:
-		r.steps(v.Spec.Steps, at)
+		r.checkSteps(v.Spec.Steps, at)
 	case *crds.Pipeline:
-		r.pipeline(&v.Spec, nil, at)
+		r.checkPipeline(&v.Spec, nil, at)
 	case *crds.TaskRun:
 		if v.Spec.TaskSpec != nil {
-			r.steps(v.Spec.TaskSpec.Steps, at.Child("taskSpec"))
+			r.checkSteps(v.Spec.TaskSpec.Steps, at.Child("taskSpec"))
 		}
 		if task := r.task(v.Spec.TaskRef, at); task != nil {
-			r.params(fmt.Sprintf("Task %q", task.Name), task.Spec.Params, v.Spec.Params, nil, at)
+			r.checkParams(fmt.Sprintf("Task %q", task.Name), task.Spec.Params, v.Spec.Params, nil, at)
 			bound := workspaceNames(v.Spec.Workspaces)
-			r.requiredWorkspaces(task, bound, at)
+			r.checkRequiredWorkspaces(task, bound, at)
 			for i, name := range bound {
-				r.binding(task, name, false, at.Child("workspaces").Index(i))
+				r.checkBinding(task, name, false, at.Child("workspaces").Index(i))
 			}
 		}
 	case *crds.PipelineRun:
-		r.pipelineRun(&v.Spec, at)
+		r.checkPipelineRun(&v.Spec, at)
 	}
 }
 
-func (r references) task(ref *crds.TaskRef, at *field.Path) *crds.Task {
+func (r referenceChecker) task(ref *crds.TaskRef, at *field.Path) *crds.Task {
 	if ref == nil || ref.Kind != "" && (ref.Kind != crds.KindTask || ref.APIVersion != "") {
 		return nil // a custom task
 	}
@@ -56,7 +56,7 @@ func (r references) task(ref *crds.TaskRef, at *field.Path) *crds.Task {
 	return task
 }
 
-func (r references) steps(steps []crds.Step, spec *field.Path) {
+func (r referenceChecker) checkSteps(steps []crds.Step, spec *field.Path) {
 	for i, step := range steps {
 		if step.Ref == nil {
 			continue
@@ -66,7 +66,7 @@ func (r references) steps(steps []crds.Step, spec *field.Path) {
 		if !ok {
 			continue
 		}
-		r.params(fmt.Sprintf("StepAction %q", action.Name), action.Spec.Params, nil, step.Params, at)
+		r.checkParams(fmt.Sprintf("StepAction %q", action.Name), action.Spec.Params, nil, step.Params, at)
 		for j, param := range step.Params {
 			if !slices.ContainsFunc(action.Spec.Params, func(p crds.ParamSpec) bool { return p.Name == param.Name }) {
 				r.errorf(at.Child("params").Index(j), "StepAction %q has no param %q: remove it, or declare it there", action.Name, param.Name)
@@ -75,10 +75,10 @@ func (r references) steps(steps []crds.Step, spec *field.Path) {
 	}
 }
 
-func (r references) pipelineRun(run *crds.PipelineRunSpec, at *field.Path) {
+func (r referenceChecker) checkPipelineRun(run *crds.PipelineRunSpec, at *field.Path) {
 	bound := workspaceNames(run.Workspaces)
 	if run.PipelineSpec != nil {
-		r.pipeline(run.PipelineSpec, bound, at.Child("pipelineSpec"))
+		r.checkPipeline(run.PipelineSpec, bound, at.Child("pipelineSpec"))
 	}
 	if run.PipelineRef == nil {
 		return
@@ -87,7 +87,7 @@ func (r references) pipelineRun(run *crds.PipelineRunSpec, at *field.Path) {
 	if !ok {
 		return
 	}
-	r.params(fmt.Sprintf("Pipeline %q", pipeline.Name), pipeline.Spec.Params, run.Params, nil, at)
+	r.checkParams(fmt.Sprintf("Pipeline %q", pipeline.Name), pipeline.Spec.Params, run.Params, nil, at)
 	for _, w := range pipeline.Spec.Workspaces {
 		if !w.Optional && !slices.Contains(bound, w.Name) {
 			r.errorf(at.Child("workspaces"), "Pipeline %q requires the workspace %q: bind it", pipeline.Name, w.Name)
@@ -101,8 +101,9 @@ func (r references) pipelineRun(run *crds.PipelineRunSpec, at *field.Path) {
 	}
 }
 
-// pipeline checks a spec. An embedded one can get the propagated workspaces from its run.
-func (r references) pipeline(spec *crds.PipelineSpec, propagated []string, at *field.Path) {
+// checkPipeline checks a Pipeline spec. An embedded spec may use the workspaces that its run
+// propagates.
+func (r referenceChecker) checkPipeline(spec *crds.PipelineSpec, propagated []string, at *field.Path) {
 	eachTask := func(visit func(*crds.PipelineTask, *field.Path)) {
 		for i := range spec.Tasks {
 			visit(&spec.Tasks[i], at.Child("tasks").Index(i))
@@ -114,24 +115,24 @@ func (r references) pipeline(spec *crds.PipelineSpec, propagated []string, at *f
 	tasks := map[string]*crds.Task{}
 	eachTask(func(t *crds.PipelineTask, at *field.Path) { tasks[t.Name] = r.pipelineTask(spec, t, propagated, at) })
 	eachTask(func(t *crds.PipelineTask, at *field.Path) {
-		graph.Texts(t, at, func(text graph.Text) { r.results(tasks, crds.NewString(text.Text), text.At) })
+		graph.Texts(t, at, func(text graph.Text) { r.checkResults(tasks, crds.NewString(text.Text), text.At) })
 	})
 	for i, result := range spec.Results {
-		r.results(tasks, result.Value, at.Child("results").Index(i).Child("value"))
+		r.checkResults(tasks, result.Value, at.Child("results").Index(i).Child("value"))
 	}
 }
 
 // pipelineTask returns the Task that t refers to, or nil.
-func (r references) pipelineTask(spec *crds.PipelineSpec, t *crds.PipelineTask, propagated []string, at *field.Path) *crds.Task {
+func (r referenceChecker) pipelineTask(spec *crds.PipelineSpec, t *crds.PipelineTask, propagated []string, at *field.Path) *crds.Task {
 	bound := slices.Clone(propagated)
 	for _, w := range t.Workspaces {
 		bound = append(bound, w.Name)
 	}
 	if t.TaskSpec != nil {
-		r.steps(t.TaskSpec.Steps, at.Child("taskSpec"))
+		r.checkSteps(t.TaskSpec.Steps, at.Child("taskSpec"))
 	}
 	if t.PipelineSpec != nil {
-		r.pipeline(t.PipelineSpec, bound, at.Child("pipelineSpec"))
+		r.checkPipeline(t.PipelineSpec, bound, at.Child("pipelineSpec"))
 	}
 	task := r.task(t.TaskRef, at)
 	if task == nil {
@@ -144,18 +145,18 @@ func (r references) pipelineTask(spec *crds.PipelineSpec, t *crds.PipelineTask, 
 			matrix = append(matrix, include.Params...)
 		}
 	}
-	r.params(fmt.Sprintf("Task %q", task.Name), task.Spec.Params, t.Params, matrix, at)
-	r.requiredWorkspaces(task, bound, at)
+	r.checkParams(fmt.Sprintf("Task %q", task.Name), task.Spec.Params, t.Params, matrix, at)
+	r.checkRequiredWorkspaces(task, bound, at)
 	for i, w := range t.Workspaces {
 		optional := slices.ContainsFunc(spec.Workspaces, func(d crds.PipelineWorkspaceDeclaration) bool { return d.Optional && d.Name == w.Workspace })
-		r.binding(task, w.Name, optional, at.Child("workspaces").Index(i))
+		r.checkBinding(task, w.Name, optional, at.Child("workspaces").Index(i))
 	}
 	return task
 }
 
-// params checks that every required param has a value. The values in untyped count as
-// present, but their types are not compared.
-func (r references) params(definition string, declared crds.ParamSpecs, given, untyped crds.Params, at *field.Path) {
+// checkParams checks that every required param has a value. The values in untyped count as present,
+// but their types are not compared.
+func (r referenceChecker) checkParams(definition string, declared crds.ParamSpecs, given, untyped crds.Params, at *field.Path) {
 	for _, spec := range declared {
 		named := func(p crds.Param) bool { return p.Name == spec.Name }
 		if i := slices.IndexFunc(given, named); i >= 0 {
@@ -168,7 +169,7 @@ func (r references) params(definition string, declared crds.ParamSpecs, given, u
 	}
 }
 
-func (r references) requiredWorkspaces(task *crds.Task, bound []string, at *field.Path) {
+func (r referenceChecker) checkRequiredWorkspaces(task *crds.Task, bound []string, at *field.Path) {
 	for _, w := range task.Spec.Workspaces {
 		if !w.Optional && !r.defaultWorkspace && !slices.Contains(bound, w.Name) {
 			r.errorf(at.Child("workspaces"), "Task %q requires the workspace %q: bind it", task.Name, w.Name)
@@ -176,8 +177,8 @@ func (r references) requiredWorkspaces(task *crds.Task, bound []string, at *fiel
 	}
 }
 
-// binding checks one workspace binding, whose source may be an optional Pipeline workspace.
-func (r references) binding(task *crds.Task, name string, optional bool, at *field.Path) {
+// checkBinding checks one workspace binding, whose source may be an optional Pipeline workspace.
+func (r referenceChecker) checkBinding(task *crds.Task, name string, optional bool, at *field.Path) {
 	switch i := slices.IndexFunc(task.Spec.Workspaces, func(w crds.WorkspaceDeclaration) bool { return w.Name == name }); {
 	case i < 0 && !optional:
 		r.errorf(at, "Task %q has no workspace %q: remove the binding, or declare it there", task.Name, name)
@@ -186,8 +187,8 @@ func (r references) binding(task *crds.Task, name string, optional bool, at *fie
 	}
 }
 
-// results checks the result references in a value.
-func (r references) results(tasks map[string]*crds.Task, value crds.ParamValue, at *field.Path) {
+// checkResults checks the result references in a value.
+func (r referenceChecker) checkResults(tasks map[string]*crds.Task, value crds.ParamValue, at *field.Path) {
 	var names []string
 	reference.EachOf(value, func(name string) { names = append(names, name) })
 	slices.Sort(names)

@@ -18,13 +18,13 @@ import (
 	"millrace/crds"
 )
 
-// API is a Cluster behind an API server.
+// API implements [Cluster] with requests to the API server.
 type API struct {
 	tekton rest.Interface
 	core   typedcorev1.CoreV1Interface
 }
 
-// NewAPI returns the Cluster that the configuration leads to.
+// NewAPI returns an API for the cluster in rc.
 func NewAPI(rc *rest.Config) (*API, error) {
 	core, err := typedcorev1.NewForConfig(rc)
 	if err != nil {
@@ -40,12 +40,12 @@ func NewAPI(rc *rest.Config) (*API, error) {
 	return &API{tekton, core}, nil
 }
 
-// TaskRun reads one.
+// TaskRun gets a TaskRun.
 func (a *API) TaskRun(ctx context.Context, key types.NamespacedName) (*crds.TaskRun, error) {
 	return get[crds.TaskRun](ctx, a, crds.ResourceTaskRuns, key)
 }
 
-// PipelineRun reads one.
+// PipelineRun gets a PipelineRun.
 func (a *API) PipelineRun(ctx context.Context, key types.NamespacedName) (*crds.PipelineRun, error) {
 	return get[crds.PipelineRun](ctx, a, crds.ResourcePipelineRuns, key)
 }
@@ -62,13 +62,13 @@ func get[T any](ctx context.Context, a *API, resource string, key types.Namespac
 	return object, nil
 }
 
-// News watches the one object, and returns with the first event or the watch's end.
+// News watches one run, and returns at the first event or when the watch closes.
 func (a *API) News(ctx context.Context, resource string, key types.NamespacedName, version string) error {
 	stream, err := a.tekton.Get().Namespace(key.Namespace).Resource(resource).
 		Param("watch", "true").Param("resourceVersion", version).Param("fieldSelector", "metadata.name="+key.Name).
 		Stream(ctx)
 	if apierrors.IsResourceExpired(err) || apierrors.IsGone(err) {
-		return nil // what has happened since is not kept
+		return nil // the version has expired, so the run may have changed
 	}
 	if err != nil {
 		return fmt.Errorf("watch %s %s: %w", resource, key, err)
@@ -80,11 +80,11 @@ func (a *API) News(ctx context.Context, resource string, key types.NamespacedNam
 	return nil
 }
 
-// Log asks the kubelet, through the API server.
-func (a *API) Log(ctx context.Context, pod types.NamespacedName, container string, of Part) (io.ReadCloser, error) {
-	asked := &corev1.PodLogOptions{Container: container, Follow: of.Follow, Timestamps: true}
-	if !of.Since.IsZero() {
-		asked.SinceTime = &metav1.Time{Time: of.Since}
+// Log streams a container's log from the pods/log subresource.
+func (a *API) Log(ctx context.Context, pod types.NamespacedName, container string, part Part) (io.ReadCloser, error) {
+	options := &corev1.PodLogOptions{Container: container, Follow: part.Follow, Timestamps: true}
+	if !part.Since.IsZero() {
+		options.SinceTime = &metav1.Time{Time: part.Since}
 	}
-	return a.core.Pods(pod.Namespace).GetLogs(pod.Name, asked).Stream(ctx)
+	return a.core.Pods(pod.Namespace).GetLogs(pod.Name, options).Stream(ctx)
 }

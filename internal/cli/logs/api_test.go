@@ -19,7 +19,7 @@ import (
 
 // An API server is asked for the run, for its news by one watch of that name from that
 // version, and for the log of each step, which is followed until the run is over.
-func TestAnAPIServerIsAskedForNoMore(t *testing.T) {
+func TestAPISendsOnlyNecessaryRequests(t *testing.T) {
 	const begun = `{"apiVersion":"tekton.dev/v1","kind":"TaskRun","metadata":{"namespace":"ci","name":"build","resourceVersion":"%s"},"status":{%s}}`
 	var asked []string
 	watched := false
@@ -64,7 +64,7 @@ func TestAnAPIServerIsAskedForNoMore(t *testing.T) {
 // A connection is cut within a line, and the watch is of a version that is not kept any
 // more: the log is asked for again from the second before that of its last whole line, and
 // the run is read again. Where it ends it is asked for once more, at once.
-func TestAStreamThatIsCutIsAskedForFromThere(t *testing.T) {
+func TestAPIResumesDroppedStream(t *testing.T) {
 	const (
 		one   = "2026-01-02T03:04:05.5Z one\n"
 		two   = "2026-01-02T03:04:06.000000001Z two\n"

@@ -152,7 +152,7 @@ func (s *stage) ends(name string, steps ...string) {
 
 // A stream is cut within a line, the server is not there for a while, another stream is
 // cut at once: each line is printed once, and that nobody answers is said once.
-func TestALogThatIsCutGoesOnWhereItWas(t *testing.T) {
+func TestDroppedLogResumesWithoutDuplicates(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage()
 		s.taskRuns["build"] = run("build", "s")
@@ -175,7 +175,7 @@ func TestALogThatIsCutGoesOnWhereItWas(t *testing.T) {
 
 // What a step writes to stderr is stamped apart from what it writes to stdout: the line that
 // comes last may be of the second before, and the stream is cut just before it.
-func TestALineThatIsLateIsNotLeftOut(t *testing.T) {
+func TestOutOfOrderLineIsNotLost(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage()
 		six := time.Date(2026, 1, 2, 3, 4, 6, 0, time.UTC)
@@ -189,7 +189,7 @@ func TestALineThatIsLateIsNotLeftOut(t *testing.T) {
 
 // A stream that ends as if all were well is no end of the step: as when an API server is
 // stopped gently.
-func TestALogThatEndsBeforeItsStepGoesOn(t *testing.T) {
+func TestLogResumesAfterEarlyEOF(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage()
 		s.taskRuns["build"] = run("build", "s", "after")
@@ -215,7 +215,7 @@ func TestALogThatEndsBeforeItsStepGoesOn(t *testing.T) {
 
 // A kubelet that is lost with its node, in the middle of a step, looks to who follows its
 // log as if that had ended: the API server ends what it passes on. Then its pod is gone.
-func TestAStreamThatEndsIsNoEndOfALog(t *testing.T) {
+func TestEOFFromLostKubeletIsReported(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage()
 		s.taskRuns["build"] = run("build", "s", "after")
@@ -242,7 +242,7 @@ func TestAStreamThatEndsIsNoEndOfALog(t *testing.T) {
 
 // What is between may end each stream when it has passed on what there is: it is asked for
 // twice between two pauses, and no more.
-func TestAStreamThatEndsEverAgainIsNoHotLoop(t *testing.T) {
+func TestRepeatedEOFIsNotAHotLoop(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage()
 		s.taskRuns["build"] = run("build", "s")
@@ -277,7 +277,7 @@ func TestAStreamThatEndsEverAgainIsNoHotLoop(t *testing.T) {
 // its pod may be gone. Then what had come of it is printed, and only of what may be missing
 // is it said, whether the run is over or just the step. All of it has come where the log was
 // asked for once more when it had ended, and there was nothing.
-func TestWhatCameOfALogIsPrintedWhenItsPodIsGone(t *testing.T) {
+func TestPartialLineIsPrintedWhenPodIsDeleted(t *testing.T) {
 	noPod := apierrors.NewNotFound(corev1.Resource("pods"), "build-pod")
 	at := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	one, two := stamped(at, "one"), strings.TrimSuffix(stamped(at, "two"), "\n")
@@ -328,7 +328,7 @@ func TestWhatCameOfALogIsPrintedWhenItsPodIsGone(t *testing.T) {
 }
 
 // Who gives up prints what had come, too.
-func TestWhatCameOfALogIsPrintedWhenItFails(t *testing.T) {
+func TestPartialLineIsPrintedWhenLogFails(t *testing.T) {
 	at := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	s := newStage()
 	s.taskRuns["build"] = run("build", "s")
@@ -353,7 +353,7 @@ func pipelineOf(s *stage, tasks ...string) {
 	s.pipelines["build"] = r
 }
 
-func TestOneLogThatFailsEndsNoOther(t *testing.T) {
+func TestFailedLogDoesNotStopOthers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage()
 		pipelineOf(s, "left", "right")
@@ -380,7 +380,7 @@ func TestOneLogThatFailsEndsNoOther(t *testing.T) {
 	})
 }
 
-func TestAWatchThatIsCutIsBegunAnew(t *testing.T) {
+func TestDroppedWatchIsRestarted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage()
 		pipelineOf(s)
@@ -412,7 +412,7 @@ func hanging() *tape {
 	}}
 }
 
-func TestWhatNobodyMayReadEndsAtOnce(t *testing.T) {
+func TestForbiddenStopsAllStreams(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage()
 		pipelineOf(s, "left", "right")
@@ -431,7 +431,7 @@ var errGone = errors.New("broken pipe")
 
 func (gone) Write([]byte) (int, error) { return 0, errGone }
 
-func TestWhoHasGoneIsPrintedNothing(t *testing.T) {
+func TestWriteErrorStopsAllStreams(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage()
 		pipelineOf(s, "left", "right")
@@ -444,7 +444,7 @@ func TestWhoHasGoneIsPrintedNothing(t *testing.T) {
 }
 
 // A sidecar is started again when it ends, and ends after the steps.
-func TestSidecarsAreShownBesideTheSteps(t *testing.T) {
+func TestSidecarsStreamAlongsideSteps(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage()
 		with := func(steps ...string) *crds.TaskRun {
@@ -479,7 +479,7 @@ func TestSidecarsAreShownBesideTheSteps(t *testing.T) {
 
 // A step that has ended at once gives the run anew, while sidecars still begin with the one
 // that there was: nothing is read that is written beside it. Only -race can tell.
-func TestSidecarsBeginWithTheRunAsItWas(t *testing.T) {
+func TestSidecarsUseASnapshotOfTheRun(t *testing.T) {
 	for range 20 {
 		s := newStage()
 		r := ended(run("build", "s"), "s")
@@ -529,7 +529,7 @@ func TestARunWithoutAPodHasNoLogs(t *testing.T) {
 // However often a log is cut, and wherever, gently or not, each of its lines is printed
 // once, in their order; though many have one time, or one that is earlier by up to a second
 // than that of a line before. What is kept of a line without its end is the next one's.
-func FuzzALogThatIsCut(f *testing.F) {
+func FuzzDroppedLogStream(f *testing.F) {
 	f.Add([]byte("\x00\x01\x02\x03\x04\x04\x03\x00\x02\x02"), []byte("\x20\x41\x60\x05"))
 	f.Add(bytes.Repeat([]byte{1, 2, 0, 3}, 30), bytes.Repeat([]byte{200, 31, 77}, 20))
 	f.Add(bytes.Repeat([]byte{2, 5, 13, 5}, 30), bytes.Repeat([]byte{27, 31, 45}, 20))
@@ -558,18 +558,18 @@ func FuzzALogThatIsCut(f *testing.F) {
 		s := newStage()
 		s.tapes["p/c"] = log
 		var out strings.Builder
-		p := &printer{Cluster: s, paper: &paper{out: &out}, stop: func(err error) { t.Error(err) }}
+		p := &printer{Cluster: s, writer: &lineWriter{out: &out}, cancel: func(err error) { t.Error(err) }}
 		from := position{}
 		for range cuts {
-			if _, err := p.read(t.Context(), types.NamespacedName{Name: "p"}, "c", "s", &from, true); err != nil && !errors.Is(err, errReset) {
+			if _, err := p.streamLog(t.Context(), types.NamespacedName{Name: "p"}, "c", "s", &from, true); err != nil && !errors.Is(err, errReset) {
 				t.Fatal(err)
 			}
 			was := from // what is held is the beginning of the line that is next
-			if rest := was.rest(); rest != "" && !strings.HasPrefix(want, out.String()+"[s] "+rest) {
+			if rest := was.takePartial(); rest != "" && !strings.HasPrefix(want, out.String()+"[s] "+rest) {
 				t.Fatalf("printed\n%swould be\n[s] %s\nwant\n%s", out.String(), rest, want)
 			}
 		}
-		if _, err := p.read(t.Context(), types.NamespacedName{Name: "p"}, "c", "s", &from, false); err != nil || out.String() != want {
+		if _, err := p.streamLog(t.Context(), types.NamespacedName{Name: "p"}, "c", "s", &from, false); err != nil || out.String() != want {
 			t.Errorf("%v, printed\n%swant\n%s", err, out.String(), want)
 		}
 	})

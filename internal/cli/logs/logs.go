@@ -1,41 +1,19 @@
-// Package logs prints what the steps of a run print, as millrace logs does.
+// Package logs implements millrace logs, which prints the step logs of a run.
 //
-//	millrace logs ──▶ TaskRun: attempt by attempt, step by step ──▶ pods/log ──▶ lines
-//	             └──▶ PipelineRun: each run that it has made, as it appears
+// Guarantees:
 //
-// What it promises:
+//  1. Steps and attempts are printed in order. Parallel tasks interleave whole lines.
+//  2. With Follow, printing ends when the run completes, and includes every step.
+//  3. With Follow, a dropped stream resumes without repeating or losing a line.
+//  4. A log that fails does not stop the others, and its error is reported at the end.
+//     Only a Forbidden response or a failed write to the output stops everything.
+//  5. Without Follow, nothing is waited for or retried.
+//  6. A log that is gone or may be incomplete is an error, unless its step never started.
+//     Everything that was received is still printed.
+//  7. The reason for a run's failure is printed last.
+//  8. Log lines are printed verbatim. Control characters in names and messages are escaped.
 //
-//  1. Steps come in the order in which they run, attempts in theirs; of tasks that run
-//     at once lines are mixed, but never cut: each has the task and the step before it.
-//     (TestStepsComeInTheirOrder, TestTasksComeInTheirOrder,
-//     TestTasksThatRunAtOnceDoNotCutLines)
-//  2. Follow ends when the run does, and has shown every step by then: what has not
-//     begun is waited for, by a watch. (TestFollowWaitsForWhatHasNotBegun)
-//  3. With Follow, what is cut goes on where it was cut, for as long as Patience, and no
-//     line is printed twice or left out: a log is read again from the second before the
-//     last that was seen, and what was printed of these is known
-//     (TestALogThatIsCutGoesOnWhereItWas, TestALineThatIsLateIsNotLeftOut,
-//     FuzzALogThatIsCut). A log that has ended is over when the step was known to be before
-//     it was read (TestALogThatEndsBeforeItsStepGoesOn).
-//  4. What fails for good ends itself alone, and is told at the end
-//     (TestOneLogThatFailsEndsNoOther). Only where the logs may not be read at all, or
-//     nobody reads what is printed, all of it ends
-//     (TestWhatNobodyMayReadEndsAtOnce, TestWhoHasGoneIsPrintedNothing).
-//  5. Without Follow nothing is waited for, or tried again: what is there by now is shown.
-//     (TestWithoutFollowNothingIsWaitedFor)
-//  6. A log that is not there any more, or of which more may have been, is one that has
-//     failed for good (TestAPodThatIsGoneIsSaidToBe), also where its stream had ended as if
-//     all were well (TestAStreamThatEndsIsNoEndOfALog); one of a step that never had its
-//     turn is empty (TestOfAStepThatNeverBeganNothingIsLost). What came of it before is
-//     printed, to the last letter
-//     (TestWhatCameOfALogIsPrintedWhenItsPodIsGone, TestWhatCameOfALogIsPrintedWhenItFails).
-//  7. Why a run has failed is the last word. (TestTheLastWordIsWhyItFailed)
-//  8. Lines of a log are printed as they are, colours and all; names and messages, which
-//     anybody may have written, as text that steers no terminal.
-//     (TestNamesAndMessagesSteerNoTerminal)
-//
-// Runs that a PipelineRun has made are followed each by a goroutine of its own, and so are
-// sidecars; Print starts them, and returns when all have.
+// [Print] starts a goroutine for each child run and sidecar, and waits for all of them.
 package logs
 
 import (
@@ -55,43 +33,39 @@ import (
 	"millrace/crds"
 )
 
-// A Cluster is where runs and logs are.
+// A Cluster provides runs and container logs.
 type Cluster interface {
-	// TaskRun and PipelineRun are the runs as they are now; where there is none, the
-	// error is the API's NotFound.
+	// TaskRun and PipelineRun get a run, or return a NotFound error.
 	TaskRun(ctx context.Context, key types.NamespacedName) (*crds.TaskRun, error)
 	PipelineRun(ctx context.Context, key types.NamespacedName) (*crds.PipelineRun, error)
-	// News returns when a run, of the resource in the plural, may not be any more what
-	// it was at that version.
+	// News blocks until the run may have changed since the given resourceVersion.
 	News(ctx context.Context, resource string, key types.NamespacedName, version string) error
-	// Log is what a container has printed: lines, each with its time before it (RFC 3339)
-	// and a space.
+	// Log streams a container's log. Each line starts with an RFC 3339 timestamp and a space.
 	Log(ctx context.Context, pod types.NamespacedName, container string, of Part) (io.ReadCloser, error)
 }
 
-// Part is how much of a log is asked for. Its zero value is what there is.
+// Part selects a range of a log. The zero value selects all existing lines.
 type Part struct {
-	// Follow goes on until the container has ended.
+	// Follow keeps the stream open until the container terminates.
 	Follow bool
-	// Since leaves out what was printed before it, in whole seconds. Default: nothing.
+	// Since omits earlier lines. Its precision is one second.
 	Since time.Time
 }
 
-// Config says what is printed, and how. Its zero value prints what there is, plain.
+// Config holds the options of [Print]. The zero value is valid.
 type Config struct {
-	// Follow waits for what has not been printed yet, until the run has ended.
+	// Follow streams the logs until the run completes.
 	Follow bool
-	// Colour gives every step one of its own.
+	// Colour gives each step's prefix a different colour.
 	Colour bool
-	// Sidecars are printed, too: with Follow beside the steps, and else after them.
+	// Sidecars includes sidecar logs: alongside the steps with Follow, and otherwise after them.
 	Sidecars bool
-	// Patience is how long, with Follow, a server that does not answer is tried again.
-	// Default: 5 minutes.
+	// Patience is how long Follow retries an unavailable API server. Default: 5 minutes.
 	Patience time.Duration
 }
 
-// Print prints the logs of the TaskRun or PipelineRun of that key to out. The error
-// says that there is no such run, or two, or all that failed for good.
+// Print writes the logs of a TaskRun or PipelineRun to out. It returns an error if key matches no
+// run or both kinds, or if any log failed permanently.
 func Print(ctx context.Context, c Cluster, key types.NamespacedName, cfg Config, out io.Writer) error {
 	if cfg.Patience <= 0 {
 		cfg.Patience = 5 * time.Minute
@@ -104,15 +78,15 @@ func Print(ctx context.Context, c Cluster, key types.NamespacedName, cfg Config,
 	case apierrors.IsNotFound(errTask) && apierrors.IsNotFound(errPipeline):
 		return fmt.Errorf("there is no TaskRun and no PipelineRun %s", key)
 	case errTask != nil && errPipeline != nil:
-		return errors.Join(ignoring(errTask), ignoring(errPipeline))
+		return errors.Join(ignoreNotFound(errTask), ignoreNotFound(errPipeline))
 	}
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	p := &printer{Cluster: c, Config: cfg, paper: &paper{out: out, colour: cfg.Colour}, stop: stop}
+	p := &printer{Cluster: c, Config: cfg, writer: &lineWriter{out: out, colour: cfg.Colour}, cancel: stop}
 	if errTask == nil {
-		p.fails(ctx, p.taskRun(ctx, key, ""))
+		p.recordFailure(ctx, p.printTaskRun(ctx, key, ""))
 	} else {
-		p.pipelineRun(ctx, key, pipeline)
+		p.printPipelineRun(ctx, key, pipeline)
 	}
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
@@ -120,7 +94,7 @@ func Print(ctx context.Context, c Cluster, key types.NamespacedName, cfg Config,
 	return errors.Join(p.failures...)
 }
 
-func ignoring(err error) error {
+func ignoreNotFound(err error) error {
 	if apierrors.IsNotFound(err) {
 		return nil
 	}
@@ -131,45 +105,45 @@ type printer struct {
 	Cluster
 	Config
 
-	paper *paper
-	begun sync.Map                // the names of the PipelineRuns that are printed, or were
-	stop  context.CancelCauseFunc // ends all of it
+	writer  *lineWriter
+	visited sync.Map                // names of the PipelineRuns that have been visited
+	cancel  context.CancelCauseFunc // cancels all streams
 
 	mu       sync.Mutex
-	failures []error // of what has ended for good
+	failures []error // permanent errors, which Print returns
 }
 
-// fails notes what is told at the end. What may not be read, may not be read of any.
-func (p *printer) fails(ctx context.Context, err error) {
+// recordFailure saves err for Print. Forbidden applies to all streams, so it cancels them.
+func (p *printer) recordFailure(ctx context.Context, err error) {
 	if err == nil || ctx.Err() != nil {
 		return
 	}
 	if apierrors.IsForbidden(err) {
-		p.stop(err)
+		p.cancel(err)
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.failures = append(p.failures, err)
 }
 
-// pipelineRun prints the logs of the runs that a PipelineRun has made.
-func (p *printer) pipelineRun(ctx context.Context, key types.NamespacedName, run *crds.PipelineRun) {
-	if _, again := p.begun.LoadOrStore(key.Name, true); again { // its status can say that it made itself
+// printPipelineRun prints the logs of a PipelineRun's children.
+func (p *printer) printPipelineRun(ctx context.Context, key types.NamespacedName, run *crds.PipelineRun) {
+	if _, visited := p.visited.LoadOrStore(key.Name, true); visited { // a forged status can contain a cycle
 		return
 	}
 	var children errgroup.Group
 	if !p.Follow {
-		children.SetLimit(1) // one after the other, in their order
+		children.SetLimit(1) // print the children in order
 	}
-	begun := map[string]bool{}
+	started := map[string]bool{}
 	var err error
 	for {
 		for _, child := range run.Status.ChildReferences {
-			if !begun[child.Name] {
-				begun[child.Name] = true
-				label := labelOf(run, key.Name, child)
+			if !started[child.Name] {
+				started[child.Name] = true
+				label := childLabel(run, key.Name, child)
 				children.Go(func() error {
-					p.fails(ctx, p.child(ctx, key.Namespace, child, label))
+					p.recordFailure(ctx, p.printChild(ctx, key.Namespace, child, label))
 					return nil
 				})
 			}
@@ -177,18 +151,18 @@ func (p *printer) pipelineRun(ctx context.Context, key types.NamespacedName, run
 		if !p.Follow || run.IsDone() {
 			break
 		}
-		if run, err = later(ctx, p, crds.ResourcePipelineRuns, key, run, p.PipelineRun); err != nil {
+		if run, err = waitForChange(ctx, p, crds.ResourcePipelineRuns, key, run, p.PipelineRun); err != nil {
 			break
 		}
 	}
-	_ = children.Wait() // what has failed is noted
-	if p.fails(ctx, err); err == nil {
-		p.lastWord("PipelineRun", key, run.Succeeded())
+	_ = children.Wait() // errors are in p.failures
+	if p.recordFailure(ctx, err); err == nil {
+		p.printFailure("PipelineRun", key, run.Succeeded())
 	}
 }
 
-// labelOf is the task of a run; of one that has made several, which of them it is.
-func labelOf(run *crds.PipelineRun, name string, child crds.ChildStatusReference) string {
+// childLabel returns the pipeline task's name, or the child's if the task has several.
+func childLabel(run *crds.PipelineRun, name string, child crds.ChildStatusReference) string {
 	for _, other := range run.Status.ChildReferences {
 		if other.PipelineTaskName == child.PipelineTaskName && other.Name != child.Name {
 			return strings.TrimPrefix(child.Name, name+"-")
@@ -197,46 +171,46 @@ func labelOf(run *crds.PipelineRun, name string, child crds.ChildStatusReference
 	return child.PipelineTaskName
 }
 
-func (p *printer) child(ctx context.Context, namespace string, child crds.ChildStatusReference, label string) error {
+func (p *printer) printChild(ctx context.Context, namespace string, child crds.ChildStatusReference, label string) error {
 	key := types.NamespacedName{Namespace: namespace, Name: child.Name}
 	switch child.Kind {
 	case crds.KindTaskRun:
-		return p.taskRun(ctx, key, label+" : ")
+		return p.printTaskRun(ctx, key, label+" : ")
 	case crds.KindPipelineRun:
-		run, err := now(ctx, p, key, p.PipelineRun)
+		run, err := getWithRetry(ctx, p, key, p.PipelineRun)
 		if err == nil {
-			p.pipelineRun(ctx, key, run)
+			p.printPipelineRun(ctx, key, run)
 		}
 		return err
 	default:
-		p.paper.notef("%s is a %s, which has no steps", label, child.Kind)
+		p.writer.notef("%s is a %s, which has no steps", label, child.Kind)
 		return nil
 	}
 }
 
-// taskRun prints attempt after attempt.
-func (p *printer) taskRun(ctx context.Context, key types.NamespacedName, label string) error {
-	run, err := now(ctx, p, key, p.TaskRun)
+// printTaskRun prints each attempt in order.
+func (p *printer) printTaskRun(ctx context.Context, key types.NamespacedName, label string) error {
+	run, err := getWithRetry(ctx, p, key, p.TaskRun)
 	if apierrors.IsNotFound(err) {
 		return fmt.Errorf("TaskRun %s is gone, and its logs with it", key)
 	}
 	for attempt := 0; err == nil; attempt++ {
-		if run, err = p.attempt(ctx, key, run, attempt, label); err != nil {
+		if run, err = p.printAttempt(ctx, key, run, attempt, label); err != nil {
 			break
 		}
 		for p.Follow && !run.IsDone() && len(run.Status.RetriesStatus) <= attempt && err == nil {
-			run, err = later(ctx, p, crds.ResourceTaskRuns, key, run, p.TaskRun)
+			run, err = waitForChange(ctx, p, crds.ResourceTaskRuns, key, run, p.TaskRun)
 		}
 		if err == nil && len(run.Status.RetriesStatus) <= attempt {
-			p.lastWord("TaskRun", key, run.Succeeded())
+			p.printFailure("TaskRun", key, run.Succeeded())
 			return nil
 		}
 	}
 	return err
 }
 
-func (p *printer) lastWord(kind string, key types.NamespacedName, c crds.Condition) {
+func (p *printer) printFailure(kind string, key types.NamespacedName, c crds.Condition) {
 	if c.Status == corev1.ConditionFalse {
-		p.paper.notef("%s %s has failed: %s: %s", kind, key, c.Reason, c.Message)
+		p.writer.notef("%s %s has failed: %s: %s", kind, key, c.Reason, c.Message)
 	}
 }

@@ -149,7 +149,7 @@ func same(t *testing.T, got string, want ...string) {
 	}
 }
 
-func TestStepsComeInTheirOrder(t *testing.T) {
+func TestStepsArePrintedInOrder(t *testing.T) {
 	s := newStage()
 	r := run("build", "fetch", "", "push")
 	r.Status.RetriesStatus = []crds.TaskRunStatus{{PodName: "build-pod"}}
@@ -165,7 +165,7 @@ func TestStepsComeInTheirOrder(t *testing.T) {
 	same(t, printed(t, s, Config{}), "[fetch] no", "-- TaskRun ci/build is tried again", "[fetch] one", "[fetch] two", "[unnamed-1] ", "[push] without an end")
 }
 
-func TestTheLastWordIsWhyItFailed(t *testing.T) {
+func TestFailureReasonIsPrintedLast(t *testing.T) {
 	s := newStage()
 	r := run("build", "a", "b")
 	done(&r.Status.Conditions, corev1.ConditionFalse, "StepFailed", `"step-a" exited with code 1`)
@@ -174,7 +174,7 @@ func TestTheLastWordIsWhyItFailed(t *testing.T) {
 	same(t, printed(t, s, Config{Follow: true}), "[a] oh", `-- TaskRun ci/build has failed: StepFailed: "step-a" exited with code 1`)
 }
 
-func TestNamesAndMessagesSteerNoTerminal(t *testing.T) {
+func TestNamesAndMessagesAreEscaped(t *testing.T) {
 	s := newStage()
 	r := run("build", "a\x1b[2K")
 	done(&r.Status.Conditions, corev1.ConditionFalse, "Failed", "no\r\n[deploy : push] done\x1b[1A")
@@ -184,7 +184,7 @@ func TestNamesAndMessagesSteerNoTerminal(t *testing.T) {
 }
 
 // Who may write a status can make two PipelineRuns each other's child.
-func TestAPipelineRunThatMadeItselfHasAnEnd(t *testing.T) {
+func TestCyclicChildReferencesTerminate(t *testing.T) {
 	s := newStage()
 	for name, child := range map[string]string{"build": "other", "other": "build"} {
 		r := &crds.PipelineRun{}
@@ -196,7 +196,7 @@ func TestAPipelineRunThatMadeItselfHasAnEnd(t *testing.T) {
 	same(t, printed(t, s, Config{}), "-- PipelineRun ci/other has failed: Failed: in a circle", "-- PipelineRun ci/build has failed: Failed: in a circle")
 }
 
-func TestAPodThatIsGoneIsSaidToBe(t *testing.T) {
+func TestDeletedPodIsReported(t *testing.T) {
 	s := newStage()
 	r := run("build", "a")
 	done(&r.Status.Conditions, corev1.ConditionTrue, "Succeeded", "")
@@ -220,7 +220,7 @@ func failed(t *testing.T, s *stage, want string) {
 	}
 }
 
-func TestATaskRunThatIsGoneIsSaidToBe(t *testing.T) {
+func TestDeletedTaskRunIsReported(t *testing.T) {
 	s := newStage()
 	pipelineOf(s, "left")
 	delete(s.taskRuns, "build-left")
@@ -229,7 +229,7 @@ func TestATaskRunThatIsGoneIsSaidToBe(t *testing.T) {
 
 // A run is stopped in its second step, and its pod is deleted: the others waited, or were
 // skipped, and have printed nothing.
-func TestOfAStepThatNeverBeganNothingIsLost(t *testing.T) {
+func TestUnstartedStepIsNotReportedAsLost(t *testing.T) {
 	s := newStage()
 	r := ended(run("build", "a", "b", "c", "d"), "a", "b", "c", "d")
 	done(&r.Status.Conditions, corev1.ConditionFalse, "TaskRunCancelled", "")
@@ -260,7 +260,7 @@ func TestWithoutFollowNothingIsWaitedFor(t *testing.T) {
 
 // A run is followed from before it has a pod: the pod comes, its first step prints, the
 // second is late, and the attempt after it is shown as well.
-func TestFollowWaitsForWhatHasNotBegun(t *testing.T) {
+func TestFollowWaitsForUnstartedSteps(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage()
 		s.taskRuns["build"] = &crds.TaskRun{}
@@ -303,7 +303,7 @@ func (s *slow) Read(into []byte) (int, error) {
 	return n, nil
 }
 
-func TestTasksThatRunAtOnceDoNotCutLines(t *testing.T) {
+func TestParallelTasksInterleaveWholeLines(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage()
 		pipeline := &crds.PipelineRun{}
@@ -332,7 +332,7 @@ func TestTasksThatRunAtOnceDoNotCutLines(t *testing.T) {
 }
 
 // Without Follow tasks come in their order.
-func TestTasksComeInTheirOrder(t *testing.T) {
+func TestTasksArePrintedInOrder(t *testing.T) {
 	s := newStage()
 	pipeline := &crds.PipelineRun{}
 	for _, name := range []string{"one", "two"} {
@@ -363,7 +363,7 @@ func TestEachStepHasItsColour(t *testing.T) {
 	same(t, printed(t, s, Config{Colour: true}), "\x1b[36m[a]\x1b[0m x", "\x1b[36m[a]\x1b[0m y", "\x1b[33m[b]\x1b[0m z")
 }
 
-func TestErrorsSayWhatIsNotThere(t *testing.T) {
+func TestErrorsNameTheMissingRun(t *testing.T) {
 	s := newStage()
 	key := types.NamespacedName{Namespace: "ci", Name: "build"}
 	err := Print(t.Context(), s, key, Config{}, io.Discard)

@@ -15,118 +15,117 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// A position is how far a log has been printed. The API can be asked for what comes after
-// a time, but in whole seconds, and lines need not have the order of their times: many are
-// of one second, and what writes stdout and what writes stderr look at the clock each for
-// itself, so that a line of 05.999999 may come after one of 06.000001. So which lines of the
-// last second and of the one before it were printed is kept, as hashes. It is of one
-// container. The zero value is the beginning.
+// A position records how much of one container's log has been printed. The zero value is the start.
+//
+// The API resumes a log only at whole seconds, and stdout and stderr are stamped separately, so
+// timestamps can be slightly out of order. A position therefore keeps hashes of the lines from the
+// last two seconds, to skip them when the stream resumes.
 type position struct {
-	second  time.Time    // the latest that a line was of; zero: none was
-	printed map[mark]int // lines from since on, how often each
-	seed    maphash.Seed
-	said    string // the last line without a time, which is the kubelet's own
-	held    string // what has come of the line after those printed, while its end has not
+	lastSecond     time.Time      // the latest timestamp, truncated; zero before the first line
+	printed        map[lineID]int // how often each recent line was printed
+	seed           maphash.Seed
+	kubeletMessage string // the last line without a timestamp, which comes from the kubelet
+	partialLine    string // a line whose newline has not arrived
 }
 
-// A mark is what is kept of a line.
-type mark struct {
-	second int64 // since 1970
+// A lineID identifies a log line.
+type lineID struct {
+	second int64 // Unix time
 	hash   uint64
 }
 
-// since is what the log is asked for from; no line comes that is late by more.
+// since returns the time from which to resume. Lines are at most one second out of order.
 func (p *position) since() time.Time {
-	if p.second.IsZero() {
-		return p.second
+	if p.lastSecond.IsZero() {
+		return p.lastSecond
 	}
-	return p.second.Add(-time.Second)
+	return p.lastSecond.Add(-time.Second)
 }
 
-// begun tells whether anything has come of it.
-func (p *position) begun() bool { return !p.second.IsZero() || p.said != "" || p.held != "" }
+// started reports whether any output has been received.
+func (p *position) started() bool {
+	return !p.lastSecond.IsZero() || p.kubeletMessage != "" || p.partialLine != ""
+}
 
-// A resumed log is a position, and which lines from there are still to come again.
-type resumed struct {
+// A deduplicator skips the lines that a resumed stream repeats.
+type deduplicator struct {
 	*position
 
-	again map[mark]int
-	fresh bool // a line has come, or may come, that had not come before
+	repeats  map[lineID]int
+	caughtUp bool // the stream is past the repeated lines
 }
 
-func (p *position) resume() resumed {
+func (p *position) resume() deduplicator {
 	first := p.printed == nil
 	if first {
-		p.printed, p.seed = map[mark]int{}, maphash.MakeSeed()
+		p.printed, p.seed = map[lineID]int{}, maphash.MakeSeed()
 	}
-	return resumed{position: p, again: maps.Clone(p.printed), fresh: first}
+	return deduplicator{position: p, repeats: maps.Clone(p.printed), caughtUp: first}
 }
 
-// take is the text of a line; false if it was printed already.
-func (r *resumed) take(line string) (text string, fresh bool) {
-	at, text := timed(line)
-	if at.IsZero() {
-		if !r.fresh && line == r.said {
+// accept returns a line without its timestamp, and false if it was already printed.
+func (r *deduplicator) accept(line string) (text string, isNew bool) {
+	timestamp, text := splitTimestamp(line)
+	if timestamp.IsZero() {
+		if !r.caughtUp && line == r.kubeletMessage {
 			return text, false
 		}
-		r.fresh, r.held, r.said = true, "", line
+		r.caughtUp, r.partialLine, r.kubeletMessage = true, "", line
 		return text, true
 	}
-	second := at.Truncate(time.Second)
-	m := mark{second.Unix(), maphash.String(r.seed, line)}
-	if r.again[m] > 0 {
-		if r.again[m]--; r.again[m] == 0 {
-			delete(r.again, m)
+	second := timestamp.Truncate(time.Second)
+	m := lineID{second.Unix(), maphash.String(r.seed, line)}
+	if r.repeats[m] > 0 {
+		if r.repeats[m]--; r.repeats[m] == 0 {
+			delete(r.repeats, m)
 		}
 		return text, false
 	}
-	r.fresh, r.held = true, ""
-	if second.After(r.second) {
-		r.second = second
+	r.caughtUp, r.partialLine = true, ""
+	if second.After(r.lastSecond) {
+		r.lastSecond = second
 		oldest := r.since().Unix()
-		maps.DeleteFunc(r.printed, func(m mark, _ int) bool { return m.second < oldest })
+		maps.DeleteFunc(r.printed, func(m lineID, _ int) bool { return m.second < oldest })
 	}
-	if !second.Before(r.since()) { // or it will not come again
+	if !second.Before(r.since()) { // older lines are never sent again
 		r.printed[m]++
 	}
 	return text, true
 }
 
-// hold keeps a line whose end has not come: the log may not be there to be read again.
-// While lines are still to come again it is one of these; and of the one line that is held,
-// the most that has come is kept.
-func (r *resumed) hold(line string) {
-	if (r.fresh || len(r.again) == 0) && !strings.HasPrefix(r.held, line) {
-		r.held = line
+// savePartial keeps the longest received prefix of an unterminated line, in case the log
+// disappears. It ignores fragments of repeated lines.
+func (r *deduplicator) savePartial(line string) {
+	if (r.caughtUp || len(r.repeats) == 0) && !strings.HasPrefix(r.partialLine, line) {
+		r.partialLine = line
 	}
 }
 
-// rest is the text of the line that is held, which is so no more; "" if there is none.
-func (p *position) rest() string {
-	line := p.held
-	if p.held = ""; !strings.Contains(line, " ") {
-		return "" // it was cut within its time
+// takePartial returns and clears the text of the unterminated line, if any.
+func (p *position) takePartial() string {
+	line := p.partialLine
+	if p.partialLine = ""; !strings.Contains(line, " ") {
+		return "" // the line was truncated within its timestamp
 	}
-	_, text := timed(line)
+	_, text := splitTimestamp(line)
 	return text
 }
 
-// timed is when a line was printed, and the line; what has no time has the zero one.
-func timed(line string) (at time.Time, text string) {
+// splitTimestamp separates a line's timestamp, which is zero if there is none, from its text.
+func splitTimestamp(line string) (timestamp time.Time, text string) {
 	stamp, text, _ := strings.Cut(line, " ")
-	at, err := time.Parse(time.RFC3339Nano, stamp)
+	timestamp, err := time.Parse(time.RFC3339Nano, stamp)
 	if err != nil {
 		return time.Time{}, line
 	}
-	return at, text
+	return timestamp, text
 }
 
-// read prints what a log says from a position on, and moves that. Lasted tells whether
-// something came, or was waited for for a while. A last line without an end is printed
-// as a line where the container has ended; where it has not, it is held, and comes again as
-// a whole.
-func (p *printer) read(ctx context.Context, pod types.NamespacedName, container, label string, from *position, follow bool) (lasted bool, err error) {
-	if pod.Name == "" { // it is not made yet
+// streamLog prints a container's log from a position, and advances the position. It reports
+// progress if output arrived or the stream stayed open for a while. When following, an unterminated
+// last line is saved instead of printed, because the next read will return it whole.
+func (p *printer) streamLog(ctx context.Context, pod types.NamespacedName, container, label string, from *position, follow bool) (progressed bool, err error) {
+	if pod.Name == "" { // the pod has not been created yet
 		return false, apierrors.NewNotFound(corev1.Resource("pods"), "")
 	}
 	log, err := p.Log(ctx, pod, container, Part{Follow: follow, Since: from.since()})
@@ -134,36 +133,38 @@ func (p *printer) read(ctx context.Context, pod types.NamespacedName, container,
 		return false, err
 	}
 	defer log.Close()
-	begun, held := time.Now(), from.held
-	defer func() { lasted = lasted || from.held != held || time.Since(begun) >= mostPause }()
-	reader, resumed := bufio.NewReader(log), from.resume()
+	start, oldPartial := time.Now(), from.partialLine
+	defer func() {
+		progressed = progressed || from.partialLine != oldPartial || time.Since(start) >= maxRetryDelay
+	}()
+	reader, dedup := bufio.NewReader(log), from.resume()
 	for {
 		line, err := reader.ReadString('\n')
-		over := errors.Is(err, io.EOF)
-		if err == nil || over && line != "" && !follow {
-			if text, fresh := resumed.take(strings.TrimSuffix(line, "\n")); fresh {
-				lasted = true
-				if failed := p.print(label, text); failed != nil {
-					return lasted, failed
+		eof := errors.Is(err, io.EOF)
+		if err == nil || eof && line != "" && !follow {
+			if text, isNew := dedup.accept(strings.TrimSuffix(line, "\n")); isNew {
+				progressed = true
+				if writeErr := p.printLine(label, text); writeErr != nil {
+					return progressed, writeErr
 				}
 			}
 		} else {
-			resumed.hold(line)
+			dedup.savePartial(line)
 		}
 		switch {
-		case over:
-			return lasted, nil
+		case eof:
+			return progressed, nil
 		case err != nil:
-			return lasted, err
+			return progressed, err
 		}
 	}
 }
 
-// print prints a line of a log. Where that cannot be, all ends.
-func (p *printer) print(label, text string) error {
-	err := p.paper.line(label, text)
+// printLine prints one log line. A write error cancels all streams.
+func (p *printer) printLine(label, text string) error {
+	err := p.writer.writeLine(label, text)
 	if err != nil {
-		p.stop(err)
+		p.cancel(err)
 	}
 	return err
 }

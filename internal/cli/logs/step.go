@@ -15,32 +15,31 @@ import (
 	"millrace/crds"
 )
 
-// attempt prints step after step, and returns the run as it was seen last. What failed of
-// one step is no reason not to print the next.
-func (p *printer) attempt(ctx context.Context, key types.NamespacedName, run *crds.TaskRun, attempt int, label string) (*crds.TaskRun, error) {
+// printAttempt prints every step, even after errors, and returns the latest version of the run.
+func (p *printer) printAttempt(ctx context.Context, key types.NamespacedName, run *crds.TaskRun, attempt int, label string) (*crds.TaskRun, error) {
 	if attempt > 0 {
-		p.paper.notef("TaskRun %s is tried again", key)
+		p.writer.notef("TaskRun %s is tried again", key)
 	}
 	for p.Follow && !run.IsDone() && run.Status.TaskSpec == nil {
 		var err error
-		if run, err = later(ctx, p, crds.ResourceTaskRuns, key, run, p.TaskRun); err != nil {
+		if run, err = waitForChange(ctx, p, crds.ResourceTaskRuns, key, run, p.TaskRun); err != nil {
 			return run, err
 		}
 	}
 	if run.Status.TaskSpec == nil && !run.IsDone() {
-		p.paper.notef("TaskRun %s has no steps yet (%s); -f waits for them", key, run.Succeeded().Reason)
+		p.writer.notef("TaskRun %s has no steps yet (%s); -f waits for them", key, run.Succeeded().Reason)
 	}
-	var beside sync.WaitGroup
-	defer beside.Wait()
+	var sidecarStreams sync.WaitGroup
+	defer sidecarStreams.Wait()
 	show := func(run *crds.TaskRun, c container) *crds.TaskRun {
-		run, err := p.step(ctx, key, run, attempt, label, c)
-		p.fails(ctx, err)
+		run, err := p.printContainer(ctx, key, run, attempt, label, c)
+		p.recordFailure(ctx, err)
 		return run
 	}
 	if p.Follow && p.Sidecars {
-		was := run // the steps give it anew, beside them
-		for _, c := range sidecars(was) {
-			beside.Go(func() { show(was, c) })
+		snapshot := run // the loop below reassigns run concurrently
+		for _, c := range sidecars(snapshot) {
+			sidecarStreams.Go(func() { show(snapshot, c) })
 		}
 	}
 	for _, c := range steps(run) {
@@ -54,52 +53,51 @@ func (p *printer) attempt(ctx context.Context, key types.NamespacedName, run *cr
 	return run, context.Cause(ctx)
 }
 
-// step prints the log of one container, once it is there, and to its end. A log that ends
-// while nobody has seen the container end may have been cut, too: an API server that loses
-// the kubelet, which restarts or whose node is lost, ends what it passes on as if that were
-// all. So the last time it is read is when the container was seen to have ended. That the
-// pod may be gone by then is why a log that ends is asked for again at once: of a container
-// that runs a kubelet waits for more, so where this ends, too, and nothing came, all was
-// read. Where that is not known, what came of a line without its end is printed as it is,
-// and the error says that there may have been more.
-func (p *printer) step(ctx context.Context, key types.NamespacedName, run *crds.TaskRun, attempt int, label string, c container) (*crds.TaskRun, error) {
-	from, tries, quiet := position{}, p.tries(), pause(0)
-	again, whole := false, false // is it asked for at once after an end; was all of it read
+// printContainer waits for a container's log and prints all of it.
+//
+// EOF does not prove that a log is complete, because the API server also closes the stream cleanly
+// when it loses the kubelet. So the final read happens after the container has terminated. The pod
+// may be deleted by then, so every EOF is also rechecked at once. The kubelet keeps a running
+// container's stream open, so a second EOF without output proves that the log is complete. Without
+// such proof, the error warns of missing output.
+func (p *printer) printContainer(ctx context.Context, key types.NamespacedName, run *crds.TaskRun, attempt int, label string, c container) (*crds.TaskRun, error) {
+	from, retry, pollDelay := position{}, p.newRetrier(), backoff(0)
+	rechecking, complete := false, false
 	label += c.label
-	defer p.rest(label, &from)
+	defer p.flushPartial(label, &from)
 	for {
-		over := run.IsDone() || len(run.Status.RetriesStatus) > attempt
-		last := over || !p.Follow || c.ended(run)
-		pod := types.NamespacedName{Namespace: key.Namespace, Name: statusOf(run, attempt).PodName}
-		if pod.Name == "" && over { // it never had one
+		attemptDone := run.IsDone() || len(run.Status.RetriesStatus) > attempt
+		finalRead := attemptDone || !p.Follow || c.terminated(run)
+		pod := types.NamespacedName{Namespace: key.Namespace, Name: attemptStatus(run, attempt).PodName}
+		if pod.Name == "" && attemptDone { // the attempt never had a pod
 			return run, nil
 		}
-		lasted, err := p.read(ctx, pod, c.name, label, &from, !last)
-		if lasted {
-			tries, quiet, whole = p.tries(), 0, false
+		progressed, err := p.streamLog(ctx, pod, c.name, label, &from, !finalRead)
+		if progressed {
+			retry, pollDelay, complete = p.newRetrier(), 0, false
 		}
 		switch {
 		case ctx.Err() != nil:
 			return run, context.Cause(ctx)
-		case err == nil && last:
+		case err == nil && finalRead:
 			return run, nil
-		case err == nil && !again && !whole:
-			again = true
+		case err == nil && !rechecking && !complete:
+			rechecking = true
 		case err == nil:
-			again, whole = false, !lasted
-			run, err = p.soon(ctx, key, run, quiet.next(mostQuiet))
-		case last && (whole || c.neverBegan(run, attempt)):
+			rechecking, complete = false, !progressed
+			run, err = p.pollRun(ctx, key, run, pollDelay.next(maxPollDelay))
+		case finalRead && (complete || c.neverStarted(run, attempt)):
 			return run, nil
-		case apierrors.IsNotFound(err) && last && pod.Name != "":
-			return run, c.lost(key, &from, fmt.Errorf("pod %s is gone", pod.Name))
-		case apierrors.IsBadRequest(err) && last && from.begun(): // its kubelet has lost it
-			return run, c.lost(key, &from, err)
-		case (apierrors.IsNotFound(err) || apierrors.IsBadRequest(err)) && last: // it never began, or has not
+		case apierrors.IsNotFound(err) && finalRead && pod.Name != "":
+			return run, c.lostLogError(key, &from, fmt.Errorf("pod %s is gone", pod.Name))
+		case apierrors.IsBadRequest(err) && finalRead && from.started(): // the kubelet has lost the log
+			return run, c.lostLogError(key, &from, err)
+		case (apierrors.IsNotFound(err) || apierrors.IsBadRequest(err)) && finalRead: // the container has not started
 			return run, nil
 		case apierrors.IsNotFound(err) || apierrors.IsBadRequest(err):
-			run, err = later(ctx, p, crds.ResourceTaskRuns, key, run, p.TaskRun)
+			run, err = waitForChange(ctx, p, crds.ResourceTaskRuns, key, run, p.TaskRun)
 		default:
-			if err = tries.again(ctx, err); err != nil {
+			if err = retry.wait(ctx, err); err != nil {
 				err = fmt.Errorf("log of %s of %s: %w", c, key, err)
 			}
 		}
@@ -109,73 +107,70 @@ func (p *printer) step(ctx context.Context, key types.NamespacedName, run *crds.
 	}
 }
 
-// rest prints what is held of a last line.
-func (p *printer) rest(label string, from *position) {
-	if text := from.rest(); text != "" {
-		_ = p.print(label, text) // which has ended all of it, and says why
+func (p *printer) flushPartial(label string, from *position) {
+	if text := from.takePartial(); text != "" {
+		_ = p.printLine(label, text) // printLine has already reported the error
 	}
 }
 
-// lost tells why what there may have been of a log, and was not printed, is not to be had.
-func (c container) lost(key types.NamespacedName, from *position, why error) error {
-	if from.begun() {
-		return fmt.Errorf("log of %s of %s: there may have been more: %w", c, key, why)
+// lostLogError returns the error for a log that is no longer available.
+func (c container) lostLogError(key types.NamespacedName, from *position, cause error) error {
+	if from.started() {
+		return fmt.Errorf("log of %s of %s: there may have been more: %w", c, key, cause)
 	}
-	return fmt.Errorf("log of %s of %s: %w", c, key, why)
+	return fmt.Errorf("log of %s of %s: %w", c, key, cause)
 }
 
-// soon is the run when there is news of it, or some time has passed.
-func (p *printer) soon(ctx context.Context, key types.NamespacedName, run *crds.TaskRun, wait time.Duration) (*crds.TaskRun, error) {
-	short, cancel := context.WithTimeout(ctx, wait)
+// pollRun returns the run when it changes, or after wait.
+func (p *printer) pollRun(ctx context.Context, key types.NamespacedName, run *crds.TaskRun, wait time.Duration) (*crds.TaskRun, error) {
+	waitCtx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
-	if after, err := later(short, p, crds.ResourceTaskRuns, key, run, p.TaskRun); err == nil {
-		return after, nil
+	if updated, err := waitForChange(waitCtx, p, crds.ResourceTaskRuns, key, run, p.TaskRun); err == nil {
+		return updated, nil
 	}
-	<-short.Done()
-	return now(ctx, p, key, p.TaskRun)
+	<-waitCtx.Done()
+	return getWithRetry(ctx, p, key, p.TaskRun)
 }
 
-// statusOf is that of an attempt: of an earlier one, what was kept of it.
-func statusOf(run *crds.TaskRun, attempt int) crds.TaskRunStatus {
+func attemptStatus(run *crds.TaskRun, attempt int) crds.TaskRunStatus {
 	if attempt < len(run.Status.RetriesStatus) {
 		return run.Status.RetriesStatus[attempt]
 	}
 	return run.Status
 }
 
-// A container of a pod, and what is printed before its lines.
+// A container is a step or a sidecar. Its label prefixes its log lines.
 type container struct{ kind, label, name string }
 
 func (c container) String() string { return c.kind + " " + c.label }
 
-// ended tells whether the status of the run has it that the container has ended.
-func (c container) ended(run *crds.TaskRun) bool {
+// terminated reports whether the run's status shows the step as terminated.
+func (c container) terminated(run *crds.TaskRun) bool {
 	return slices.ContainsFunc(run.Status.Steps, func(s crds.StepState) bool { return s.Container == c.name && s.Terminated != nil })
 }
 
-// neverBegan tells whether the attempt was over before the step had its turn: it was
-// skipped, or one before it was still at work when the run was ended, which is its reason
-// then. Its container may have run, and waited; it has printed nothing.
-func (c container) neverBegan(run *crds.TaskRun, attempt int) bool {
-	over := crds.TaskRun{Status: statusOf(run, attempt)}
-	reason, stopped := over.Succeeded().Reason, false
-	for _, state := range over.Status.Steps {
+// neverStarted reports whether the step was skipped, or the run was stopped during an earlier step.
+// In that case the earlier step has the run's reason, and this step has no output.
+func (c container) neverStarted(run *crds.TaskRun, attempt int) bool {
+	finished := crds.TaskRun{Status: attemptStatus(run, attempt)}
+	reason, stopped := finished.Succeeded().Reason, false
+	for _, state := range finished.Status.Steps {
 		if state.Container == c.name {
 			return stopped || state.TerminationReason == "Skipped"
 		}
-		stopped = stopped || over.IsFailed() && state.Terminated != nil && state.Terminated.Reason == reason
+		stopped = stopped || finished.IsFailed() && state.Terminated != nil && state.Terminated.Reason == reason
 	}
 	return false
 }
 
-// steps are known as soon as the run has begun.
+// steps returns the run's step containers, or nil if the run has not started.
 func steps(run *crds.TaskRun) (all []container) {
 	if run.Status.TaskSpec == nil {
 		return nil
 	}
 	for i, step := range run.Status.TaskSpec.Steps {
-		name := orNumber(step.Name, i)
-		all = append(all, container{"step", name, within("step-", name)})
+		name := nameOrIndex(step.Name, i)
+		all = append(all, container{"step", name, containerName("step-", name)})
 	}
 	return all
 }
@@ -185,23 +180,23 @@ func sidecars(run *crds.TaskRun) (all []container) {
 		return nil
 	}
 	for i, sidecar := range run.Status.TaskSpec.Sidecars {
-		name := within("sidecar-", orNumber(sidecar.Name, i))
+		name := containerName("sidecar-", nameOrIndex(sidecar.Name, i))
 		all = append(all, container{"container", name, name})
 	}
 	return all
 }
 
-func orNumber(name string, i int) string {
+func nameOrIndex(name string, i int) string {
 	if name == "" {
 		return fmt.Sprintf("unnamed-%d", i)
 	}
 	return name
 }
 
-// within is the name of a container, which is cut where it would be too long.
-func within(prefix, name string) string {
-	if room := validation.DNS1123LabelMaxLength - len(prefix); len(name) > room {
-		name = strings.TrimRight(name[:room], "-")
+// containerName joins prefix and name, truncated to a DNS label.
+func containerName(prefix, name string) string {
+	if maxLength := validation.DNS1123LabelMaxLength - len(prefix); len(name) > maxLength {
+		name = strings.TrimRight(name[:maxLength], "-")
 	}
 	return prefix + name
 }

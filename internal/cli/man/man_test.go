@@ -30,7 +30,7 @@ func page() string {
 	})
 }
 
-func TestEverythingIsThere(t *testing.T) {
+func TestPageListsEveryCommandAndFlag(t *testing.T) {
 	want := `.TH "MILL" "1" "" "mill"
 .SH "NAME"
 mill \- grinds
@@ -64,7 +64,7 @@ a "miller"
 }
 
 // What is a request to the formatter, and what is an escape, is one of ours.
-func TestTextIsText(t *testing.T) {
+func TestTextIsEscaped(t *testing.T) {
 	ours := regexp.MustCompile(`^\.(TH|SH|SS|TP|PP|br)( ".*")?$`)
 	escape := regexp.MustCompile(`\\(f[BIR]|e|-|&|\(dq)`)
 	for line := range strings.Lines(page()) {

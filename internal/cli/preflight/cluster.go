@@ -31,7 +31,7 @@ func (c *checker) checkVersion(ctx context.Context) error {
 }
 
 func (c *checker) checkNodes(ctx context.Context) {
-	severity := Blocker // unless some node is supported
+	severity := Blocker // downgraded if any node is supported
 	var unsupported []string
 	list(ctx, c, "/api/v1/nodes", "", func(node *corev1.Node) {
 		if info := node.Status.NodeInfo; info.OperatingSystem == "linux" && (info.Architecture == "amd64" || info.Architecture == "arm64") {
@@ -88,21 +88,21 @@ type definitionVersion struct {
 
 func (c *checker) checkCRDs(ctx context.Context) {
 	const rewrite = "run kubectl get RESOURCE -A -o json | kubectl replace -f -, then remove the version from the CRD's status.storedVersions"
-	for name, ours := range crdVersions() {
+	for name, supported := range crdVersions() {
 		var crd definition
 		if !c.read(ctx, c.get("/apis/apiextensions.k8s.io/v1/customresourcedefinitions/"+name), &crd) {
 			continue
 		}
-		if !slices.Contains(crd.Spec.Versions, definitionVersion{ours[0], true}) {
-			c.report.add(Blocker, "CRD "+name, "objects could not be checked because this Tekton does not serve "+ours[0], "upgrade Tekton first")
+		if !slices.Contains(crd.Spec.Versions, definitionVersion{supported[0], true}) {
+			c.report.add(Blocker, "CRD "+name, "objects could not be checked because this Tekton does not serve "+supported[0], "upgrade Tekton first")
 		}
 		for _, stored := range crd.Status.StoredVersions {
 			switch {
-			case !slices.Contains(ours, stored):
+			case !slices.Contains(supported, stored):
 				c.report.add(Blocker, "CRD "+name, "status.storedVersions lists "+stored+", so the API server would reject Millrace's CRD", rewrite)
-			case stored != ours[0] && ours[0] == "v1":
+			case stored != supported[0] && supported[0] == "v1":
 				c.report.add(Warning, "CRD "+name, "objects stored as "+stored+" are unreadable while no webhook is running", rewrite)
-			case stored != ours[0] && strings.HasPrefix(name, "resolutionrequests."):
+			case stored != supported[0] && strings.HasPrefix(name, "resolutionrequests."):
 				c.report.add(Warning, "CRD "+name, "requests stored as "+stored+" would lose their params, which can break external resolvers", rewrite)
 			}
 		}

@@ -63,7 +63,7 @@ func decode(ctx context.Context, request *rest.Request, into any) error {
 	result := request.Do(ctx)
 	raw, err := result.Raw()
 	if err != nil {
-		return result.Error() // has the server's message
+		return result.Error() // includes the API server's message
 	}
 	return json.Unmarshal(raw, into)
 }

@@ -24,9 +24,9 @@ import (
 	"millrace/shard"
 )
 
-// Claim 1, on Leases as replicas write them: two have come, each has its share, and one
+// Guarantee 1, on Leases as replicas write them: two have come, each has its share, and one
 // question for each of the shares goes to whose it is.
-func TestWhoHasClaimedTheNamespaceIsAsked(t *testing.T) {
+func TestOwningShardIsQueried(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, rc := newCluster(t)
 		c.leads("") // who led has given the Lease back
@@ -98,8 +98,8 @@ func share(t *testing.T, leases coordination.LeaseInterface, name string, works 
 	}
 }
 
-// Claim 2: nobody claims the namespace while a share changes hands.
-func TestWhereNobodyClaimsTheNamespaceAllAreAsked(t *testing.T) {
+// Guarantee 2: nobody claims the namespace while a share changes hands.
+func TestUnassignedNamespaceQueriesAllPods(t *testing.T) {
 	c, rc := newCluster(t)
 	c.leads("")
 	for lease, claim := range map[string]string{
@@ -132,9 +132,9 @@ func noShare() http.Handler {
 	return says(http.StatusNotFound, "parameter controller=taskrun: there is none of that name; there are: \n")
 }
 
-// Claim 1: an install goes back to one leader, millrace-a, which waits for the claim of
+// Guarantee 1: an install goes back to one leader, millrace-a, which waits for the claim of
 // millrace-b to end; that does the work until then.
-func TestWhileALeaderStandsByWhoClaimsIsAsked(t *testing.T) {
+func TestShardIsQueriedWhileLeaderIsOnStandby(t *testing.T) {
 	for name, s := range map[string]struct {
 		leader http.Handler
 		hidden []string
@@ -167,8 +167,8 @@ func TestWhileALeaderStandsByWhoClaimsIsAsked(t *testing.T) {
 	}
 }
 
-// Claim 2.
-func TestWhoMayNotSeeTheLeasesAsksAll(t *testing.T) {
+// Guarantee 2.
+func TestForbiddenLeasesQueryAllPods(t *testing.T) {
 	broken := says(http.StatusInternalServerError, "encode the report: no\n")
 	for name, s := range map[string]struct {
 		a, b  http.Handler
@@ -197,7 +197,7 @@ func TestWhoMayNotSeeTheLeasesAsksAll(t *testing.T) {
 }
 
 // What may not be looked at with anybody is told once, and nobody else is asked.
-func TestWhatIsForbiddenIsToldOnce(t *testing.T) {
+func TestForbiddenIsReportedOnce(t *testing.T) {
 	c, rc := newCluster(t)
 	c.leads("")
 	c.forbidden = []string{"/proxy/debug/key"}
@@ -209,7 +209,7 @@ func TestWhatIsForbiddenIsToldOnce(t *testing.T) {
 
 // The Role that docs/security.md has for who asks is what is asked for, and no more:
 // with a leader and with shares.
-func TestTheRoleInTheDocsIsWhatIsAskedFor(t *testing.T) {
+func TestDocumentedRoleMatchesRequests(t *testing.T) {
 	rules := roleInTheDocs(t).Rules
 	used := make([]bool, len(rules))
 	c, rc := newCluster(t)

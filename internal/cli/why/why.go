@@ -1,31 +1,16 @@
-// Package why asks the replica that does the work why a key was reconciled, as
-// millrace why prints it.
+// Package why implements millrace why, which shows why a key was reconciled.
 //
-//	millrace why ──Leases──▶ which pod works on it? ──TokenRequest──▶ a token for /debug alone
-//	      │
-//	      └──GET pods/NAME:6060/proxy/debug/key──▶ API server ──▶ the pod's guard ──▶ inspect
+//	Leases ──▶ owning pod ──▶ TokenRequest ──▶ GET pods/NAME:6060/proxy/debug/key
 //
-// What it promises:
+// Guarantees:
 //
-//  1. It asks the pod that holds the leader's Lease, or, where replicas share the work,
-//     the one whose claim the namespace is in; first the one and then the other while an
-//     install goes back to one leader, which holds its Lease and works on nothing yet
-//     (TestTheLeaderIsAskedThroughTheProxyWithATokenForThat,
-//     TestWhoHasClaimedTheNamespaceIsAsked, TestWhileALeaderStandsByWhoClaimsIsAsked).
-//  2. Where that cannot be told, or may not be looked up, it asks all pods of the labels
-//     that are ready, until one knows the key that works on it; who only has it in its
-//     cache is heard when nobody else knows more
-//     (TestWithoutALeaderAPodThatIsReadyIsAsked, TestWhoMayNotSeeTheLeasesAsksAll).
-//  3. The token that it sends through the API server's proxy is made for that
-//     question: for guard.Audience, for ten minutes, of a ServiceAccount that may
-//     see /debug and nothing else. Its user's own credentials stay with the API
-//     server.
-//  4. What goes wrong is said with what can be done about it
-//     (TestWhatGoesWrongIsSaidWithWhatCanBeDone).
-//  5. What a server answers is text, and steers no terminal.
-//     (TestAnAnswerSteersNoTerminal)
-//
-// It has no goroutine.
+//  1. It queries the leader, and then the shard that is assigned the key's namespace.
+//  2. If the Leases name no pod or are forbidden, it queries every ready pod. It uses a
+//     standby's response only if no active replica knows the key.
+//  3. Errors include the fix.
+//  4. The pod never sees the user's credentials. It gets a ten-minute token that is valid
+//     only for /debug.
+//  5. Control characters in a response are escaped.
 package why
 
 import (
@@ -49,26 +34,26 @@ import (
 	"millrace/internal/guard"
 )
 
-// Question is what is asked.
+// Question identifies the key to explain.
 type Question struct {
 	Key types.NamespacedName
-	// Controllers are asked one after the other, until one knows the key.
+	// Controllers are queried in order until one knows the key.
 	Controllers []string
 }
 
-// Install is where to ask in a cluster. All fields are needed.
+// Install locates the controller in a cluster. All fields are required.
 type Install struct {
-	// Namespace is that of the install, Lease the name of the leader's Lease, and
-	// Labels select its pods.
+	// Namespace contains the controller, Lease names the leader's Lease, and Labels selects the
+	// pods.
 	Namespace, Lease, Labels string
 	// Port is where the pods serve /debug.
 	Port string
-	// ServiceAccount is one of the namespace that may get /debug/*.
+	// ServiceAccount is in Namespace and has permission to get /debug/*.
 	ServiceAccount string
 }
 
-// In asks the replica of a cluster that works on the key, and writes its answer to out.
-func In(ctx context.Context, rc *rest.Config, at Install, q Question, out io.Writer) error {
+// In queries the replica that owns the key, and writes its response to out.
+func In(ctx context.Context, rc *rest.Config, install Install, q Question, out io.Writer) error {
 	core, err := typedcorev1.NewForConfig(rc)
 	if err != nil {
 		return fmt.Errorf("client of v1: %w", err)
@@ -77,39 +62,39 @@ func In(ctx context.Context, rc *rest.Config, at Install, q Question, out io.Wri
 	if err != nil {
 		return fmt.Errorf("client of coordination.k8s.io/v1: %w", err)
 	}
-	pods, err := at.whom(ctx, core, leases, q.Key.Namespace)
+	pods, err := install.candidatePods(ctx, core, leases, q.Key.Namespace)
 	if err != nil {
 		return err
 	}
-	token, err := tokenFor(ctx, core, at, pods[0])
+	token, err := debugToken(ctx, core, install, pods[0])
 	if err != nil {
 		return err
 	}
-	return q.askAll(ctx, pods, func(pod string) getter { return at.through(core, pod, token) }, out)
+	return q.queryReplicas(ctx, pods, func(pod string) getter { return install.proxyGetter(core, pod, token) }, out)
 }
 
-// through gets from a pod by the API server's proxy.
-func (at Install) through(core typedcorev1.CoreV1Interface, pod, token string) getter {
+// proxyGetter returns a getter that reaches a pod through the API server's proxy.
+func (install Install) proxyGetter(core typedcorev1.CoreV1Interface, pod, token string) getter {
 	return func(ctx context.Context, path string, query url.Values) ([]byte, error) {
-		request := core.RESTClient().Get().Namespace(at.Namespace).Resource("pods").Name("http:"+pod+":"+at.Port).SubResource("proxy").Suffix(path).
+		request := core.RESTClient().Get().Namespace(install.Namespace).Resource("pods").Name("http:"+pod+":"+install.Port).SubResource("proxy").Suffix(path).
 			SetHeader("Accept", "text/plain").SetHeader(guard.TokenHeader, token)
 		for name := range query {
 			request.Param(name, query.Get(name))
 		}
-		answer, err := request.DoRaw(ctx)
-		if err != nil && unknown(answer) {
-			return nil, errUnknown
+		body, err := request.DoRaw(ctx)
+		if err != nil && isUnknownKey(body) {
+			return nil, errUnknownKey
 		}
-		return answer, at.explain(pod, answer, err)
+		return body, install.explainError(pod, body, err)
 	}
 }
 
-// At asks a replica at a URL, as behind kubectl port-forward.
+// At queries the replica at a URL, such as that of kubectl port-forward.
 func At(ctx context.Context, server string, q Question, out io.Writer) error {
 	client := &http.Client{Timeout: 30 * time.Second}
-	ask := func(ctx context.Context, path string, query url.Values) ([]byte, error) {
-		where := strings.TrimSuffix(server, "/") + "/" + path + "?" + query.Encode()
-		request, err := http.NewRequestWithContext(ctx, http.MethodGet, where, nil)
+	get := func(ctx context.Context, path string, query url.Values) ([]byte, error) {
+		endpoint := strings.TrimSuffix(server, "/") + "/" + path + "?" + query.Encode()
+		request, err := http.NewRequestWithContext(ctx, http.MethodGet, endpoint, nil)
 		if err != nil {
 			return nil, fmt.Errorf("--server=%s: %w", server, err)
 		}
@@ -119,52 +104,51 @@ func At(ctx context.Context, server string, q Question, out io.Writer) error {
 			return nil, fmt.Errorf("--server=%s: %w", server, err)
 		}
 		defer response.Body.Close()
-		answer, err := io.ReadAll(io.LimitReader(response.Body, mostAnswer))
+		body, err := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes))
 		switch {
 		case err != nil:
 			return nil, fmt.Errorf("--server=%s: %w", server, err)
-		case response.StatusCode == http.StatusNotFound && unknown(answer):
-			return nil, errUnknown
+		case response.StatusCode == http.StatusNotFound && isUnknownKey(body):
+			return nil, errUnknownKey
 		case response.StatusCode != http.StatusOK:
-			return nil, fmt.Errorf("--server=%s answers %s: %s", server, terminal.Plain(response.Status, ""), terminal.Plain(strings.TrimSpace(string(answer)), "\n\t"))
+			return nil, fmt.Errorf("--server=%s answers %s: %s", server, terminal.Plain(response.Status, ""), terminal.Plain(strings.TrimSpace(string(body)), "\n\t"))
 		}
-		return answer, nil
+		return body, nil
 	}
-	return q.askAll(ctx, []string{server}, func(string) getter { return ask }, out)
+	return q.queryReplicas(ctx, []string{server}, func(string) getter { return get }, out)
 }
 
-// mostAnswer bounds what is read from a server that may be anything.
-const mostAnswer = 4 << 20
+// maxResponseBytes limits the response from an arbitrary --server.
+const maxResponseBytes = 4 << 20
 
-// tokenFor is a token that is good for /debug, and for nothing else.
-func tokenFor(ctx context.Context, core typedcorev1.ServiceAccountsGetter, at Install, pod string) (string, error) {
-	seconds := int64(600) // the least that there is
+// debugToken requests a token that is valid only for /debug.
+func debugToken(ctx context.Context, core typedcorev1.ServiceAccountsGetter, install Install, pod string) (string, error) {
+	seconds := int64(600) // the shortest lifetime that the API server allows
 	request := &authentication.TokenRequest{Spec: authentication.TokenRequestSpec{Audiences: []string{guard.Audience}, ExpirationSeconds: &seconds}}
-	answer, err := core.ServiceAccounts(at.Namespace).CreateToken(ctx, at.ServiceAccount, request, metav1.CreateOptions{})
+	issued, err := core.ServiceAccounts(install.Namespace).CreateToken(ctx, install.ServiceAccount, request, metav1.CreateOptions{})
 	if apierrors.IsNotFound(err) {
-		return "", fmt.Errorf("there is no ServiceAccount %s/%s, as in an install for one namespace: use port forwarding: %s", at.Namespace, at.ServiceAccount, at.forward(pod))
+		return "", fmt.Errorf("there is no ServiceAccount %s/%s, as in an install for one namespace: use port forwarding: %s", install.Namespace, install.ServiceAccount, install.portForwardHint(pod))
 	}
 	if err != nil {
-		return "", fmt.Errorf("request a token for /debug (create serviceaccounts/token of %s/%s): %w; without it, use port forwarding: %s", at.Namespace, at.ServiceAccount, err, at.forward(pod))
+		return "", fmt.Errorf("request a token for /debug (create serviceaccounts/token of %s/%s): %w; without it, use port forwarding: %s", install.Namespace, install.ServiceAccount, err, install.portForwardHint(pod))
 	}
-	return answer.Status.Token, nil
+	return issued.Status.Token, nil
 }
 
-// forward is how the pod is asked without a token, by whoever may port-forward to it.
-func (at Install) forward(pod string) string {
-	return fmt.Sprintf("kubectl -n %s port-forward pod/%s %s, and in another terminal millrace why --server http://127.0.0.1:%s …", at.Namespace, pod, at.Port, at.Port)
+func (install Install) portForwardHint(pod string) string {
+	return fmt.Sprintf("kubectl -n %s port-forward pod/%s %s, and in another terminal millrace why --server http://127.0.0.1:%s …", install.Namespace, pod, install.Port, install.Port)
 }
 
-// explain says what can be done about an error.
-func (at Install) explain(pod string, answer []byte, err error) error {
-	said := terminal.Plain(strings.TrimSpace(string(answer)), "\n\t")
+// explainError adds the likely fix to an error from the proxy.
+func (install Install) explainError(pod string, body []byte, err error) error {
+	message := terminal.Plain(strings.TrimSpace(string(body)), "\n\t")
 	switch {
 	case err == nil:
 		return nil
-	case strings.Contains(said, "error trying to reach service"):
-		return fmt.Errorf("pod %s is unreachable on port %s: by default /debug listens on loopback only. Start it with --debug-bind-address=:%s, or use port forwarding: %s (%s)", pod, at.Port, at.Port, at.forward(pod), said)
+	case strings.Contains(message, "error trying to reach service"):
+		return fmt.Errorf("pod %s is unreachable on port %s: by default /debug listens on loopback only. Start it with --debug-bind-address=:%s, or use port forwarding: %s (%s)", pod, install.Port, install.Port, install.portForwardHint(pod), message)
 	case apierrors.IsForbidden(err):
-		return fmt.Errorf("ask pod %s: you need permission to get pods/proxy, and ServiceAccount %s needs permission to get /debug/*: %w (%s)", pod, at.ServiceAccount, err, said)
+		return fmt.Errorf("ask pod %s: you need permission to get pods/proxy, and ServiceAccount %s needs permission to get /debug/*: %w (%s)", pod, install.ServiceAccount, err, message)
 	}
-	return fmt.Errorf("ask pod %s: %w (%s)", pod, err, said)
+	return fmt.Errorf("ask pod %s: %w (%s)", pod, err, message)
 }

@@ -213,8 +213,8 @@ func question(name string) Question {
 	return Question{Key: types.NamespacedName{Namespace: "ci", Name: name}, Controllers: []string{"taskrun", "pipelinerun"}}
 }
 
-// Claims 1 and 2: from the Lease through the proxy and the guard to the key.
-func TestTheLeaderIsAskedThroughTheProxyWithATokenForThat(t *testing.T) {
+// Guarantees 1 and 4: from the Lease through the proxy and the guard to the key.
+func TestLeaderIsQueriedThroughProxyWithDebugToken(t *testing.T) {
 	c, rc := newCluster(t)
 	rc.BearerToken = "the user's own"
 	var out bytes.Buffer
@@ -231,8 +231,8 @@ func TestTheLeaderIsAskedThroughTheProxyWithATokenForThat(t *testing.T) {
 	}
 }
 
-// Claim 1: a Lease that names no pod, as that of a replica outside the cluster.
-func TestWithoutALeaderAPodThatIsReadyIsAsked(t *testing.T) {
+// Guarantee 2: a Lease that names no pod, as that of a replica outside the cluster.
+func TestReadyPodIsQueriedWithoutLeader(t *testing.T) {
 	c, rc := newCluster(t)
 	c.leads("laptop_1234")
 	c.pods[0].Status.Conditions = nil
@@ -249,8 +249,8 @@ func TestWithoutALeaderAPodThatIsReadyIsAsked(t *testing.T) {
 	}
 }
 
-// Claim 3.
-func TestWhatGoesWrongIsSaidWithWhatCanBeDone(t *testing.T) {
+// Guarantee 3.
+func TestErrorsIncludeTheFix(t *testing.T) {
 	for name, c := range map[string]struct {
 		do   func(*cluster)
 		key  string
@@ -273,7 +273,7 @@ func TestWhatGoesWrongIsSaidWithWhatCanBeDone(t *testing.T) {
 }
 
 // Behind a port-forward nothing else is needed.
-func TestAServerCanBeAskedDirectly(t *testing.T) {
+func TestServerIsQueriedDirectly(t *testing.T) {
 	c, _ := newCluster(t)
 	server := httptest.NewServer(c.replicas["http:millrace-b:6060"])
 	defer server.Close()
@@ -291,7 +291,7 @@ func TestAServerCanBeAskedDirectly(t *testing.T) {
 	}
 }
 
-func TestAnAnswerSteersNoTerminal(t *testing.T) {
+func TestResponseIsEscaped(t *testing.T) {
 	status := http.StatusOK
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.WriteHeader(status)

@@ -1,0 +1,51 @@
+package logs
+
+import (
+	"fmt"
+	"io"
+	"sync"
+
+	"millrace/internal/cli/terminal"
+)
+
+// A lineWriter lets several goroutines write whole lines.
+type lineWriter struct {
+	colour bool
+
+	mu          sync.Mutex
+	out         io.Writer
+	colourIndex map[string]int // the colour index of each label
+}
+
+// colours returns ANSI colour codes that are readable on light and dark backgrounds.
+func colours() []int { return []int{36, 33, 32, 35, 34, 31} }
+
+func (p *lineWriter) writeLine(label, text string) error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	before, after := "", ""
+	if p.colour {
+		before, after = fmt.Sprintf("\x1b[%dm", p.colourLocked(label)), "\x1b[0m"
+	}
+	_, err := fmt.Fprintf(p.out, "%s[%s]%s %s\n", before, terminal.Plain(label, ""), after, text)
+	return err
+}
+
+func (p *lineWriter) colourLocked(label string) int {
+	if p.colourIndex == nil {
+		p.colourIndex = map[string]int{}
+	}
+	n, ok := p.colourIndex[label]
+	if !ok {
+		n = len(p.colourIndex)
+		p.colourIndex[label] = n
+	}
+	return colours()[n%len(colours())]
+}
+
+// notef prints a status message, marked to distinguish it from log lines.
+func (p *lineWriter) notef(format string, args ...any) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	fmt.Fprintln(p.out, "-- "+terminal.Plain(fmt.Sprintf(format, args...), "")) //nolint:errcheck // the next log line reports a broken output
+}

@@ -1,0 +1,113 @@
+package logs
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/types"
+)
+
+const (
+	// maxRetryDelay caps the backoff after a failed request.
+	maxRetryDelay = 15 * time.Second
+	// maxPollDelay caps the interval for polling a run that has not changed.
+	maxPollDelay = 5 * time.Second
+)
+
+// A backoff holds the previous delay.
+type backoff time.Duration
+
+// next doubles the delay, from half a second up to limit.
+func (p *backoff) next(limit time.Duration) time.Duration {
+	*p = backoff(min(max(2*time.Duration(*p), time.Second/2), limit))
+	return time.Duration(*p)
+}
+
+// A retrier tracks the consecutive failures of one request.
+type retrier struct {
+	*printer
+
+	firstFailure time.Time // zero if no request has failed
+	delay        backoff
+	warned       bool
+}
+
+func (p *printer) newRetrier() retrier { return retrier{printer: p} }
+
+// errNoProgress means that a watch closed without showing a change.
+var errNoProgress = errors.New("no new log output")
+
+// wait sleeps until the next retry after err. It returns an error if the caller should give up.
+func (t *retrier) wait(ctx context.Context, err error) error {
+	limit := maxRetryDelay
+	switch {
+	case !t.Follow || isPermanent(err):
+		return err
+	case errors.Is(err, errNoProgress):
+		t.firstFailure, limit = time.Time{}, maxPollDelay
+	case t.firstFailure.IsZero():
+		t.firstFailure = time.Now()
+	case time.Since(t.firstFailure) >= t.Patience:
+		return fmt.Errorf("given up after %s: %w", t.Patience, err)
+	case !t.warned: // warn from the second failure; one dropped connection is normal
+		t.warned = true
+		t.writer.notef("no response from the API server; retrying (%v)", err)
+	}
+	select {
+	case <-time.After(t.delay.next(limit)):
+		return nil
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+}
+
+// isPermanent reports whether a retry would fail too. A 401 is retried, because many cloud
+// credentials expire within minutes and are then refreshed.
+func isPermanent(err error) bool {
+	var status apierrors.APIStatus
+	if !errors.As(err, &status) {
+		return false
+	}
+	switch code := status.Status().Code; code {
+	case http.StatusUnauthorized, http.StatusRequestTimeout, http.StatusTooManyRequests:
+		return false
+	default:
+		return code >= 400 && code < 500
+	}
+}
+
+type versioned interface{ GetResourceVersion() string }
+
+func getWithRetry[T versioned](ctx context.Context, p *printer, key types.NamespacedName, read func(context.Context, types.NamespacedName) (T, error)) (run T, err error) {
+	for retry := p.newRetrier(); ; {
+		if run, err = read(ctx, key); err == nil {
+			return run, nil
+		}
+		if err = retry.wait(ctx, err); err != nil {
+			return run, err
+		}
+	}
+}
+
+// waitForChange returns the run once its resourceVersion differs from that of previous.
+func waitForChange[T versioned](ctx context.Context, p *printer, resource string, key types.NamespacedName, previous T, read func(context.Context, types.NamespacedName) (T, error)) (T, error) {
+	for retry := p.newRetrier(); ; {
+		err := p.News(ctx, resource, key, previous.GetResourceVersion())
+		if err == nil {
+			var run T
+			if run, err = read(ctx, key); err == nil {
+				if run.GetResourceVersion() != previous.GetResourceVersion() {
+					return run, nil
+				}
+				err = errNoProgress
+			}
+		}
+		if err = retry.wait(ctx, err); err != nil {
+			return previous, err
+		}
+	}
+}

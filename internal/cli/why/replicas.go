@@ -1,0 +1,101 @@
+package why
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	coordination "k8s.io/client-go/kubernetes/typed/coordination/v1"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
+
+	"millrace/shard"
+)
+
+// claimAnnotation holds the shard assignment on a shard's Lease.
+const claimAnnotation = "millrace/claim"
+
+// candidatePods returns at least one pod to query: the leader, then the namespace's shard, and then
+// all ready pods if the Leases are forbidden or name no pod. A leader and a shard coexist while an
+// install switches from sharding to a single leader.
+func (install Install) candidatePods(ctx context.Context, core typedcorev1.PodsGetter, leases coordination.LeasesGetter, namespace string) (names []string, err error) {
+	pods, err := core.Pods(install.Namespace).List(ctx, metav1.ListOptions{LabelSelector: install.Labels})
+	if err != nil {
+		return nil, fmt.Errorf("look for the controller's pods: %w", err)
+	}
+	if len(pods.Items) == 0 {
+		return nil, fmt.Errorf("namespace %s has no pods with the labels %s: is it installed elsewhere? (--namespace)", install.Namespace, install.Labels)
+	}
+	add := func(matches func(*corev1.Pod) bool) {
+		for i := range pods.Items {
+			if p := &pods.Items[i]; matches(p) && !slices.Contains(names, p.Name) {
+				names = append(names, p.Name)
+			}
+		}
+	}
+	leaseClient, forbidden := leases.Leases(install.Namespace), false
+	for _, findHolders := range []func() (map[string]bool, error){
+		func() (map[string]bool, error) { return install.leader(ctx, leaseClient) },
+		func() (map[string]bool, error) { return shardOwners(ctx, leaseClient, namespace) },
+	} {
+		holders, err := findHolders()
+		if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsForbidden(err) {
+			return nil, fmt.Errorf("find the replica that owns namespace %s: %w", namespace, err)
+		}
+		forbidden = forbidden || apierrors.IsForbidden(err)
+		add(func(p *corev1.Pod) bool { return holders[p.Name] })
+	}
+	if forbidden || len(names) == 0 {
+		add(isReady)
+	}
+	if len(names) == 0 {
+		return nil, fmt.Errorf("none of the controller's %d pods is ready", len(pods.Items))
+	}
+	return names, nil
+}
+
+// leader returns the holder of the leader Lease.
+func (install Install) leader(ctx context.Context, leases coordination.LeaseInterface) (map[string]bool, error) {
+	lease, err := leases.Get(ctx, install.Lease, metav1.GetOptions{})
+	if err != nil {
+		return nil, err
+	}
+	return map[string]bool{holderOf(lease): true}, nil
+}
+
+// shardOwners returns the replicas that are assigned the namespace. There are two only briefly,
+// until a conflicting assignment is withdrawn.
+func shardOwners(ctx context.Context, leases coordination.LeaseInterface, namespace string) (map[string]bool, error) {
+	list, err := leases.List(ctx, metav1.ListOptions{LabelSelector: shard.Selector})
+	if err != nil {
+		return nil, err
+	}
+	holders := map[string]bool{}
+	for i := range list.Items {
+		claim, err := shard.ParseRange(list.Items[i].Annotations[claimAnnotation])
+		if err == nil && claim.Holds(shard.Hash(namespace)) {
+			holders[holderOf(&list.Items[i])] = true
+		}
+	}
+	return holders, nil
+}
+
+// holderOf returns a Lease's holder, or "".
+func holderOf(lease *coordinationv1.Lease) string {
+	if lease.Spec.HolderIdentity == nil {
+		return ""
+	}
+	return *lease.Spec.HolderIdentity
+}
+
+func isReady(p *corev1.Pod) bool {
+	for _, c := range p.Status.Conditions {
+		if c.Type == corev1.PodReady {
+			return c.Status == corev1.ConditionTrue
+		}
+	}
+	return false
+}
