@@ -51,7 +51,7 @@ func (g *gossip) RoundTrip(r *http.Request) (*http.Response, error) {
 
 // The metrics of the whole chain of a run, in which everything has the canary in it
 // that a user, a secret or the server can put there, tell nothing of it.
-func TestMetricsTellNoSecrets(t *testing.T) {
+func TestMetricsLeakNoSecrets(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		registry := metrics.New()
 		seen := registry.Chain(crds.ResourceTaskRuns)

@@ -10,10 +10,10 @@ import (
 // the observer of their wait times. Group names are unbounded, so they are not a label.
 func (r *Registry) Concurrency(resource string, queued func() int) (waited func(time.Duration)) {
 	labels := prometheus.Labels{"resource": resource}
-	r.make.NewGaugeFunc(prometheus.GaugeOpts{
+	r.factory.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "concurrency_queued_runs", Help: "Runs that wait for a slot in a concurrency group.", ConstLabels: labels,
 	}, func() float64 { return float64(queued()) })
-	seconds := r.make.NewHistogram(prometheus.HistogramOpts{
+	seconds := r.factory.NewHistogram(prometheus.HistogramOpts{
 		Name: "concurrency_wait_seconds", Help: "Time from joining a concurrency group to getting a slot.", ConstLabels: labels,
 		Buckets: []float64{1, 10, 60, 300, 900, 3600, 14400, 86400},
 	})

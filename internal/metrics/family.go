@@ -34,7 +34,7 @@ func (l runLabels) desc(name, help string) *prometheus.Desc {
 	return prometheus.NewDesc(tektonPrefix+name, help, nil, labels)
 }
 
-// atLevels removes the labels that the settings do not ask for.
+// atLevels removes the labels that the configured levels exclude.
 func (l runLabels) atLevels(cfg settings.Metrics) runLabels {
 	switch cfg.TaskRunLevel {
 	case "namespace":
@@ -54,19 +54,19 @@ func (l runLabels) atLevels(cfg settings.Metrics) runLabels {
 	return l
 }
 
-// capped returns l, or the overflow series if l is new and the limit has been reached.
-func capped[V any](l runLabels, existing map[runLabels]V, limit int) runLabels {
+// capLabels returns l, or the overflow series if l is new and the limit has been reached.
+func capLabels[V any](l runLabels, existing map[runLabels]V, limit int) runLabels {
 	if _, ok := existing[l]; ok || len(existing) < limit {
 		return l
 	}
 	return runLabels{status: l.status, overflow: "true"}
 }
 
-// dynamic is a collector whose label names can change between scrapes.
-type dynamic func(chan<- prometheus.Metric)
+// A dynamicCollector can change its label names between scrapes.
+type dynamicCollector func(chan<- prometheus.Metric)
 
-func (dynamic) Describe(chan<- *prometheus.Desc)      {}
-func (d dynamic) Collect(ch chan<- prometheus.Metric) { d(ch) }
+func (dynamicCollector) Describe(chan<- *prometheus.Desc)      {}
+func (d dynamicCollector) Collect(ch chan<- prometheus.Metric) { d(ch) }
 
 // A family is a histogram whose labels and type follow config-observability.
 // prometheus.HistogramVec fixes both at registration and has no limit on series.
@@ -77,7 +77,7 @@ type family struct {
 	lastValue  func(settings.Metrics) bool // export a gauge instead; optional
 
 	mu     sync.Mutex
-	cfg    settings.Metrics // under which series were recorded
+	cfg    settings.Metrics // the settings under which the series were recorded
 	series map[runLabels]*series
 }
 
@@ -88,8 +88,8 @@ type series struct {
 	updated   time.Time
 }
 
-func (r *Registry) family(f *family) *family {
-	r.registry.MustRegister(dynamic(f.collect))
+func (r *Registry) registerFamily(f *family) *family {
+	r.registry.MustRegister(dynamicCollector(f.collect))
 	return f
 }
 
@@ -104,7 +104,7 @@ func (f *family) observe(l runLabels, value float64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.configureLocked()
-	l = capped(l.atLevels(f.cfg), f.series, f.cfg.MaxSeries)
+	l = capLabels(l.atLevels(f.cfg), f.series, f.cfg.MaxSeries)
 	s := f.series[l]
 	if s == nil {
 		s = &series{buckets: make([]uint64, len(f.buckets))}

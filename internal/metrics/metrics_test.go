@@ -168,7 +168,7 @@ func scrape(t *testing.T, r *Registry) []string {
 }
 
 // The names are a contract with dashboards and alerts.
-func TestTheNamesAndLabelsAreThoseInTheGoldenFile(t *testing.T) {
+func TestNamesAndLabelsMatchGoldenFile(t *testing.T) {
 	var series []string
 	for _, line := range scrape(t, wired(t)) {
 		name, _, _ := strings.Cut(line, " ")
@@ -194,7 +194,7 @@ func TestTheNamesAndLabelsAreThoseInTheGoldenFile(t *testing.T) {
 	}
 }
 
-func TestEachMetricIsReadOffItsStage(t *testing.T) {
+func TestEachMetricReflectsItsStage(t *testing.T) {
 	lines := scrape(t, wired(t))
 	for _, want := range []string{
 		`workqueue_depth{name="taskrun"} 1`,
@@ -219,7 +219,7 @@ func TestEachMetricIsReadOffItsStage(t *testing.T) {
 	}
 }
 
-func TestPrometheusOwnLinterHasNothingToSay(t *testing.T) {
+func TestMetricsPassPromlint(t *testing.T) {
 	problems, err := testutil.GatherAndLint(wired(t).registry)
 	if err != nil {
 		t.Fatal(err)
@@ -232,9 +232,9 @@ func TestPrometheusOwnLinterHasNothingToSay(t *testing.T) {
 	}
 }
 
-func TestAResourceVersionKeepsWhatAFloatHolds(t *testing.T) {
+func TestResourceVersionIsTruncatedToFitFloat(t *testing.T) {
 	for version, want := range map[string]float64{"": -1, "7": 7, "123456789012345678": 456789012345678, "x": -1} {
-		got, ok := digits(version)
+		got, ok := versionAsFloat(version)
 		if !ok {
 			got = -1
 		}
@@ -245,7 +245,7 @@ func TestAResourceVersionKeepsWhatAFloatHolds(t *testing.T) {
 }
 
 // What is made anew while the program goes on begins at zero; the rest stays.
-func TestAPartTakesTheLastOnesPlace(t *testing.T) {
+func TestPartReplacesPreviousPart(t *testing.T) {
 	r := New()
 	r.Chain("secrets")
 	for range 2 {

@@ -71,7 +71,7 @@ var page = filepath.Join("..", "..", "docs", "metrics.md")
 
 // The reference is what is exposed: no metric is missing in it, and none is there that
 // is no more.
-func TestTheTableOfTheDocsIsThatOfTheRegistry(t *testing.T) {
+func TestDocsTableMatchesRegistry(t *testing.T) {
 	const begin, end = "<!-- metrics: go test ./internal/metrics -update -->\n", "<!-- end -->"
 	raw, err := os.ReadFile(page)
 	if err != nil {

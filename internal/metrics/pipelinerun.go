@@ -13,18 +13,18 @@ import (
 
 // PipelineRuns registers Tekton's PipelineRun metrics and returns the reconciler's hooks.
 func (r *Registry) PipelineRuns(in Runs) pipelinerun.Trace {
-	seconds := r.family(&family{
+	seconds := r.registerFamily(&family{
 		name: "pipelinerun_duration_seconds", help: "How long PipelineRuns took in seconds, from start to completion.",
 		buckets: runBuckets(), settings: in.Settings,
 		lastValue: func(cfg settings.Metrics) bool { return cfg.PipelineRunDuration == "lastvalue" },
 	})
 	completed := r.counters(tektonPrefix+"pipelinerun_total", "PipelineRuns that have completed.", nil, "status")
-	begin(completed, "success", "failed", "cancelled")
-	noop := r.noops("pipelinerun")
-	r.registry.MustRegister(dynamic(in.runningPipelineRuns))
+	initSeries(completed, "success", "failed", "cancelled")
+	noop := r.noopCounter("pipelinerun")
+	r.registry.MustRegister(dynamicCollector(in.runningPipelineRuns))
 	return pipelinerun.Trace{
 		Done: func(d pipelinerun.Done) {
-			run := in.names(d.Key)
+			run := in.cachedNames(d.Key)
 			l := runLabels{
 				namespace: d.Key.Namespace, pipeline: cmp.Or(d.Pipeline, run.pipeline()), pipelineRun: d.Key.Name,
 				status: runStatus(d.Status, d.Reason == string(crds.PipelineRunReasonCancelled)), reason: d.Reason,
@@ -37,24 +37,24 @@ func (r *Registry) PipelineRuns(in Runs) pipelinerun.Trace {
 }
 
 func (in Runs) runningPipelineRuns(ch chan<- prometheus.Metric) {
-	running := counts{}
+	running := gaugeValues{}
 	if cfg := in.Settings(); cfg.RunningLevel != "cluster" {
 		for _, cached := range in.Active.Unfinished() {
 			l := runLabels{namespace: cached.Key().Namespace}
 			if cfg.RunningLevel != "namespace" {
-				run := in.names(cached.Key())
+				run := in.cachedNames(cached.Key())
 				l.pipeline = run.pipeline()
 			}
 			if cfg.RunningLevel == "pipelinerun" {
 				l.pipelineRun = cached.Key().Name
 			}
-			running[capped(l, running, cfg.MaxSeries)]++
+			running[capLabels(l, running, cfg.MaxSeries)]++
 		}
 	}
 	running[runLabels{}] = in.Active.Count() // as in Tekton, the total is exported at every level
 	running.send(ch, "running_pipelineruns", "PipelineRuns that have not completed.")
 
 	keys := in.byReason()
-	total(len(keys[string(crds.PipelineRunReasonResolvingPipelineRef)])).send(ch, "running_pipelineruns_waiting_on_pipeline_resolution", "PipelineRuns waiting for their Pipeline to resolve.")
-	total(len(keys[string(crds.PipelineRunReasonResolvingTaskRef)])).send(ch, "running_pipelineruns_waiting_on_task_resolution", "PipelineRuns waiting for a Task to resolve.")
+	unlabelled(len(keys[string(crds.PipelineRunReasonResolvingPipelineRef)])).send(ch, "running_pipelineruns_waiting_on_pipeline_resolution", "PipelineRuns waiting for their Pipeline to resolve.")
+	unlabelled(len(keys[string(crds.PipelineRunReasonResolvingTaskRef)])).send(ch, "running_pipelineruns_waiting_on_task_resolution", "PipelineRuns waiting for a Task to resolve.")
 }

@@ -10,27 +10,26 @@ import (
 	"millrace/reconcile"
 )
 
-// Pool returns the hooks of the pool of a controller with so many workers. The
-// names are controller-runtime's, but for the last two.
+// Pool returns the hooks of a controller's worker pool.
 func (r *Registry) Pool(controller string, workers int) reconcile.Trace {
 	labels := prometheus.Labels{"controller": controller}
 	total := r.counters("controller_runtime_reconcile_total", "Total number of reconciliations per controller.", labels, "result")
 	errors := r.counter("controller_runtime_reconcile_errors_total", "Total number of reconciliation errors per controller.", labels)
 	panics := r.counter("controller_runtime_reconcile_panics_total", "Total number of reconciliation panics per controller.", labels)
-	seconds := r.make.NewHistogram(prometheus.HistogramOpts{
+	seconds := r.factory.NewHistogram(prometheus.HistogramOpts{
 		Name:        "controller_runtime_reconcile_time_seconds",
 		Help:        "Length of time per reconciliation per controller.",
 		ConstLabels: labels,
 		Buckets:     []float64{0.0001, 0.0005, 0.001, 0.005, 0.01, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60},
 	})
 	gauge := func(name, help string) prometheus.Gauge {
-		return r.make.NewGauge(prometheus.GaugeOpts{Name: name, Help: help, ConstLabels: labels})
+		return r.factory.NewGauge(prometheus.GaugeOpts{Name: name, Help: help, ConstLabels: labels})
 	}
 	gauge("controller_runtime_max_concurrent_reconciles", "Maximum number of concurrent reconciles per controller.").Set(float64(workers))
 	active := gauge("controller_runtime_active_workers", "Number of currently used workers per controller.")
 	triggers := r.counters("reconcile_trigger_total", "Events that triggered a reconcile, by source and type.", labels, "cause")
 	stale := r.counter("stale_sync_waits_total", "Timeouts while waiting for a cache to show a key's own writes.", labels)
-	begin(total, reconcile.Succeeded, reconcile.RequeuedAfter, reconcile.Requeued, reconcile.Failed, reconcile.FailedForGood)
+	initSeries(total, reconcile.Succeeded, reconcile.RequeuedAfter, reconcile.Requeued, reconcile.Failed, reconcile.FailedForGood)
 	return reconcile.Trace{
 		OnStart: func(types.NamespacedName) { active.Inc() },
 		OnReconcile: func(done reconcile.Reconciled) {
@@ -49,8 +48,7 @@ func (r *Registry) Pool(controller string, workers int) reconcile.Trace {
 	}
 }
 
-// Alarms exports the keys of a pool that are held back because something is wrong
-// with them, and how often it has held one back.
+// Alarms exports the number of keys that are throttled for hot loops or repeated panics.
 func (r *Registry) Alarms(controller string, pool *reconcile.Pool) {
 	labels := prometheus.Labels{"controller": controller}
 	desc := func(name, help string) *prometheus.Desc { return prometheus.NewDesc(name, help, nil, labels) }

@@ -10,8 +10,8 @@ import (
 // Pruner returns the hooks of the pruner.
 func (r *Registry) Pruner() prune.Trace {
 	deleted := r.counters("prune_deleted_runs_total", "Runs deleted by cleanup.", nil, "resource")
-	begin(deleted, crds.ResourcePipelineRuns, crds.ResourceTaskRuns)
-	invalid := r.make.NewGauge(prometheus.GaugeOpts{Name: "prune_invalid_objects", Help: "ConfigMaps and runs with invalid cleanup settings."})
+	initSeries(deleted, crds.ResourcePipelineRuns, crds.ResourceTaskRuns)
+	invalid := r.factory.NewGauge(prometheus.GaugeOpts{Name: "prune_invalid_objects", Help: "ConfigMaps and runs with invalid cleanup settings."})
 	return prune.Trace{
 		Deleted: func(resource string) { deleted.WithLabelValues(resource).Inc() },
 		Invalid: func(n int) { invalid.Set(float64(n)) },

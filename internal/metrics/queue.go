@@ -8,14 +8,12 @@ import (
 	"millrace/workqueue"
 )
 
-// Queue returns the hooks of a queue of that name, and a function to call with
-// the queue once it is made: what can be read off it is read at each scrape.
-// The names and the helps' meaning are client-go's.
+// Queue returns the hooks for client-go's queue metrics, and a function to call with the queue.
 func Queue[K comparable](r *Registry, name string) (workqueue.Trace[K], func(*workqueue.Queue[K])) {
 	labels := prometheus.Labels{"name": name}
 	seconds := func(metric, help string) prometheus.Histogram {
-		return r.make.NewHistogram(prometheus.HistogramOpts{Name: metric, Help: help, ConstLabels: labels,
-			Buckets: prometheus.ExponentialBuckets(1e-5, 10, 9)}) // 10 µs … 1000 s
+		return r.factory.NewHistogram(prometheus.HistogramOpts{Name: metric, Help: help, ConstLabels: labels,
+			Buckets: prometheus.ExponentialBuckets(1e-5, 10, 9)}) // 10 µs to 1000 s
 	}
 	waited := seconds("workqueue_queue_duration_seconds", "How long in seconds an item stays in workqueue before being requested.")
 	worked := seconds("workqueue_work_duration_seconds", "How long in seconds processing an item from workqueue takes.")
@@ -29,11 +27,11 @@ func Queue[K comparable](r *Registry, name string) (workqueue.Trace[K], func(*wo
 	retries := desc("workqueue_retries_total", "Total number of retries handled by workqueue.")
 	unfinished := desc("workqueue_unfinished_work_seconds", "How many seconds of work has been done that is in progress and hasn't been observed by work_duration.")
 	longest := desc("workqueue_longest_running_processor_seconds", "How many seconds has the longest running processor for workqueue been running.")
-	in := func(state string) *prometheus.Desc {
+	stateDesc := func(state string) *prometheus.Desc {
 		return prometheus.NewDesc("workqueue_keys", "Keys in the workqueue by state, including delayed keys, which workqueue_depth omits.",
 			nil, prometheus.Labels{"name": name, "state": state})
 	}
-	waiting, backingOff, ready, processing, dirty := in("waiting"), in("backing_off"), in("ready"), in("processing"), in("dirty")
+	waiting, backingOff, ready, processing, dirty := stateDesc("waiting"), stateDesc("backing_off"), stateDesc("ready"), stateDesc("processing"), stateDesc("dirty")
 	return trace, func(q *workqueue.Queue[K]) {
 		r.collect(func(send func(*prometheus.Desc, prometheus.ValueType, float64)) {
 			s := q.Stats()
@@ -51,23 +49,23 @@ func Queue[K comparable](r *Registry, name string) (workqueue.Trace[K], func(*wo
 	}
 }
 
-// collect registers what is read off a stage at each scrape.
+// collect registers a function that runs at each scrape.
 func (r *Registry) collect(read func(send func(*prometheus.Desc, prometheus.ValueType, float64)), descs ...*prometheus.Desc) {
-	r.registry.MustRegister(reader{descs, read})
+	r.registry.MustRegister(funcCollector{descs, read})
 }
 
-type reader struct {
+type funcCollector struct {
 	descs []*prometheus.Desc
 	read  func(send func(*prometheus.Desc, prometheus.ValueType, float64))
 }
 
-func (c reader) Describe(ch chan<- *prometheus.Desc) {
+func (c funcCollector) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range c.descs {
 		ch <- d
 	}
 }
 
-func (c reader) Collect(ch chan<- prometheus.Metric) {
+func (c funcCollector) Collect(ch chan<- prometheus.Metric) {
 	c.read(func(d *prometheus.Desc, kind prometheus.ValueType, v float64) {
 		ch <- prometheus.MustNewConstMetric(d, kind, v)
 	})

@@ -12,7 +12,7 @@ import (
 
 // A key in each of the states is told, and where dashboards look for the sum of
 // ready and dirty keys, they find it.
-func TestTheKeysOfAQueueAreToldByState(t *testing.T) {
+func TestQueueKeysAreCountedByState(t *testing.T) {
 	r := New()
 	trace, watch := Queue[string](r, "q")
 	q := workqueue.New(workqueue.Config[string]{Trace: trace, Limiter: workqueue.Exponential(time.Hour, time.Hour)})

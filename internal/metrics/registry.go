@@ -1,15 +1,9 @@
-// Package metrics is where the stages' hooks become Prometheus metrics: each
-// function makes the series of one stage and returns the Trace to hand to it,
-// or registers a collector that reads the stage's own counts at scrape time.
+// Package metrics exports Prometheus metrics. Each method registers the series of one
+// component, and either returns hooks for that component or reads it at scrape time.
 //
-// Names that dashboards already know are theirs to the letter: client-go's
-// workqueue_* and rest_client_*, controller-runtime's controller_runtime_*,
-// Tekton's tekton_pipelines_controller_*. Labels are bounded: resources,
-// controllers, causes and codes, never names of objects. Only Tekton's run
-// metrics have such names, and their series are capped.
-//
-// Nothing here is global: a Registry belongs to one run of the program, so two
-// of them in one process (as in simulations) do not meet.
+// Names match those of client-go, controller-runtime and Tekton, so existing dashboards work.
+// Only Tekton's run metrics have object names as labels, and their series are capped.
+// There is no global state, so simulations can run several controllers in one process.
 package metrics
 
 import (
@@ -22,13 +16,11 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 )
 
-// A Registry collects the metrics of one run of the program. Its methods may
-// be called from any goroutine, each once per stage: a second series of the
-// same name and labels is a programmer's mistake, and panics.
+// A Registry is safe for concurrent use. Registering a series twice panics.
 type Registry struct {
 	registry *prometheus.Registry
-	make     promauto.Factory
-	part     atomic.Pointer[prometheus.Registry] // nil if none was asked for
+	factory  promauto.Factory
+	child    atomic.Pointer[prometheus.Registry] // nil until Part is called
 }
 
 // New returns a Registry with the metrics of the Go runtime and the process.
@@ -39,23 +31,22 @@ func New() *Registry {
 		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
 		collectors.NewBuildInfoCollector(),
 	)
-	return &Registry{registry: r, make: promauto.With(r)}
+	return &Registry{registry: r, factory: promauto.With(r)}
 }
 
-// Part is a Registry for what may be made anew while the program goes on. What it
-// collects is served with the rest, until the next Part takes its place: then its
-// series begin again, as they would after a restart.
+// Part returns a child Registry for components that can be recreated, such as a shard's informers.
+// It replaces the previous child, whose series are reset.
 func (r *Registry) Part() *Registry {
 	part := prometheus.NewRegistry()
-	r.part.Store(part)
-	return &Registry{registry: part, make: promauto.With(part)}
+	r.child.Store(part)
+	return &Registry{registry: part, factory: promauto.With(part)}
 }
 
-// Handler serves the metrics, those of the Part too, in Prometheus' text and OpenMetrics formats.
+// Handler serves the metrics, including those of the current Part.
 func (r *Registry) Handler() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
 		all := prometheus.Gatherers{r.registry}
-		if part := r.part.Load(); part != nil {
+		if part := r.child.Load(); part != nil {
 			all = append(all, part)
 		}
 		promhttp.HandlerFor(all, promhttp.HandlerOpts{EnableOpenMetrics: true}).ServeHTTP(w, request)

@@ -38,8 +38,8 @@ type runNames struct {
 	} `json:"spec"`
 }
 
-// names returns the zero value for a run that was deleted or cannot be decoded.
-func (in Runs) names(key types.NamespacedName) (run runNames) {
+// cachedNames returns the zero value for a run that was deleted or cannot be decoded.
+func (in Runs) cachedNames(key types.NamespacedName) (run runNames) {
 	if cached, ok := in.Active.Store().Glance(key); ok {
 		run, _ = wire.Decode[runNames](cached.Peek())
 	}
@@ -81,23 +81,22 @@ func runStatus(status corev1.ConditionStatus, cancelled bool) string {
 	}
 }
 
-// counts is the value of a gauge for each label set.
-type counts map[runLabels]int
+// gaugeValues is the value of a gauge for each label set.
+type gaugeValues map[runLabels]int
 
-func (c counts) send(ch chan<- prometheus.Metric, name, help string) {
+func (c gaugeValues) send(ch chan<- prometheus.Metric, name, help string) {
 	for l, n := range c {
 		ch <- prometheus.MustNewConstMetric(l.desc(name, help), prometheus.GaugeValue, float64(n))
 	}
 }
 
-func total(n int) counts { return counts{{}: n} }
+func unlabelled(n int) gaugeValues { return gaugeValues{{}: n} }
 
 // runBuckets returns Tekton's buckets in seconds, plus 1 and 5.
 func runBuckets() []float64 {
 	return []float64{1, 5, 10, 30, 60, 300, 900, 1800, 3600, 5400, 10800, 21600, 43200, 86400}
 }
 
-// noops counts the reconciles that had nothing to do.
-func (r *Registry) noops(controller string) prometheus.Counter {
+func (r *Registry) noopCounter(controller string) prometheus.Counter {
 	return r.counter("reconcile_noop_total", "Reconciles that found nothing to do.", prometheus.Labels{"controller": controller})
 }

@@ -79,7 +79,7 @@ func TestDefinitionNames(t *testing.T) {
 		{"generateName: p-, labels: {tekton.dev/pipelineTask: t, tekton.dev/pipeline: p}", "taskSpec: {}, pipelineSpec: {}", "t", "p"},
 		{"", "taskRef: {resolver: git}, pipelineRef: {resolver: git}", anonymous, anonymous},
 	} {
-		run := CachedRuns(t, nil, "{metadata: {name: a, namespace: ci, "+c.metadata+"}, spec: {"+c.spec+"}}").names(inCI("a"))
+		run := CachedRuns(t, nil, "{metadata: {name: a, namespace: ci, "+c.metadata+"}, spec: {"+c.spec+"}}").cachedNames(inCI("a"))
 		if run.task() != c.task || run.pipeline() != c.pipeline {
 			t.Errorf("%+v: got task %q and pipeline %q", c, run.task(), run.pipeline())
 		}

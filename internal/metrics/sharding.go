@@ -6,21 +6,21 @@ import (
 	"millrace/shard"
 )
 
-// Sharding returns the hooks of a replica that shares the work with others.
+// Sharding returns the hooks of a sharded replica.
 func (r *Registry) Sharding() shard.Trace {
 	gauge := func(name, help string) prometheus.Gauge {
-		return r.make.NewGauge(prometheus.GaugeOpts{Name: name, Help: help})
+		return r.factory.NewGauge(prometheus.GaugeOpts{Name: name, Help: help})
 	}
 	members := gauge("sharding_members", "Replicas that hold the Lease of a shard, as this one sees them.")
 	version := gauge("sharding_division_version", "Times the namespaces were rebalanced between shards.")
-	share := gauge("sharding_share_ratio", "Fraction of the namespace hash space that this replica owns. The sum is 1 except during rebalancing.")
-	begun := r.make.NewCounter(prometheus.CounterOpts{
+	ratio := gauge("sharding_share_ratio", "Fraction of the namespace hash space that this replica owns. The sum is 1 except during rebalancing.")
+	assignments := r.factory.NewCounter(prometheus.CounterOpts{
 		Name: "sharding_shares_total",
 		Help: "Shard assignments that this replica has started, each with empty caches.",
 	})
 	return shard.Trace{
 		Looked: func(n, v int) { members.Set(float64(n)); version.Set(float64(v)) },
-		Began:  func(of shard.Range) { begun.Inc(); share.Set(of.Fraction()) },
-		Ended:  func(shard.Range) { share.Set(0) },
+		Began:  func(assigned shard.Range) { assignments.Inc(); ratio.Set(assigned.Fraction()) },
+		Ended:  func(shard.Range) { ratio.Set(0) },
 	}
 }

@@ -10,18 +10,16 @@ import (
 	"millrace/indexer"
 )
 
-// The tiers of a store: objects as they were delivered, and packed ones.
-const plain, packed = "plain", "packed"
+// These are the values of the tier label, for uncompressed and compressed objects.
+const tierUncompressed, tierCompressed = "plain", "packed"
 
-// store is the size of a cache and of what waits before it, and how long
-// objects waited there.
-func (r *Registry) store(resource string) (fifo.Trace, func(*indexer.Indexer, *fifo.FIFO)) {
+func (r *Registry) storeMetrics(resource string) (fifo.Trace, func(*indexer.Indexer, *fifo.FIFO)) {
 	labels := prometheus.Labels{"resource": resource}
-	latency := r.make.NewHistogram(prometheus.HistogramOpts{
+	latency := r.factory.NewHistogram(prometheus.HistogramOpts{
 		Name:        "informer_processing_latency_seconds",
 		Help:        "Seconds from receiving a watch event until its handlers returned.",
 		ConstLabels: labels,
-		Buckets:     prometheus.ExponentialBuckets(1e-5, 10, 7), // 10 µs … 10 s
+		Buckets:     prometheus.ExponentialBuckets(1e-5, 10, 7), // 10 µs to 10 s
 	})
 	desc := func(name, help string) *prometheus.Desc { return prometheus.NewDesc(name, help, nil, labels) }
 	queued := desc("informer_queued_items", "Objects with events waiting in the FIFO.")
@@ -34,7 +32,7 @@ func (r *Registry) store(resource string) (fifo.Trace, func(*indexer.Indexer, *f
 	size := func(tier string) *prometheus.Desc {
 		return tiered("informer_store_bytes", "Bytes that the objects in the cache take, by tier; the tables around them are not counted.", tier)
 	}
-	plainObjects, packedObjects, plainSize, packedSize := objects(plain), objects(packed), size(plain), size(packed)
+	uncompressedObjects, compressedObjects, uncompressedSize, compressedSize := objects(tierUncompressed), objects(tierCompressed), size(tierUncompressed), size(tierCompressed)
 	dictionaries := desc("informer_store_dictionary_bytes", "Bytes of the compression dictionaries.")
 	packs := desc("informer_store_packs_total", "Idle objects that were compressed.")
 	unpacks := desc("informer_store_unpacks_total", "Objects that were decompressed for a read or a comparison.")
@@ -42,40 +40,39 @@ func (r *Registry) store(resource string) (fifo.Trace, func(*indexer.Indexer, *f
 	saved := desc("informer_transform_saved_bytes_total", "Bytes stripped from objects before caching.")
 	decodes := desc("informer_decode_total", "Objects that were decoded for a reader.")
 	version := desc("informer_store_resource_version", "The last 15 digits of the cache's resourceVersion.")
-	trace := fifo.Trace{Done: func(e fifo.Entry) { observe(latency, e) }}
+	trace := fifo.Trace{Done: func(e fifo.Entry) { observeLatency(latency, e) }}
 	return trace, func(x *indexer.Indexer, f *fifo.FIFO) {
 		r.collect(func(send func(*prometheus.Desc, prometheus.ValueType, float64)) {
 			s := x.Stats()
 			send(queued, prometheus.GaugeValue, float64(f.Len()))
-			send(plainObjects, prometheus.GaugeValue, float64(s.Plain.Objects))
-			send(packedObjects, prometheus.GaugeValue, float64(s.Packed.Objects))
-			send(plainSize, prometheus.GaugeValue, float64(s.Plain.Bytes))
-			send(packedSize, prometheus.GaugeValue, float64(s.Packed.Bytes))
+			send(uncompressedObjects, prometheus.GaugeValue, float64(s.Plain.Objects))
+			send(compressedObjects, prometheus.GaugeValue, float64(s.Packed.Objects))
+			send(uncompressedSize, prometheus.GaugeValue, float64(s.Plain.Bytes))
+			send(compressedSize, prometheus.GaugeValue, float64(s.Packed.Bytes))
 			send(dictionaries, prometheus.GaugeValue, float64(s.DictionaryBytes))
 			send(packs, prometheus.CounterValue, float64(s.Packs))
 			send(unpacks, prometheus.CounterValue, float64(s.Unpacks))
 			send(failures, prometheus.CounterValue, float64(s.IndexFailures))
 			send(saved, prometheus.CounterValue, float64(s.SavedBytes))
 			send(decodes, prometheus.CounterValue, float64(s.Decodes))
-			if v, ok := digits(x.ResourceVersion()); ok {
+			if v, ok := versionAsFloat(x.ResourceVersion()); ok {
 				send(version, prometheus.GaugeValue, v)
 			}
-		}, queued, plainObjects, packedObjects, plainSize, packedSize, dictionaries, packs, unpacks, failures, saved, decodes, version)
+		}, queued, uncompressedObjects, compressedObjects, uncompressedSize, compressedSize, dictionaries, packs, unpacks, failures, saved, decodes, version)
 	}
 }
 
-func observe(latency prometheus.Histogram, e fifo.Entry) {
+func observeLatency(latency prometheus.Histogram, e fifo.Entry) {
 	for _, d := range e.Deltas {
 		if !d.Received.IsZero() {
 			latency.Observe(time.Since(d.Received).Seconds())
-			return // the first has waited longest
+			return // the first delta has waited longest
 		}
 	}
 }
 
-// digits keeps what a float64 can hold exactly, as client-go's metric of this
-// name does.
-func digits(resourceVersion string) (float64, bool) {
+// versionAsFloat keeps the last 15 digits, as client-go does, to fit a float64 exactly.
+func versionAsFloat(resourceVersion string) (float64, bool) {
 	if n := len(resourceVersion); n > 15 {
 		resourceVersion = resourceVersion[n-15:]
 	}

@@ -17,22 +17,22 @@ import (
 // TaskRuns registers Tekton's TaskRun metrics and returns the reconciler's hooks.
 func (r *Registry) TaskRuns(in Runs) taskrun.Trace {
 	duration := func(name, help string) *family {
-		return r.family(&family{name: name, help: help, buckets: runBuckets(), settings: in.Settings,
+		return r.registerFamily(&family{name: name, help: help, buckets: runBuckets(), settings: in.Settings,
 			lastValue: func(cfg settings.Metrics) bool { return cfg.TaskRunDuration == "lastvalue" }})
 	}
 	standalone := duration("taskrun_duration_seconds", "How long TaskRuns took in seconds, from start to completion.")
 	children := duration("pipelinerun_taskrun_duration_seconds", "How long the TaskRuns of PipelineRuns took in seconds, from start to completion.")
 	completed := r.counters(tektonPrefix+"taskrun_total", "TaskRuns that have completed.", nil, "status")
-	begin(completed, "success", "failed", "cancelled")
-	noop := r.noops("taskrun")
-	fellBack := r.make.NewCounter(prometheus.CounterOpts{
+	initSeries(completed, "success", "failed", "cancelled")
+	noop := r.noopCounter("taskrun")
+	fellBack := r.factory.NewCounter(prometheus.CounterOpts{
 		Name: "taskrun_entrypoint_fallbacks_total",
 		Help: "Pods that could not mount the entrypoint's image as a volume and were recreated with an init container.",
 	})
-	r.registry.MustRegister(dynamic(in.runningTaskRuns))
+	r.registry.MustRegister(dynamicCollector(in.runningTaskRuns))
 	return taskrun.Trace{
 		Done: func(d taskrun.Done) {
-			run, seconds := in.names(d.Key), standalone
+			run, seconds := in.cachedNames(d.Key), standalone
 			l := runLabels{
 				namespace: d.Key.Namespace, task: cmp.Or(d.Task, run.task()), taskRun: d.Key.Name,
 				status: runStatus(d.Status, d.Reason == string(crds.TaskRunReasonCancelled)), reason: d.Reason,
@@ -53,18 +53,18 @@ func (r *Registry) TaskRuns(in Runs) taskrun.Trace {
 
 func (in Runs) runningTaskRuns(ch chan<- prometheus.Metric) {
 	cfg, keys := in.Settings(), in.byReason()
-	throttled := func(reason crds.TaskRunReason) counts {
+	throttled := func(reason crds.TaskRunReason) gaugeValues {
 		if !cfg.ThrottleNamespace {
-			return total(len(keys[string(reason)]))
+			return unlabelled(len(keys[string(reason)]))
 		}
-		c := counts{}
+		c := gaugeValues{}
 		for _, key := range keys[string(reason)] {
-			c[capped(runLabels{namespace: key.Namespace}, c, cfg.MaxSeries)]++
+			c[capLabels(runLabels{namespace: key.Namespace}, c, cfg.MaxSeries)]++
 		}
 		return c
 	}
-	total(in.Active.Count()).send(ch, "running_taskruns", "TaskRuns that have not completed.")
-	total(len(keys[string(crds.TaskRunReasonResolvingTaskRef)])).send(ch, "running_taskruns_waiting_on_task_resolution_count", "TaskRuns waiting for a resolver.")
+	unlabelled(in.Active.Count()).send(ch, "running_taskruns", "TaskRuns that have not completed.")
+	unlabelled(len(keys[string(crds.TaskRunReasonResolvingTaskRef)])).send(ch, "running_taskruns_waiting_on_task_resolution_count", "TaskRuns waiting for a resolver.")
 	throttled(crds.TaskRunReasonExceededResourceQuota).send(ch, "running_taskruns_throttled_by_quota", "TaskRuns whose pod exceeds a ResourceQuota.")
 	throttled(crds.TaskRunReasonExceededNodeResources).send(ch, "running_taskruns_throttled_by_node", "TaskRuns whose pod fits on no node.")
 }
@@ -72,7 +72,7 @@ func (in Runs) runningTaskRuns(ch chan<- prometheus.Metric) {
 // PodLatency returns a handler that records how long a TaskRun's pod took to be scheduled.
 // The caller passes it one event for each pod.
 func (r *Registry) PodLatency(taskRuns Runs) func(indexer.Change) {
-	latency := r.family(&family{
+	latency := r.registerFamily(&family{
 		name: "taskruns_pod_latency_milliseconds", help: "Time from pod creation to scheduling.",
 		buckets: []float64{5, 10, 25, 50, 100, 250, 500, 1000, 2500, 5000, 10000}, settings: taskRuns.Settings,
 	})
@@ -84,7 +84,7 @@ func (r *Registry) PodLatency(taskRuns Runs) func(indexer.Change) {
 		}
 		for _, condition := range pod.Status.Conditions {
 			if condition.Type == corev1.PodScheduled && condition.Status == corev1.ConditionTrue {
-				run := taskRuns.names(types.NamespacedName{Namespace: pod.Namespace, Name: owner.Name})
+				run := taskRuns.cachedNames(types.NamespacedName{Namespace: pod.Namespace, Name: owner.Name})
 				waited := max(0, condition.LastTransitionTime.Sub(pod.CreationTimestamp.Time))
 				latency.observe(runLabels{namespace: pod.Namespace, task: run.task(), taskRun: owner.Name}, float64(waited.Milliseconds()))
 			}

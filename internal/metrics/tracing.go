@@ -6,19 +6,19 @@ import (
 	"millrace/internal/tracing"
 )
 
-// Tracing returns the hooks of tracing that is on. Without it there are no such series.
+// Tracing returns the hooks of the span exporter. Call it only if tracing is enabled.
 func (r *Registry) Tracing() tracing.Trace {
-	delivered := r.make.NewCounter(prometheus.CounterOpts{
+	delivered := r.factory.NewCounter(prometheus.CounterOpts{
 		Name: "tracing_spans_delivered_total",
 		Help: "Spans acknowledged by the collector.",
 	})
-	dropped := r.make.NewCounterVec(prometheus.CounterOpts{
+	dropped := r.factory.NewCounterVec(prometheus.CounterOpts{
 		Name: "tracing_spans_dropped_total",
 		Help: "Spans dropped, by reason: full (export queue), undelivered (after retries), rejected (by the collector) or forgotten (too many pending causes).",
 	}, []string{"reason"})
-	begin(dropped, tracing.Full, tracing.Undelivered, tracing.Rejected, tracing.Forgotten)
+	initSeries(dropped, tracing.Full, tracing.Undelivered, tracing.Rejected, tracing.Forgotten)
 	return tracing.Trace{
 		Delivered: func(spans int) { delivered.Add(float64(spans)) },
-		Dropped:   func(why tracing.Loss, spans int) { dropped.WithLabelValues(string(why)).Add(float64(spans)) },
+		Dropped:   func(reason tracing.Loss, spans int) { dropped.WithLabelValues(string(reason)).Add(float64(spans)) },
 	}
 }

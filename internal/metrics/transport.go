@@ -8,18 +8,16 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// Transport counts and times the requests that pass through it. It is for
-// rest.Config's Wrap: client-go's own metrics hook is a package global.
-//
-// The duration is that of the response's headers: a watch's body lasts as long
-// as the watch.
+// Transport returns a wrapper for rest.Config.Wrap that counts and times requests. client-go's own
+// metrics hook is unsuitable because it is global. The duration ends at the response headers, so
+// watches do not distort it.
 func (r *Registry) Transport() func(http.RoundTripper) http.RoundTripper {
 	t := transport{
-		requests: r.make.NewCounterVec(prometheus.CounterOpts{
+		requests: r.factory.NewCounterVec(prometheus.CounterOpts{
 			Name: "rest_client_requests_total",
 			Help: "Number of HTTP requests, partitioned by status code, method, and host.",
 		}, []string{"code", "method", "host"}),
-		seconds: r.make.NewHistogramVec(prometheus.HistogramOpts{
+		seconds: r.factory.NewHistogramVec(prometheus.HistogramOpts{
 			Name:    "rest_client_request_duration_seconds",
 			Help:    "Request latency in seconds, until the response's headers. Broken down by verb, and host.",
 			Buckets: []float64{0.005, 0.025, 0.1, 0.25, 0.5, 1, 2, 4, 8, 15, 30, 60},
@@ -41,7 +39,7 @@ type transport struct {
 func (t transport) RoundTrip(req *http.Request) (*http.Response, error) {
 	start := time.Now()
 	resp, err := t.next.RoundTrip(req)
-	code := "<error>" // as client-go names a request without a response
+	code := "<error>" // client-go's code for a request without a response
 	if err == nil {
 		code = strconv.Itoa(resp.StatusCode)
 	}
@@ -50,6 +48,5 @@ func (t transport) RoundTrip(req *http.Request) (*http.Response, error) {
 	return resp, err
 }
 
-// WrappedRoundTripper lets client-go find the transport below, which it looks
-// for when it wants to close idle connections.
+// WrappedRoundTripper lets client-go reach the underlying transport to close idle connections.
 func (t transport) WrappedRoundTripper() http.RoundTripper { return t.next }

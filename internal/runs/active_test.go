@@ -43,7 +43,7 @@ func takeIn(t *testing.T, store *indexer.Indexer, waits *fifo.FIFO, handlers ...
 
 // Pods stay plain while their run is at work, whatever else they own or are
 // owned by; a run whose condition says True or False has ended.
-func TestAtWorkIsWhatHasNotEnded(t *testing.T) {
+func TestActiveTracksUnfinishedRuns(t *testing.T) {
 	succeeded := wire.NewFacet("status.conditions[type=Succeeded].status")
 	taskRuns := indexer.New("taskruns")
 	working := NewActive(taskRuns, succeeded)
@@ -86,7 +86,7 @@ func TestAtWorkIsWhatHasNotEnded(t *testing.T) {
 // ended with more of that than is kept of an object has ended all the same. Else it would
 // be at work for good, as the metrics count it, stay plain in the cache, and go before
 // those that wait, after each restart.
-func TestARunWithMuchToSayHasEndedAllTheSame(t *testing.T) {
+func TestRunWithLongMessageIsSeenAsCompleted(t *testing.T) {
 	const run = `{"metadata":{"namespace":"ci","name":"%[1]s","uid":"%[1]s","resourceVersion":"1",
 			"annotations":{"millrace.dev/status-message":"%[3]s"},"labels":{"tekton.dev/pipelineTask":"%[3]s"}},
 		"spec":{"status":"Cancelled","statusMessage":"%[3]s"},

@@ -11,41 +11,38 @@ import (
 	"millrace/workqueue"
 )
 
-// Standby keeps the queue of a replica empty that has no workers. Its caches are
-// warm, so its handlers hear of every run there ever is; a queue that nobody
-// takes from would remember them all, those that are long gone too.
-type Standby struct{ over atomic.Bool }
+// Standby keeps the queue of a standby replica empty. Its informers run but its workers do not, so
+// the queue would otherwise grow without bound.
+type Standby struct{ tookOver atomic.Bool }
 
-// IsOver is a predicate: handlers enqueue only when there are workers, or about
-// to be.
-func (s *Standby) IsOver(indexer.Change) bool { return s.over.Load() }
+// IsOver is a predicate that is true once this replica has taken over.
+func (s *Standby) IsOver(indexer.Change) bool { return s.tookOver.Load() }
 
-// TakeOver ends it: from here on handlers enqueue, and what the store has until
-// then is enqueued now. A change is in the store before the handlers hear of
-// it, so whichever comes first, no key is missed. Runs that have not ended go first:
-// somebody waits for them, and of the others there may be 50,000. A key of a packed
-// object is a part of it, and who has reconciled a run may remember its key for long: so
-// the queue gets copies.
-func (s *Standby) TakeOver(at Active, q handler.Queue) {
-	s.over.Store(true)
-	for key := range at.runs.Keys() {
+// TakeOver enables the handlers and enqueues every cached run, completed runs at low priority. No
+// key is missed, because the cache is updated before the handlers run. Keys are cloned so that they
+// do not keep a compressed object's memory alive.
+func (s *Standby) TakeOver(active Active, q handler.Queue) {
+	s.tookOver.Store(true)
+	for key := range active.runs.Keys() {
 		add := q.AddLow
-		if run, ok := at.runs.Glance(key); ok && at.Running(run) {
+		if run, ok := active.runs.Glance(key); ok && active.Running(run) {
 			add = q.Add
 		}
 		key.Namespace, key.Name = strings.Clone(key.Namespace), strings.Clone(key.Name)
-		add(key, workqueue.Cause{Source: at.runs.Name(), Event: "take-over"})
+		add(key, workqueue.Cause{Source: active.runs.Name(), Event: "take-over"})
 	}
 }
 
-// Enqueue is handler.Enqueue for runs: those of the first list that have not ended go
-// before the rest of it.
+// Enqueue is like handler.Enqueue, but gives the unfinished runs of the initial list normal
+// priority.
 func Enqueue(resource string, runs Active, q handler.Queue) func(indexer.Change) {
-	waits := func(c indexer.Change) bool { return c.Initial && c.New != nil && runs.Running(c.New) }
-	return handler.WhenElse(waits, handler.Enqueue(resource, unended{q}), handler.Enqueue(resource, q))
+	isInitialAndRunning := func(c indexer.Change) bool { return c.Initial && c.New != nil && runs.Running(c.New) }
+	return handler.WhenElse(isInitialAndRunning, handler.Enqueue(resource, normalPriorityQueue{q}), handler.Enqueue(resource, q))
 }
 
-// unended is a queue for runs that have not ended: none of them is low.
-type unended struct{ handler.Queue }
+// normalPriorityQueue turns low-priority adds into normal ones.
+type normalPriorityQueue struct{ handler.Queue }
 
-func (u unended) AddLow(key types.NamespacedName, cause workqueue.Cause) { u.Add(key, cause) }
+func (u normalPriorityQueue) AddLow(key types.NamespacedName, cause workqueue.Cause) {
+	u.Add(key, cause)
+}

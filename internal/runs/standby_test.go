@@ -35,7 +35,7 @@ func hear(t *testing.T, store *indexer.Indexer, i int, handle func(indexer.Chang
 	return o.Key()
 }
 
-func TestAStandbyRemembersNoKeysAndMissesNoneWhenItTakesOver(t *testing.T) {
+func TestStandbyQueuesNothingUntilTakeOver(t *testing.T) {
 	var s Standby
 	store, runs := cacheOfRuns()
 	queue := workqueue.New(workqueue.Config[types.NamespacedName]{})
@@ -61,7 +61,7 @@ func TestAStandbyRemembersNoKeysAndMissesNoneWhenItTakesOver(t *testing.T) {
 
 // A store that nobody has read for long is packed, and each of its keys would keep
 // the object that it is a part of, for as long as the key is remembered.
-func TestTheKeysOfATakeOverKeepNoObject(t *testing.T) {
+func TestTakeOverKeysRetainNoObjects(t *testing.T) {
 	var s Standby
 	store, runs := cacheOfRuns()
 	queue := workqueue.New(workqueue.Config[types.NamespacedName]{})
@@ -81,7 +81,7 @@ func TestTheKeysOfATakeOverKeepNoObject(t *testing.T) {
 // After a restart somebody waits for the runs that have not ended, and of those that have
 // there may be 50,000: be it this replica's first list, or what its cache has when it takes
 // over.
-func TestRunsThatHaveNotEndedGoBeforeTheRest(t *testing.T) {
+func TestUnfinishedRunsAreEnqueuedFirst(t *testing.T) {
 	var list strings.Builder
 	list.WriteString(`{"kind":"TaskRunList","apiVersion":"tekton.dev/v1","metadata":{"resourceVersion":"999"},"items":[`)
 	for i := range 100 {
@@ -97,7 +97,7 @@ func TestRunsThatHaveNotEndedGoBeforeTheRest(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			var s Standby
-			s.over.Store(name == "first list")
+			s.tookOver.Store(name == "first list")
 			store, runs := cacheOfRuns()
 			queue := workqueue.New(workqueue.Config[types.NamespacedName]{})
 			handle := handler.When(s.IsOver, Enqueue("taskruns", runs, queue))

@@ -11,7 +11,7 @@ import (
 	"millrace/wire"
 )
 
-// The states in event types.
+// These run states appear in CloudEvent types.
 const (
 	queued     = "queued"
 	started    = "started"

@@ -29,8 +29,8 @@ import (
 
 const (
 	workers     = 16
-	queueLength = 256      // for each worker
-	queueBytes  = 32 << 20 // for all workers
+	queueLength = 256      // per worker
+	queueBytes  = 32 << 20 // shared by all workers
 
 	// Tekton's retries. Their delays add up to 20 s.
 	retries, retryPeriod = 10, 10 * time.Millisecond
@@ -41,10 +41,10 @@ const (
 	watchDelay, flushTimeout = 250 * time.Millisecond, 2 * time.Second
 )
 
-// A Result is what became of an event.
+// A Result is the delivery outcome of an event.
 type Result string
 
-// The results.
+// These are the possible Results.
 const (
 	Sent    Result = "sent"
 	Failed  Result = "failed"  // rejected by the sink, or out of retries
@@ -64,7 +64,7 @@ type Config struct {
 type Sender struct {
 	cfg    Config
 	queues [workers]chan *notification
-	bytes  atomic.Int64 // of runs that are queued or being sent
+	bytes  atomic.Int64 // the total size of the runs that are queued or being sent
 }
 
 // New returns a Sender. It sends nothing until Run is called.

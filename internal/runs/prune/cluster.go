@@ -20,11 +20,11 @@ import (
 
 const tektonPath = "/apis/" + crds.APIVersion
 
-// A Cluster holds the policy and the runs.
+// A Cluster gives access to the cleanup policy and the runs.
 type Cluster struct {
-	Client          typedcorev1.CoreV1Interface // its REST client also serves Tekton's paths
-	SystemNamespace string                      // of the global ConfigMap
-	Namespace       string                      // of the runs; "" for all
+	Client          typedcorev1.CoreV1Interface // also used for requests to Tekton's API paths
+	SystemNamespace string                      // the namespace of the global ConfigMap
+	Namespace       string                      // the namespace of the runs; empty for all
 }
 
 // policy reads from the API server, because a stale cache could apply a withdrawn limit.
@@ -74,9 +74,9 @@ func (c Cluster) DryRun(ctx context.Context) (Plan, error) {
 	return p.plan(), nil
 }
 
-type listed struct{ *wire.Object }
+type listedRun struct{ *wire.Object }
 
-func (l listed) Peek() *wire.Object { return l.Object }
+func (l listedRun) Peek() *wire.Object { return l.Object }
 
 func (c Cluster) addPage(ctx context.Context, p *planner, resource, token string) (next string, err error) {
 	body, err := c.Client.RESTClient().Get().AbsPath(tektonPath).Namespace(c.Namespace).Resource(resource).
@@ -87,7 +87,7 @@ func (c Cluster) addPage(ctx context.Context, p *planner, resource, token string
 	defer body.Close()
 	page, err := wire.NewScanner(p.facets[resource]...).List(wire.JSON, body, func(o *wire.Object, err error) error {
 		if err == nil {
-			p.add(resource, listed{o.Own()})
+			p.add(resource, listedRun{o.Own()})
 		}
 		return err
 	})
@@ -96,7 +96,7 @@ func (c Cluster) addPage(ctx context.Context, p *planner, resource, token string
 
 // descendantsKnown reports whether seen has the current version of each descendant of a
 // PipelineRun. The preconditions of a deletion do not cover the runs that go with it.
-func (c Cluster) descendantsKnown(ctx context.Context, namespace, name string, uid types.UID, seen memo) (bool, error) {
+func (c Cluster) descendantsKnown(ctx context.Context, namespace, name string, uid types.UID, seen marksCache) (bool, error) {
 	if len(validation.IsValidLabelValue(name)) > 0 {
 		return true, nil // no child can have the label
 	}
@@ -126,9 +126,9 @@ func (c Cluster) descendantsKnown(ctx context.Context, namespace, name string, u
 	return true, nil
 }
 
-// announce creates the Event about an ignored setting. It does not use the recorder, which
-// drops Events, because deletions depend on this one.
-func (c Cluster) announce(ctx context.Context, ignored Problem) error {
+// createIgnoredEvent creates the Event about an ignored setting. It bypasses the recorder, which
+// can drop Events, because deletions wait for this Event.
+func (c Cluster) createIgnoredEvent(ctx context.Context, ignored Problem) error {
 	now := metav1.Now()
 	_, err := c.Client.Events(ignored.Object.Namespace).Create(ctx, &corev1.Event{
 		ObjectMeta:     metav1.ObjectMeta{Name: fmt.Sprintf("cleanup.%x", now.UnixNano())},

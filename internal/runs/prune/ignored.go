@@ -61,7 +61,7 @@ func (p *policy) findIgnoredLevels(c *corev1.ConfigMap, namespace, path string, 
 func ignoredAnnotations(annotated *limits, sources []source) (names string, mightKeep bool) {
 	for _, s := range []setting{ttl, successfulHistory, failedHistory} {
 		n := annotated.field(s)
-		enforced, limited := find(sources, s)
+		enforced, limited := findRule(sources, s)
 		// Tekton's pruner copies the TTL of its policy to each run.
 		if n == nil || s == ttl && limited && *n == enforced.value {
 			continue

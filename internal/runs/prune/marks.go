@@ -34,10 +34,10 @@ type marks struct {
 
 func (m *marks) exempt() bool { return m.limits.TTL != nil && *m.limits.TTL == -1 }
 
-// A memo holds the marks of each run, so that a pass opens only the runs that have changed.
-type memo map[types.UID]memoEntry
+// A marksCache holds the marks of each run, so that a pass reads only the runs that have changed.
+type marksCache map[types.UID]marksCacheEntry
 
-type memoEntry struct {
+type marksCacheEntry struct {
 	version string
 	marks   *marks // nil for a run without marks
 }
@@ -55,7 +55,7 @@ func readMarks(o *wire.Object) *marks {
 	labels, annotations := run.Metadata.Labels, run.Metadata.Annotations
 	m := marks{nameLabel: annotations[annotationPrefix+nameLabelKey]}
 	m.name = labels[m.nameLabel]
-	if run.Status.Annotations[rerun.AnnotationOrigin] == "" { // a rerun has it once it has read its source
+	if run.Status.Annotations[rerun.AnnotationOrigin] == "" { // a rerun gets this annotation after reading its source
 		m.unreadSource = annotations[crds.AnnotationRerunOf]
 	}
 	parse := func(s setting, least int64) *int32 {
@@ -123,19 +123,19 @@ func meantForPruner(key string) bool {
 		prefix, name = "", key
 	}
 	domain := strings.TrimSuffix(annotationPrefix, "/")
-	ours := strings.Contains(prefix, "tekton") || strings.Contains(prefix, "millrace")
-	if strings.HasPrefix(key, domain) || within(2, prefix, domain) || ours && strings.Contains(prefix, "prun") {
+	knownPrefix := strings.Contains(prefix, "tekton") || strings.Contains(prefix, "millrace")
+	if strings.HasPrefix(key, domain) || withinEditDistance(2, prefix, domain) || knownPrefix && strings.Contains(prefix, "prun") {
 		return true
 	}
-	if prefix != "" && !ours && !strings.Contains(prefix, "prun") && !within(5, prefix, domain) {
+	if prefix != "" && !knownPrefix && !strings.Contains(prefix, "prun") && !withinEditDistance(5, prefix, domain) {
 		return false
 	}
 	return slices.ContainsFunc([]setting{ttl, successfulHistory, failedHistory}, func(s setting) bool {
-		return within(3, name[strings.LastIndex(name, ".")+1:], strings.ToLower(string(s)))
+		return withinEditDistance(3, name[strings.LastIndex(name, ".")+1:], strings.ToLower(string(s)))
 	})
 }
 
-// within reports whether at most that many edits turn a into b.
-func within(edits int, a, b string) bool {
+// withinEditDistance reports whether at most that many edits turn a into b.
+func withinEditDistance(edits int, a, b string) bool {
 	return max(len(a)-len(b), len(b)-len(a)) <= edits && yamlread.Distance(a, b) <= edits
 }

@@ -16,7 +16,7 @@ import (
 // A Plan lists the runs to delete, oldest first, and the settings that are invalid or ignored.
 type Plan struct {
 	Deletions []*Deletion `json:"deletions"`
-	Problems  []Problem   `json:"problems,omitempty"` // the runs that they may govern are kept
+	Problems  []Problem   `json:"problems,omitempty"` // runs that these settings may govern are kept
 	Ignored   []Problem   `json:"ignored,omitempty"`
 }
 
@@ -43,7 +43,7 @@ func oldestFirst(a, b *Deletion) int {
 }
 
 // A pool identifies the runs that count toward one history limit.
-type pool struct {
+type historyPool struct {
 	resource, namespace string
 	outcome             setting
 	rule                rule
@@ -55,15 +55,15 @@ type planner struct {
 	now    time.Time
 	facets map[string][]wire.Facet
 
-	previous, memo memo
+	previousMarks, marksByUID marksCache
 
 	current           run // reused, to save an allocation for each run
 	unmarked          marks
 	expired           map[rule][]*Deletion
-	pools             map[pool][]*Deletion
-	parents           map[types.UID]types.UID // of nested PipelineRuns
+	pools             map[historyPool][]*Deletion
+	parents           map[types.UID]types.UID // the parent of each nested PipelineRun
 	children          []child
-	needed            map[types.NamespacedName]bool // the sources that reruns have yet to read
+	rerunSources      map[types.NamespacedName]bool // the sources that reruns have yet to read
 	notices           map[types.UID][]Problem       // the ignored annotations that might keep a run
 	problems, ignored []Problem
 }
@@ -79,9 +79,9 @@ type child struct {
 func newPlanner(p *policy, now time.Time) *planner {
 	return &planner{
 		policy: p, now: now, problems: slices.Clone(p.problems), ignored: slices.Concat(slices.Collect(maps.Values(p.ignored))...),
-		facets: map[string][]wire.Facet{crds.ResourcePipelineRuns: Facets(crds.ResourcePipelineRuns), crds.ResourceTaskRuns: Facets(crds.ResourceTaskRuns)},
-		memo:   memo{}, expired: map[rule][]*Deletion{}, pools: map[pool][]*Deletion{},
-		parents: map[types.UID]types.UID{}, needed: map[types.NamespacedName]bool{}, notices: map[types.UID][]Problem{},
+		facets:     map[string][]wire.Facet{crds.ResourcePipelineRuns: Facets(crds.ResourcePipelineRuns), crds.ResourceTaskRuns: Facets(crds.ResourceTaskRuns)},
+		marksByUID: marksCache{}, expired: map[rule][]*Deletion{}, pools: map[historyPool][]*Deletion{},
+		parents: map[types.UID]types.UID{}, rerunSources: map[types.NamespacedName]bool{}, notices: map[types.UID][]Problem{},
 	}
 }
 
@@ -95,15 +95,15 @@ func (p *planner) add(resource string, o object) {
 		p.problems = append(p.problems, Problem{r.reference(), "the run's status and owners cannot be read: delete it yourself"})
 		return
 	}
-	entry, ok := p.previous[o.UID()]
+	entry, ok := p.previousMarks[o.UID()]
 	if !ok || entry.version != o.ResourceVersion() {
-		entry.marks = readMarks(r.whole())
+		entry.marks = readMarks(r.fullObject())
 	}
-	p.memo[o.UID()], r.marks = memoEntry{o.ResourceVersion(), entry.marks}, cmp.Or(entry.marks, &p.unmarked)
+	p.marksByUID[o.UID()], r.marks = marksCacheEntry{o.ResourceVersion(), entry.marks}, cmp.Or(entry.marks, &p.unmarked)
 
-	finished, parent := r.facets[atStatus] == "True" || r.facets[atStatus] == "False", types.UID(r.facets[atParentUID])
+	finished, parent := r.facets[facetStatus] == "True" || r.facets[facetStatus] == "False", types.UID(r.facets[facetParentUID])
 	if name := r.marks.unreadSource; name != "" && !finished && resource == crds.ResourcePipelineRuns {
-		p.needed[types.NamespacedName{Namespace: o.Key().Namespace, Name: name}] = true
+		p.rerunSources[types.NamespacedName{Namespace: o.Key().Namespace, Name: name}] = true
 	}
 	switch {
 	case parent != "":
@@ -113,7 +113,7 @@ func (p *planner) add(resource string, o object) {
 		if !finished || r.marks.invalid != "" || r.marks.limits != (limits{}) {
 			p.children = append(p.children, child{r.reference(), parent, r.marks, finished})
 		}
-	case r.facets[atDeleting] == "" && r.facets[atParentLabel] == "":
+	case r.facets[facetDeleting] == "" && r.facets[facetParentLabel] == "":
 		if sources := p.check(r); finished && sources != nil {
 			p.addFinished(r, sources)
 		}
@@ -147,8 +147,8 @@ func (p *planner) ignore(problem Problem, affected types.UID, mightKeep bool) {
 }
 
 func (p *planner) addFinished(r *run, sources []source) {
-	created, noCreation := time.Parse(time.RFC3339, r.facets[atCreated])
-	completed, noCompletion := time.Parse(time.RFC3339, r.facets[atCompleted])
+	created, noCreation := time.Parse(time.RFC3339, r.facets[facetCreated])
+	completed, noCompletion := time.Parse(time.RFC3339, r.facets[facetCompleted])
 	if cmp.Or(noCreation, noCompletion) != nil {
 		return
 	}
@@ -156,14 +156,14 @@ func (p *planner) addFinished(r *run, sources []source) {
 	d := Deletion{Resource: r.resource, Namespace: key.Namespace, Name: key.Name, Completed: completed,
 		uid: r.object.UID(), version: r.object.ResourceVersion(), created: created.Unix()}
 	outcome := failedHistory
-	if r.facets[atStatus] == "True" {
+	if r.facets[facetStatus] == "True" {
 		outcome = successfulHistory
 	}
 	// An expired run takes no place in the history, so the order of deletions does not matter.
-	if limit, ok := find(sources, ttl); ok && p.now.Sub(completed) >= time.Duration(limit.value)*time.Second {
+	if limit, ok := findRule(sources, ttl); ok && p.now.Sub(completed) >= time.Duration(limit.value)*time.Second {
 		p.expired[limit] = append(p.expired[limit], new(d))
-	} else if limit, ok := find(sources, outcome); ok {
-		in := pool{r.resource, key.Namespace, outcome, limit}
+	} else if limit, ok := findRule(sources, outcome); ok {
+		in := historyPool{r.resource, key.Namespace, outcome, limit}
 		p.pools[in] = append(p.pools[in], new(d))
 	}
 }
@@ -186,7 +186,7 @@ func (p *planner) checkChildren() (kept, busy map[types.UID]bool) {
 	kept, busy = map[types.UID]bool{}, map[types.UID]bool{}
 	for _, c := range p.children {
 		root := p.root(c.parent)
-		inherited := cmp.Or(p.memo[root].marks, &p.unmarked)
+		inherited := cmp.Or(p.marksByUID[root].marks, &p.unmarked)
 		busy[root] = busy[root] || !c.finished
 		switch {
 		case c.marks.invalid != "":
@@ -210,7 +210,7 @@ func (p *planner) plan() Plan {
 	plan := Plan{Deletions: []*Deletion{}, Problems: sorted(p.problems), Ignored: sorted(p.ignored)}
 	remove := func(runs []*Deletion, reason string) {
 		for _, d := range runs {
-			if busy[d.uid] || d.Resource == crds.ResourcePipelineRuns && p.needed[types.NamespacedName{Namespace: d.Namespace, Name: d.Name}] {
+			if busy[d.uid] || d.Resource == crds.ResourcePipelineRuns && p.rerunSources[types.NamespacedName{Namespace: d.Namespace, Name: d.Name}] {
 				continue
 			}
 			d.Reason, d.notices = reason, slices.Concat(p.policy.ignored[d.Namespace], p.notices[d.uid])

@@ -160,10 +160,10 @@ func compressed(tb testing.TB, n int) *indexer.Indexer {
 }
 
 // keepTen plans with one group that keeps ten runs, and returns how many runs it opened.
-func keepTen(tb testing.TB, cache *indexer.Indexer, seen *memo, group string) (peeks int) {
+func keepTen(tb testing.TB, cache *indexer.Indexer, seen *marksCache, group string) (peeks int) {
 	tb.Helper()
 	p, n := newPlanner(policyOf("enforcedConfigLevel: namespace", "taskRuns: [{historyLimit: 10, "+group+"}]"), now), 0
-	p.previous, *seen = *seen, p.memo
+	p.previousMarks, *seen = *seen, p.marksByUID
 	for key := range cache.Keys() {
 		run, _ := cache.Glance(key)
 		if _, packed := run.Size(); !packed {
@@ -181,7 +181,7 @@ func keepTen(tb testing.TB, cache *indexer.Indexer, seen *memo, group string) (p
 const byName, bySelector = "name: build", "selector: [{matchLabels: {tekton.dev/task: build}}]"
 
 func TestPlanningLeavesRunsCompressed(t *testing.T) {
-	cache, seen := compressed(t, 600), new(memo)
+	cache, seen := compressed(t, 600), new(marksCache)
 	if first := keepTen(t, cache, seen, byName); first != 600 {
 		t.Errorf("the first pass opened %d runs, want 600", first)
 	}
@@ -193,10 +193,10 @@ func TestPlanningLeavesRunsCompressed(t *testing.T) {
 }
 
 func BenchmarkPlan50000(b *testing.B) {
-	cache, seen := compressed(b, 50_000), new(memo)
+	cache, seen := compressed(b, 50_000), new(marksCache)
 	b.Run("first", func(b *testing.B) {
 		for b.Loop() {
-			keepTen(b, cache, new(memo), byName)
+			keepTen(b, cache, new(marksCache), byName)
 		}
 	})
 	keepTen(b, cache, seen, byName)

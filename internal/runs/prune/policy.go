@@ -13,7 +13,7 @@ import (
 	"millrace/crds"
 )
 
-// The names of Tekton's pruner.
+// These names match those of Tekton's pruner.
 const (
 	globalConfigMap, globalKey       = "tekton-pruner-default-spec", "global-config"
 	namespaceConfigMap, namespaceKey = "tekton-pruner-namespace-spec", "ns-config"
@@ -103,8 +103,8 @@ type rule struct {
 
 func (r rule) String() string { return fmt.Sprintf("%s is %d in %s", r.setting, r.value, r.path) }
 
-// find returns the rule of the first source that has the setting.
-func find(sources []source, s setting) (rule, bool) {
+// findRule returns the rule of the first source that has the setting.
+func findRule(sources []source, s setting) (rule, bool) {
 	for _, from := range sources {
 		effective := from.limits.effective(s)
 		if n := from.limits.field(effective); n != nil {
@@ -125,12 +125,12 @@ func (p *policy) sources(r *run) ([]source, error) {
 	}
 	var sources []source
 	var err error
-	switch own, hasOwn := p.namespaces[namespace]; {
-	case hasOwn && own == nil:
+	switch namespaceConfig, hasConfig := p.namespaces[namespace]; {
+	case hasConfig && namespaceConfig == nil:
 		return nil, nil
-	case hasOwn:
-		sources, err = own.match(r, namespaceKey)
-		sources = append(sources, source{&own.limits, namespaceKey})
+	case hasConfig:
+		sources, err = namespaceConfig.match(r, namespaceKey)
+		sources = append(sources, source{&namespaceConfig.limits, namespaceKey})
 	case level == levelResource:
 		if r.marks.exempt() {
 			return nil, nil

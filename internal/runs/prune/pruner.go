@@ -46,15 +46,15 @@ type Trace struct {
 // A Pruner deletes runs periodically. All exported fields are required.
 type Pruner struct {
 	Cluster  Cluster
-	Caches   []*indexer.Indexer // of PipelineRuns and TaskRuns, with Facets
-	Interval time.Duration      // between passes
+	Caches   []*indexer.Indexer // the PipelineRun and TaskRun caches, which must extract Facets
+	Interval time.Duration      // the time between passes
 	Rate     int                // deletions per second
 	Recorder call.Recorder
 	Trace    Trace
 
-	memo      memo
-	reported  map[Problem]bool
-	announced map[Problem]time.Time // when the Event about an ignored setting was created
+	marksByUID marksCache
+	reported   map[Problem]bool
+	announced  map[Problem]time.Time // when the Event about an ignored setting was created
 }
 
 // Run waits for the caches and prunes until ctx ends.
@@ -87,7 +87,7 @@ func (p *Pruner) pass(ctx context.Context, limiter *rate.Limiter) (first error) 
 	plan := p.plan(policy, checked)
 	p.report(ctx, plan.Problems)
 	first = p.announce(ctx, limiter, plan.Ignored)
-	selected := p.due(plan)
+	selected := p.dueVersions(plan)
 	for _, d := range plan.Deletions {
 		if selected[d.uid] != d.version {
 			continue
@@ -100,7 +100,7 @@ func (p *Pruner) pass(ctx context.Context, limiter *rate.Limiter) (first error) 
 				return cmp.Or(first, err)
 			}
 			// A rerun may have been created, or a child annotated.
-			selected = p.due(p.plan(policy, time.Now()))
+			selected = p.dueVersions(p.plan(policy, time.Now()))
 			if checked = time.Now(); selected[d.uid] != d.version {
 				continue
 			}
@@ -126,15 +126,15 @@ var errCacheBehind = errors.New("the cache lacks the current version of a child 
 
 func (p *Pruner) delete(ctx context.Context, d *Deletion) error {
 	if d.Resource == crds.ResourcePipelineRuns {
-		if known, err := p.Cluster.descendantsKnown(ctx, d.Namespace, d.Name, d.uid, p.memo); !known {
+		if known, err := p.Cluster.descendantsKnown(ctx, d.Namespace, d.Name, d.uid, p.marksByUID); !known {
 			return cmp.Or(err, errCacheBehind)
 		}
 	}
 	return p.Cluster.delete(ctx, d)
 }
 
-// due returns the resourceVersion of each selected run whose notice periods have ended.
-func (p *Pruner) due(plan Plan) map[types.UID]string {
+// dueVersions returns the resourceVersion of each selected run whose notice periods have ended.
+func (p *Pruner) dueVersions(plan Plan) map[types.UID]string {
 	versions := map[types.UID]string{}
 	for _, d := range plan.Deletions {
 		if !slices.ContainsFunc(d.notices, p.inNoticePeriod) {
@@ -161,7 +161,7 @@ func (p *Pruner) announce(ctx context.Context, limiter *rate.Limiter, ignored []
 		if left == 0 || limiter.Wait(ctx) != nil {
 			continue
 		}
-		err := p.Cluster.announce(ctx, problem)
+		err := p.Cluster.createIgnoredEvent(ctx, problem)
 		if err == nil {
 			klog.FromContext(ctx).Info("Warning: ignored cleanup setting", "problem", problem.String())
 			p.announced[problem] = time.Now()
@@ -178,7 +178,7 @@ func (p *Pruner) announce(ctx context.Context, limiter *rate.Limiter, ignored []
 
 func (p *Pruner) plan(policy *policy, now time.Time) Plan {
 	planner := newPlanner(policy, now)
-	planner.previous, p.memo = p.memo, planner.memo
+	planner.previousMarks, p.marksByUID = p.marksByUID, planner.marksByUID
 	for _, cache := range p.Caches {
 		for key := range cache.Keys() {
 			if run, ok := cache.Glance(key); ok {

@@ -10,15 +10,15 @@ import (
 
 const labelParent = "tekton.dev/pipelineRun"
 
-// Positions in Facets.
+// These are indexes into the result of Facets.
 const (
-	atStatus = iota
-	atDeleting
-	atParentUID
-	atParentLabel
-	atCreated
-	atCompleted
-	atDefinition
+	facetStatus = iota
+	facetDeleting
+	facetParentUID
+	facetParentLabel
+	facetCreated
+	facetCompleted
+	facetDefinition
 	facetCount
 )
 
@@ -29,13 +29,13 @@ func Facets(resource string) []wire.Facet {
 		label = crds.LabelTask
 	}
 	return []wire.Facet{
-		atStatus:      wire.NewFacet("status.conditions[type=Succeeded].status"),
-		atDeleting:    wire.NewFacet("metadata.deletionTimestamp"),
-		atParentUID:   wire.NewFacet("metadata.ownerReferences[kind=PipelineRun].uid"),
-		atParentLabel: wire.NewFacet(`metadata.labels["` + labelParent + `"]`),
-		atCreated:     wire.NewFacet("metadata.creationTimestamp"),
-		atCompleted:   wire.NewFacet("status.completionTime"),
-		atDefinition:  wire.NewFacet(`metadata.labels["` + label + `"]`),
+		facetStatus:      wire.NewFacet("status.conditions[type=Succeeded].status"),
+		facetDeleting:    wire.NewFacet("metadata.deletionTimestamp"),
+		facetParentUID:   wire.NewFacet("metadata.ownerReferences[kind=PipelineRun].uid"),
+		facetParentLabel: wire.NewFacet(`metadata.labels["` + labelParent + `"]`),
+		facetCreated:     wire.NewFacet("metadata.creationTimestamp"),
+		facetCompleted:   wire.NewFacet("status.completionTime"),
+		facetDefinition:  wire.NewFacet(`metadata.labels["` + label + `"]`),
 	}
 }
 
@@ -63,12 +63,13 @@ func (r *run) read(facets []wire.Facet) bool {
 		return true
 	}
 	// Other facets, such as a long spec.statusMessage, can use up the space in the cache.
-	o, err := wire.NewScanner(facets...).Scan(wire.JSON, r.whole().Bytes())
+	o, err := wire.NewScanner(facets...).Scan(wire.JSON, r.fullObject().Bytes())
 	return err == nil && o.Facets(facets, r.facets[:])
 }
 
-// whole gives access to arbitrary labels and annotations. It may decompress, but does not decode.
-func (r *run) whole() *wire.Object {
+// fullObject gives access to arbitrary labels and annotations. It may decompress, but does not
+// decode.
+func (r *run) fullObject() *wire.Object {
 	if r.peeked == nil {
 		r.peeked = r.object.Peek()
 	}
@@ -80,11 +81,11 @@ func (r *run) definition() string {
 	if r.marks.nameLabel != "" {
 		return r.marks.name
 	}
-	return r.facets[atDefinition]
+	return r.facets[facetDefinition]
 }
 
 func (r *run) matches(s selector) bool {
-	return hasAll(s.MatchLabels, r.whole().Label) && hasAll(s.MatchAnnotations, r.whole().Annotation)
+	return hasAll(s.MatchLabels, r.fullObject().Label) && hasAll(s.MatchAnnotations, r.fullObject().Annotation)
 }
 
 func hasAll(want map[string]string, lookup func(string) (string, bool)) bool {
