@@ -97,26 +97,26 @@ func (c Client) GetJSON(ctx context.Context, address string, limit int64, into a
 	return nil
 }
 
-// Limit returns a reader that fails after limit bytes. what names the content.
-func Limit(r io.ReadCloser, limit int64, what string) io.ReadCloser {
-	return limited{http.MaxBytesReader(nil, r, limit), what}
+// Limit returns a reader that fails after limit bytes. The error names the content by description.
+func Limit(r io.ReadCloser, limit int64, description string) io.ReadCloser {
+	return limitedReader{http.MaxBytesReader(nil, r, limit), description}
 }
 
-type limited struct {
+type limitedReader struct {
 	io.ReadCloser
 
-	what string
+	description string
 }
 
-func (l limited) Read(p []byte) (int, error) {
+func (l limitedReader) Read(p []byte) (int, error) {
 	n, err := l.ReadCloser.Read(p)
 	if large, ok := errors.AsType[*http.MaxBytesError](err); ok {
-		err = TooLarge(l.what, large.Limit)
+		err = TooLarge(l.description, large.Limit)
 	}
 	return n, err
 }
 
 // TooLarge reports that something exceeds a limit in bytes.
-func TooLarge(what string, limit int64) error {
-	return Errorf("the %s exceeds the limit of %g MiB", what, float64(limit)/(1<<20))
+func TooLarge(description string, limit int64) error {
+	return Errorf("the %s exceeds the limit of %g MiB", description, float64(limit)/(1<<20))
 }

@@ -51,11 +51,11 @@ func (p Policy) allowsName(host string) bool {
 func (p Policy) allows(host string, addr netip.Addr) bool {
 	addr = addr.Unmap().WithZone("")
 	for _, network := range p.networks {
-		if network.Contains(addr) && (!restricted(addr) || network.Bits() >= 8 && restricted(network.Addr())) {
+		if network.Contains(addr) && (!isRestricted(addr) || network.Bits() >= 8 && isRestricted(network.Addr())) {
 			return true
 		}
 	}
-	return !restricted(addr) && p.allowsName(host)
+	return !isRestricted(addr) && p.allowsName(host)
 }
 
 // allowsProxied checks a host whose name only the proxy resolves.
@@ -66,11 +66,11 @@ func (p Policy) allowsProxied(host string) bool {
 	return p.allowsName(host)
 }
 
-func restricted(addr netip.Addr) bool {
+func isRestricted(addr netip.Addr) bool {
 	// The metadata services of AWS and Google over IPv6, and Alibaba's, are not link-local.
 	return !addr.IsGlobalUnicast() || slices.Contains([]string{"fd00:ec2::254", "fd20:ce::254", "100.100.100.200"}, addr.String())
 }
 
-func denied(host string) error {
+func deniedError(host string) error {
 	return Errorf("host %.253q is not allowed: add it to --resolver-allowed-hosts (loopback and link-local hosts by address)", host)
 }

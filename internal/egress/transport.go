@@ -51,7 +51,7 @@ func (t *Transport) RoundTrip(req *http.Request) (*http.Response, error) {
 	case t.policy.allowsProxied(req.URL.Hostname()):
 		return t.proxied.RoundTrip(req)
 	default:
-		return nil, denied(req.URL.Hostname())
+		return nil, deniedError(req.URL.Hostname())
 	}
 }
 
@@ -63,13 +63,13 @@ func (t *Transport) Dial(ctx context.Context, network, address string) (net.Conn
 		return nil, err
 	}
 	if len(t.policy.networks) == 0 && !t.policy.allowsName(host) {
-		return nil, denied(host)
+		return nil, deniedError(host)
 	}
 	addrs, err := t.network.Lookup(ctx, "ip", host)
 	if err != nil {
 		return nil, err
 	}
-	err = denied(host)
+	err = deniedError(host)
 	for _, addr := range addrs {
 		if !t.policy.allows(host, addr) {
 			continue

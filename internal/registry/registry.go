@@ -26,7 +26,7 @@ const maxResponseBytes = 4 << 20
 // unless configured. It leaves retries to the caller.
 func Get(ctx context.Context, next http.RoundTripper, ref name.Reference, logins []authn.AuthConfig) (*remote.Descriptor, error) {
 	get := func(auth authn.Authenticator) (*remote.Descriptor, error) {
-		return remote.Get(ref, remote.WithContext(ctx), remote.WithAuth(auth), remote.WithTransport(bounded{next}),
+		return remote.Get(ref, remote.WithContext(ctx), remote.WithAuth(auth), remote.WithTransport(boundedTransport{next}),
 			remote.WithRetryBackoff(remote.Backoff{Steps: 1}), remote.WithRetryStatusCodes(0)) // 0 matches no status
 	}
 	var notFound error
@@ -40,7 +40,7 @@ func Get(ctx context.Context, next http.RoundTripper, ref name.Reference, logins
 			return descriptor, err
 		}
 	}
-	descriptor, err := get(ownIdentity(ctx, ref.Context()))
+	descriptor, err := get(controllerIdentity(ctx, ref.Context()))
 	if err != nil && notFound != nil {
 		return nil, notFound
 	}
@@ -55,13 +55,13 @@ func Status(err error) int {
 	return 0
 }
 
-// ownIdentity reads $DOCKER_CONFIG/config.json, which may name credential helpers.
-func ownIdentity(ctx context.Context, repository name.Repository) authn.Authenticator {
+// controllerIdentity reads $DOCKER_CONFIG/config.json, which may name credential helpers.
+func controllerIdentity(ctx context.Context, repository name.Repository) authn.Authenticator {
 	if os.Getenv("DOCKER_CONFIG") == "" {
 		return authn.Anonymous
 	}
 	found := make(chan authn.Authenticator, 1)
-	go func() { // the library does not cancel a helper
+	go func() { // the library cannot cancel a credential helper
 		auth, err := authn.DefaultKeychain.Resolve(repository)
 		if err != nil {
 			klog.FromContext(ctx).Error(err, "Cannot get credentials from DOCKER_CONFIG; trying anonymous access", "registry", repository.RegistryStr())
@@ -99,9 +99,9 @@ func Image(descriptor *remote.Descriptor) (v1.Image, error) {
 	return index.Image(linux[max(native, 0)].Digest)
 }
 
-type bounded struct{ next http.RoundTripper }
+type boundedTransport struct{ next http.RoundTripper }
 
-func (b bounded) RoundTrip(req *http.Request) (*http.Response, error) {
+func (b boundedTransport) RoundTrip(req *http.Request) (*http.Response, error) {
 	resp, err := b.next.RoundTrip(req)
 	if err == nil {
 		resp.Body = egress.Limit(resp.Body, maxResponseBytes, "registry's response")

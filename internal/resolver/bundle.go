@@ -58,7 +58,7 @@ func (r *request) bundleJob(ctx context.Context) (job, error) {
 // retryAfter records the last Retry-After header, which the registry library's errors lack.
 type retryAfter struct {
 	next http.RoundTripper
-	last atomic.Value // string
+	last atomic.Value // holds a string
 }
 
 func (t *retryAfter) RoundTrip(req *http.Request) (*http.Response, error) {
@@ -74,8 +74,8 @@ func (t *retryAfter) header() http.Header {
 	return http.Header{"Retry-After": {value}}
 }
 
-// pullSecrets returns param secret and the ServiceAccount's pull secrets. Like the
-// kubelet, it skips those that do not exist, and returns their names as missing.
+// pullSecrets returns the Secret that the secret param names, and the ServiceAccount's pull
+// secrets. Like the kubelet, it skips missing Secrets, but it returns their names.
 func (r *request) pullSecrets(ctx context.Context) (secrets []corev1.Secret, missing []string, err error) {
 	refs := []corev1.LocalObjectReference{{Name: r.params["secret"]}}
 	account, err := getObject(ctx, r.config.Core.ServiceAccounts(r.namespace).Get, "ServiceAccount", r.value("serviceAccount", "default-service-account", "default"))
@@ -145,7 +145,7 @@ func findLayer(image v1.Image, kind, object string) (v1.Layer, error) {
 	return image.LayerByDigest(manifest.Layers[i].Digest)
 }
 
-// readLayer returns the first file of a tar archive, or the whole layer if it is none.
+// readLayer returns the first file of a tar archive, or the whole layer if it is not an archive.
 func readLayer(layer v1.Layer) ([]byte, error) {
 	blob, err := layer.Compressed()
 	if err != nil {

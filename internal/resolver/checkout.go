@@ -23,12 +23,12 @@ type gitFile struct {
 type checkout struct {
 	id        uint64
 	namespace string
-	source    key         // of the repository and credential; checkouts with the same source share packs
+	source    key         // identifies the repository and credential; checkouts with the same source share packs
 	closed    atomic.Bool // new runs must look up the revision again
 
 	lock *semaphore.Weighted // guards the fields below
 	hash string              // empty until the server has listed its refs
-	err  error               // of the download, which the remaining files do not repeat
+	err  error               // the download's error, saved so that the remaining files do not retry
 }
 
 // checkout returns the run's checkout of a revision. A run that has none shares that of
@@ -70,7 +70,7 @@ func (s *Service) readFile(ctx context.Context, c *checkout, j job, p policy) (d
 	}
 	defer pack.lock.Release(1)
 	defer s.packs.limitIndex(pack)
-	err = s.limited(ctx, readLimits(c.namespace), p, func(ctx context.Context) error {
+	err = s.runLimited(ctx, readLimits(c.namespace), p, func(ctx context.Context) error {
 		data, commit, err := pack.content.Load().ReadFile(ctx, j.file.path)
 		doc = gitDocument(data, j.file.address, commit, j.file.path)
 		return err
@@ -88,7 +88,7 @@ func (s *Service) packOf(ctx context.Context, c *checkout, j job, p policy) (*st
 	if pack != nil {
 		return pack, nil
 	}
-	c.err = s.limited(ctx, downloadLimits(c.namespace, j.host), p, func(ctx context.Context) error {
+	c.err = s.runLimited(ctx, downloadLimits(c.namespace, j.host), p, func(ctx context.Context) error {
 		session, err := git.Open(ctx, j.file.remote, cmp.Or(c.hash, j.file.revision))
 		if err != nil {
 			return err

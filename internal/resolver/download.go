@@ -12,12 +12,12 @@ import (
 	"millrace/internal/egress"
 )
 
-// download runs a job and returns its document. c is nil unless the job reads a git repository.
-func (s *Service) download(ctx context.Context, namespace string, j job, c *checkout, p policy) (doc document, err error) {
+// downloadJob runs a job and returns its document. c is nil unless the job reads a git repository.
+func (s *Service) downloadJob(ctx context.Context, namespace string, j job, c *checkout, p policy) (doc document, err error) {
 	if c != nil {
 		doc, err = s.readFile(ctx, c, j, p)
 	} else {
-		err = s.limited(ctx, downloadLimits(namespace, j.host), p, func(ctx context.Context) (err error) {
+		err = s.runLimited(ctx, downloadLimits(namespace, j.host), p, func(ctx context.Context) (err error) {
 			doc, err = j.download(ctx)
 			return err
 		})
@@ -32,9 +32,9 @@ func (s *Service) download(ctx context.Context, namespace string, j job, c *chec
 	return doc, nil
 }
 
-// limited runs f with retries, within the limits on concurrency and time. The timeout
-// starts when f does, so time spent waiting for a slot does not count.
-func (s *Service) limited(ctx context.Context, limits []limit, p policy, f func(context.Context) error) error {
+// runLimited runs f with retries, within the limits on concurrency and time. The timeout starts
+// when f does, so time spent waiting for a slot does not count.
+func (s *Service) runLimited(ctx context.Context, limits []limit, p policy, f func(context.Context) error) error {
 	timeout, setting := p.fetchTimeout, "fetch-timeout"
 	if p.timeout < timeout {
 		timeout, setting = p.timeout, "default-maximum-resolution-timeout"
@@ -54,7 +54,7 @@ func (s *Service) limited(ctx context.Context, limits []limit, p policy, f func(
 func retry(ctx context.Context, p policy, f func(context.Context) error) error {
 	deadline, _ := ctx.Deadline()
 	for remaining := p.backoff.Steps; ; remaining-- {
-		err := attempt(ctx, f)
+		err := callWithRecover(ctx, f)
 		failure, ok := errors.AsType[*egress.Error](err)
 		if !ok || !failure.Transient || remaining <= 1 {
 			return err
@@ -71,8 +71,9 @@ func retry(ctx context.Context, p policy, f func(context.Context) error) error {
 	}
 }
 
-// attempt recovers from panics, so that a malformed response fails only its own runs.
-func attempt(ctx context.Context, f func(context.Context) error) (err error) {
+// callWithRecover turns a panic into an error, so that a malformed response fails only its own
+// runs.
+func callWithRecover(ctx context.Context, f func(context.Context) error) (err error) {
 	defer func() {
 		if cause := recover(); cause != nil {
 			err = errors.New("internal error: see the controller's log")

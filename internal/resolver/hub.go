@@ -18,7 +18,7 @@ import (
 // A hub is one package in the API of Artifact Hub or Tekton Hub.
 type hub struct {
 	client       egress.Client
-	path, suffix string // before and after the version
+	path, suffix string // the parts of the URL before and after the version
 	versionParts int
 }
 
@@ -99,7 +99,7 @@ func (r *request) hubServers(key, fallback string) ([]string, error) {
 
 func (h hub) download(ctx context.Context, address, wanted string) (document, error) {
 	if constraint, err := version.NewConstraint(wanted); err == nil { // anything else is a literal version
-		if wanted, err = h.highest(ctx, address, constraint); err != nil {
+		if wanted, err = h.highestVersion(ctx, address, constraint); err != nil {
 			return document{}, err
 		}
 	}
@@ -111,7 +111,7 @@ func (h hub) download(ctx context.Context, address, wanted string) (document, er
 	return documentAt(address, []byte(cmp.Or(reply.Data.ManifestRaw, reply.Data.YAML))), nil
 }
 
-func (h hub) highest(ctx context.Context, address string, constraint version.Constraints) (string, error) {
+func (h hub) highestVersion(ctx context.Context, address string, constraint version.Constraints) (string, error) {
 	var reply hubReply
 	if err := h.client.GetJSON(ctx, address, maxAPIBytes, &reply); err != nil {
 		return "", err
@@ -128,5 +128,5 @@ func (h hub) highest(ctx context.Context, address string, constraint version.Con
 	if best == nil {
 		return "", fmt.Errorf("no version found for constraint %s", constraint)
 	}
-	return strings.Join(strings.SplitN(best.String(), ".", 3)[:h.versionParts], "."), nil // String has at least three parts
+	return strings.Join(strings.SplitN(best.String(), ".", 3)[:h.versionParts], "."), nil // String returns at least three version parts
 }

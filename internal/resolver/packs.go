@@ -14,10 +14,10 @@ import (
 )
 
 const (
-	packRetention     = time.Minute // after the last use
+	packRetention     = time.Minute // measured from the last use
 	maxIdlePacks      = 64
 	maxDiskBytes      = 8 << 30 // one namespace may use half
-	maxIndexedObjects = 500_000 // of all packs that are not being read
+	maxIndexedObjects = 500_000 // counts all packs that are not being read
 )
 
 // A packStore keeps git packs in temporary files, so that one download serves many
@@ -94,10 +94,10 @@ func (p *storedPack) download(ctx context.Context, fetch func(context.Context, g
 		return nil
 	}
 	p.store.mu.Lock()
-	p.store.free(p) // the remains of a failed download
+	p.store.free(p) // discard the remains of a failed download
 	p.store.mu.Unlock()
 	if p.file, err = os.CreateTemp("", "millrace-pack-"); err == nil {
-		err = os.Remove(p.file.Name()) // so that a crash leaves nothing behind
+		err = os.Remove(p.file.Name()) // unlink now, so that a crash leaves no file behind
 	}
 	if err != nil {
 		return egress.Errorf("the controller needs a writable temporary directory: %v", err)

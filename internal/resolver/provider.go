@@ -14,11 +14,11 @@ import (
 
 // A provider is one repository in the REST API of a git host.
 type provider struct {
-	repository string // URL
+	repository string // the repository's API URL
 	commits    string // path below repository, to be followed by a revision
 	file       func(commit string) string
-	raw        bool   // file returns the content, not JSON
-	scheme     string // of the Authorization header
+	raw        bool   // the file endpoint returns the content, not JSON
+	scheme     string // the scheme of the Authorization header
 }
 
 func (r *request) providerJob(ctx context.Context, revision, path string) (job, error) {

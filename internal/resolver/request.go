@@ -24,7 +24,7 @@ const maxParamBytes = 4096
 type request struct {
 	config    Config
 	resolver  string
-	namespace string // of the run
+	namespace string // the run's namespace
 	kind      string // lower case
 	params    map[string]string
 	settings  settings
@@ -121,7 +121,7 @@ func hostOf(address string) string {
 // getObject reads an object whose name comes from a param.
 func getObject[T any](ctx context.Context, get func(context.Context, string, metav1.GetOptions) (*T, error), kind, name string) (*T, error) {
 	if len(validation.IsDNS1123Subdomain(name)) > 0 {
-		return nil, fmt.Errorf("a param that names a %s has an invalid value: use the object's name", kind) // it may be a token
+		return nil, fmt.Errorf("a param that names a %s has an invalid value: use the object's name", kind) // do not quote the value, which may be a token
 	}
 	object, err := get(ctx, name, metav1.GetOptions{})
 	if err != nil && !apierrors.IsNotFound(err) {

@@ -35,7 +35,7 @@ const (
 	maxAPIBytes      = 4 << 20    // a JSON response of a hub or git provider
 	maxRefetches     = 3
 
-	apiTimeout    = 10 * time.Second // for the settings and credentials of one reference
+	apiTimeout    = 10 * time.Second // for reading the settings and credentials of one reference
 	apiRetryDelay = 2 * time.Second
 )
 
@@ -45,7 +45,7 @@ type Config struct {
 	Transport http.RoundTripper
 	Dial      func(ctx context.Context, network, address string) (net.Conn, error) // for SSH
 	SSH       SSHFiles
-	Namespace string // of the resolvers' ConfigMaps
+	Namespace string // the namespace of the resolvers' ConfigMaps
 	// ArtifactHub and TektonHub are the servers to use if the ConfigMap lists none.
 	ArtifactHub, TektonHub string
 }
@@ -199,7 +199,7 @@ func (s *Service) join(ctx context.Context, run *run, q resolution.Query) (*fetc
 	f, created := s.store.join(id)
 	if created {
 		s.spawn(func(ctx context.Context) {
-			if doc, err := s.download(ctx, r.namespace, j, c, p); ctx.Err() == nil {
+			if doc, err := s.downloadJob(ctx, r.namespace, j, c, p); ctx.Err() == nil {
 				s.store.complete(f, doc, err, p)
 			}
 		})

@@ -10,9 +10,9 @@ import (
 // A run is what the Service remembers about one TaskRun or PipelineRun while it resolves.
 type run struct {
 	mu        sync.Mutex
-	tickets   map[key]*ticket   // by reference
-	checkouts map[key]*checkout // by repository, revision and credential
-	retryAt   time.Time         // of the next API request after a failed one
+	tickets   map[key]*ticket   // keyed by reference
+	checkouts map[key]*checkout // keyed by repository, revision and credential
+	retryAt   time.Time         // the time of the next API request after a failure
 	expiry    *time.Timer
 }
 
@@ -21,7 +21,7 @@ type run struct {
 type ticket struct {
 	fetch        *fetch
 	refetches    int
-	failingSince time.Time // of the API requests for the reference's settings and credentials
+	failingSince time.Time // when reads of the reference's settings and credentials started to fail
 }
 
 // ticketLifetime covers the resolution of a document and then of those it refers to.

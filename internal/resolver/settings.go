@@ -38,7 +38,7 @@ func (s *Service) settings(ctx context.Context, name string) (settings, error) {
 	switch configMap, err := s.config.Core.ConfigMaps(s.config.Namespace).Get(ctx, name, metav1.GetOptions{}); {
 	case err == nil:
 		found.data = configMap.Data
-	case !apierrors.IsNotFound(err): // the defaults could be more permissive
+	case !apierrors.IsNotFound(err): // do not fall back to the defaults, which could be more permissive
 		return found, apiError("ConfigMap", s.config.Namespace+"/"+name, err)
 	}
 	s.configMaps.Set(name, found, settingsTTL)

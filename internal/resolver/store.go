@@ -19,7 +19,7 @@ type store struct {
 	mu        sync.Mutex
 	running   map[key]*fetch
 	cached    map[key]*fetch
-	completed list.List // of *fetch, least recently used first
+	completed list.List // holds *fetch, least recently used first
 	bytes     int
 }
 
@@ -32,7 +32,7 @@ type fetch struct {
 	expires  time.Time
 	element  *list.Element
 	cleanup  *time.Timer
-	lifetime time.Duration // after the last use
+	lifetime time.Duration // measured from the last use
 }
 
 type state struct {

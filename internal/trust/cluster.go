@@ -31,7 +31,7 @@ func (v Verifier) get(ctx context.Context, path string, into any) error {
 	if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsForbidden(err) {
 		return fmt.Errorf("%w: %s: %w", errUnavailable, path, err)
 	}
-	return cmp.Or(result.Error(), err) // the former has the server's message
+	return cmp.Or(result.Error(), err) // result.Error has the API server's message
 }
 
 // policies lists a namespace's policies. There are none if the CRD is not installed.

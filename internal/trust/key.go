@@ -13,7 +13,7 @@ import (
 	"strings"
 )
 
-// maxRSABits bounds the time that one key of a tenant's policy can take.
+// maxRSABits limits the CPU time of verifying with a tenant's key.
 const maxRSABits = 16384
 
 type publicKey struct {

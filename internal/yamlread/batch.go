@@ -15,8 +15,8 @@ type Batch struct {
 	excess atomic.Int64 // the bytes that aliases added beyond freeGrowth
 }
 
-// Read is like the function Read, with one expansion limit for the whole batch. The
-// linesBefore data in its file are added to lines that a Message mentions.
+// Read is like the function Read, with one expansion limit for the whole batch. linesBefore is the
+// offset of data in its file, and is added to the line numbers in a Message.
 func (b *Batch) Read(data []byte, linesBefore int) (Document, error) {
 	parsed, err := parse(data)
 	if err != nil {

@@ -30,8 +30,8 @@ func (c *converter) read(data []byte, t reflect.Type) (Document, error) {
 }
 
 func (c *converter) convert(parsed tree, t reflect.Type) (Document, error) {
-	if parsed.rest != nil {
-		c.ignored = append(c.ignored, parsed.rest)
+	if parsed.trailingErr != nil {
+		c.ignored = append(c.ignored, parsed.trailingErr)
 	}
 	value, err := c.value(parsed.root, t)
 	if err != nil {

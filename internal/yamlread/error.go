@@ -7,7 +7,7 @@ import (
 
 // An Error is a problem in a document, with its fix.
 type Error struct {
-	Line, Column int    // from 1, or 0 if unknown
+	Line, Column int    // starting at 1, or 0 if unknown
 	Field        string // such as spec.tasks[1].name, or empty
 	Message      string
 

@@ -16,9 +16,9 @@ import (
 
 // A tree is the first non-empty document of an input, within the limits.
 type tree struct {
-	root    *yaml.Node
-	rest    *Error // what is wrong with the rest of the input
-	aliased int    // the bytes that expansion will add
+	root        *yaml.Node
+	trailingErr *Error // the error for any input after the first document
+	aliased     int    // the bytes that expansion will add
 }
 
 func parse(data []byte) (parsed tree, err error) {
@@ -33,7 +33,7 @@ func parse(data []byte) (parsed tree, err error) {
 	case json.Valid(text):
 		parsed.root, err = parseJSON(text)
 	default:
-		parsed.root, parsed.rest, err = parseYAML(text)
+		parsed.root, parsed.trailingErr, err = parseYAML(text)
 	}
 	if err != nil {
 		return tree{}, err
@@ -97,7 +97,7 @@ func nextDocument(decoder *yaml.Decoder, text []byte) (*yaml.Node, *Error) {
 type jsonParser struct {
 	text         []byte
 	decoder      *json.Decoder
-	offset       int // in text, of line and column
+	offset       int // the offset in text that line and column refer to
 	line, column int
 }
 

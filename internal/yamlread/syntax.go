@@ -9,8 +9,8 @@ import (
 
 var parserMessage = regexp.MustCompile(`(?s)^(?:yaml: )?(?:line (\d+): )?(.{0,200})`)
 
-// slips are common causes of syntax errors that the parser's messages do not name.
-var slips = []struct { //nolint:gochecknoglobals // a constant table
+// commonMistakes are causes of syntax errors that the parser's messages do not name.
+var commonMistakes = []struct { //nolint:gochecknoglobals // a constant table
 	line *regexp.Regexp
 	fix  string
 }{
@@ -26,21 +26,21 @@ func syntaxError(err error, text []byte) *Error {
 		return tooDeep(line)
 	}
 	e := &Error{Line: line, Message: "invalid YAML: " + parts[2], redacted: "invalid YAML: check the syntax"}
-	if at, fix := slipNear(line, text); fix != "" {
+	if at, fix := findMistakeNear(line, text); fix != "" {
 		e.Line, e.Message = at, e.Message+": "+fix
 	}
 	return e
 }
 
-// slipNear also searches the adjacent lines, because the parser can be off by one.
-func slipNear(reported int, text []byte) (number int, fix string) {
+// findMistakeNear also searches the adjacent lines, because the parser can be off by one.
+func findMistakeNear(reported int, text []byte) (number int, fix string) {
 	for line := range bytes.Lines(text) {
 		if number++; number > reported+1 {
 			break
 		}
-		for _, slip := range slips {
-			if number >= reported-1 && slip.line.Match(line[:min(len(line), 200)]) {
-				return number, slip.fix
+		for _, mistake := range commonMistakes {
+			if number >= reported-1 && mistake.line.Match(line[:min(len(line), 200)]) {
+				return number, mistake.fix
 			}
 		}
 	}

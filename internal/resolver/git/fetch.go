@@ -11,7 +11,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"crypto/sha1" //nolint:gosec // the pack format's checksum
+	"crypto/sha1" //nolint:gosec // the pack format requires SHA-1
 	"errors"
 	"fmt"
 	"io"
@@ -81,12 +81,12 @@ func (s *Session) connect(ctx context.Context) error {
 	if err != nil {
 		return s.explain(err, "list of git refs")
 	}
-	s.want = cmp.Or(s.want, want) // a second connection keeps the first one's commit
+	s.want = cmp.Or(s.want, want) // after a reconnect, keep the commit from the first connection
 	return nil
 }
 
 func (s *Session) findRef(advertisement io.Reader) (plumbing.Hash, error) {
-	names := []string{s.revision, "refs/" + s.revision, "refs/tags/" + s.revision, "refs/heads/" + s.revision} // git's precedence
+	names := []string{s.revision, "refs/" + s.revision, "refs/tags/" + s.revision, "refs/heads/" + s.revision} // in git's order of precedence
 	found := make([]string, len(names))
 	lines := &packets{from: advertisement}
 	line, err := lines.nextLine()
@@ -150,7 +150,7 @@ func (s *Session) Fetch(ctx context.Context, spool Spool) (*Pack, error) {
 		return nil, fmt.Errorf("fetch revision %q: %w", s.revision, err)
 	}
 	size, err := io.Copy(spool, io.LimitReader(stream, maxPackBytes))
-	truncated := size == maxPackBytes // the files may still be in this part
+	truncated := size == maxPackBytes // the requested files may still be in the truncated pack
 	if err == nil && !truncated {
 		err = verifyChecksum(spool, size)
 	}
@@ -214,7 +214,7 @@ func (s *Session) packStream(response io.Reader) (io.Reader, error) {
 
 // verifyChecksum detects a download that ended early, so that it is retried and not reused.
 func verifyChecksum(pack io.ReaderAt, size int64) error {
-	sum, trailer := sha1.New(), make([]byte, sha1.Size) //nolint:gosec // the pack format's checksum
+	sum, trailer := sha1.New(), make([]byte, sha1.Size) //nolint:gosec // the pack format requires SHA-1
 	if size < sha1.Size {
 		return io.ErrUnexpectedEOF
 	}

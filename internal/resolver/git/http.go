@@ -45,7 +45,7 @@ func (h HTTP) connect(ctx context.Context, _ bool) (connection, error) {
 	}
 	req.Header.Set("User-Agent", userAgent)
 	c := &httpConnection{client: h.client()}
-	resp, err := c.client.Do(req) //nolint:bodyclose // the connection closes it
+	resp, err := c.client.Do(req) //nolint:bodyclose // the connection closes the body
 	if err != nil {
 		return nil, err
 	}
@@ -74,7 +74,7 @@ func (c *httpConnection) send(ctx context.Context, request string) error {
 	req.Header.Set("User-Agent", userAgent)
 	req.Header.Set("Content-Type", "application/x-git-upload-pack-request")
 	req.Header.Set("Accept", "application/x-git-upload-pack-result")
-	resp, err := c.client.Do(req) //nolint:bodyclose // the connection closes it
+	resp, err := c.client.Do(req) //nolint:bodyclose // the connection closes the body
 	if err == nil {
 		c.ReadCloser = resp.Body
 	}

@@ -26,8 +26,8 @@ type scanner struct {
 type header struct {
 	offset, length int64
 	kind           plumbing.ObjectType
-	baseOffset     int64         // of an OFSDeltaObject
-	baseHash       plumbing.Hash // of a REFDeltaObject
+	baseOffset     int64         // set for an OFSDeltaObject
+	baseHash       plumbing.Hash // set for a REFDeltaObject
 }
 
 func newScanner(pack io.ReaderAt) *scanner {

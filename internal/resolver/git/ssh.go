@@ -29,7 +29,7 @@ type SSH struct {
 // An SSHAddress is a parsed SSH URL.
 type SSHAddress struct {
 	User string
-	Host string // with port
+	Host string // includes the port
 	Path string
 }
 
@@ -119,7 +119,7 @@ func (c *sshConnection) start(address SSHAddress, config *ssh.ClientConfig, tryV
 		return err
 	}
 	if tryV2 {
-		_ = session.Setenv("GIT_PROTOCOL", "version=2") // a server that rejects it uses version 0
+		_ = session.Setenv("GIT_PROTOCOL", "version=2") // a server that rejects the variable uses version 0
 	}
 	// The pipes fail only after Start.
 	c.stdin, _ = session.StdinPipe()
