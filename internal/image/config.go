@@ -9,37 +9,35 @@ import (
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 )
 
-// config is what goes into an image. Two equal ones, for one source and one CA
-// bundle, make images of one digest.
+// config holds the inputs of an image build.
 type config struct {
-	out       string // folder of the layout
+	outDir    string // the directory of the OCI layout
 	version   string
-	revision  string // empty: not said
-	source    string // empty: not said
+	revision  string // optional
+	source    string // optional
 	tag       string
-	module    string // folder of the module millrace
-	bundle    string // CA certificates; empty: look for the machine's
+	moduleDir string // the root directory of the millrace module
+	caBundle  string // the CA bundle; default: the host's
 	platforms []v1.Platform
-	time      time.Time // of everything in the image
+	time      time.Time // the timestamp of all files and layers
 }
 
 func parsePlatforms(list string) ([]v1.Platform, error) {
 	var platforms []v1.Platform
-	for each := range strings.SplitSeq(list, ",") {
-		p, err := v1.ParsePlatform(each)
+	for name := range strings.SplitSeq(list, ",") {
+		p, err := v1.ParsePlatform(name)
 		if err != nil {
-			return nil, fmt.Errorf("platform %q: %w", each, err)
+			return nil, fmt.Errorf("platform %q: %w", name, err)
 		}
 		if p.OS != "linux" || p.Architecture == "" {
-			return nil, fmt.Errorf("platform %q: must be linux/ARCHITECTURE, since the entrypoint needs Linux", each)
+			return nil, fmt.Errorf("platform %q: must be linux/ARCHITECTURE, since the entrypoint needs Linux", name)
 		}
 		platforms = append(platforms, *p)
 	}
 	return platforms, nil
 }
 
-// sourceDate reads SOURCE_DATE_EPOCH, the way in which reproducible-builds.org
-// has the time of a build handed in: seconds since 1970.
+// sourceDate parses SOURCE_DATE_EPOCH, as defined by reproducible-builds.org.
 func sourceDate(seconds string) (time.Time, error) {
 	if seconds == "" {
 		return time.Unix(0, 0).UTC(), nil

@@ -18,11 +18,10 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/types"
 )
 
-// user is who the image runs as: nobody in particular, by the number that
-// distroless images made usual, so that runAsNonRoot can see it.
-const user = 65532
+// nonrootUID is distroless's UID. The kubelet needs a number to verify runAsNonRoot.
+const nonrootUID = 65532
 
-//nolint:gosec // it is what /etc/passwd holds, no password in it
+//nolint:gosec // the content of /etc/passwd, which holds no password
 const passwd = `root:x:0:0:root:/:/sbin/nologin
 nonroot:x:65532:65532:nonroot:/:/sbin/nologin
 `
@@ -31,18 +30,16 @@ const group = `root:x:0:
 nonroot:x:65532:
 `
 
-// bundles are where distributions keep their CA certificates: Debian and Alpine,
-// Fedora, openSUSE.
-var bundles = []string{ //nolint:gochecknoglobals // a list, never written
+// systemCABundles are the CA bundle paths of Debian and Alpine, Fedora, and openSUSE.
+var systemCABundles = []string{ //nolint:gochecknoglobals // read-only
 	"/etc/ssl/certs/ca-certificates.crt",
 	"/etc/pki/tls/certs/ca-bundle.crt",
 	"/etc/ssl/ca-bundle.pem",
 }
 
-// certificates reads the CA bundle. Without one the controller could ask no
-// registry for an image's command, so an image without it is not made.
-func certificates(bundle string) ([]byte, error) {
-	candidates := bundles
+// readCABundle reads the CA bundle, which the controller needs to look up image entrypoints.
+func readCABundle(bundle string) ([]byte, error) {
+	candidates := systemCABundles
 	if bundle != "" {
 		candidates = []string{bundle}
 	}
@@ -59,26 +56,24 @@ func certificates(bundle string) ([]byte, error) {
 	return nil, fmt.Errorf("no CA certificates in %s: install the package ca-certificates or name a file with -ca", strings.Join(candidates, ", "))
 }
 
-// file is one regular file of a layer. All files are root's and nobody's to
-// write.
+// A file is a regular file in a layer. It is owned by root.
 type file struct {
-	name    string // absolute
+	name    string // an absolute path
 	mode    int64
 	content []byte
 }
 
-// layerOf packs files, with the directories above them, at one time, in the
-// order of their names.
-func layerOf(at time.Time, files ...file) (v1.Layer, error) {
-	var packed bytes.Buffer
-	w := tar.NewWriter(&packed)
+// buildLayer archives files and their parent directories in a reproducible order.
+func buildLayer(modTime time.Time, files ...file) (v1.Layer, error) {
+	var archive bytes.Buffer
+	w := tar.NewWriter(&archive)
 	slices.SortFunc(files, func(a, b file) int { return strings.Compare(a.name, b.name) })
-	made := map[string]bool{"/": true}
+	created := map[string]bool{"/": true}
 	for _, f := range files {
-		if err := makeDirs(w, at, path.Dir(f.name), made); err != nil {
+		if err := makeDirs(w, modTime, path.Dir(f.name), created); err != nil {
 			return nil, err
 		}
-		h := tar.Header{Typeflag: tar.TypeReg, Name: f.name[1:], Mode: f.mode, Size: int64(len(f.content)), ModTime: at}
+		h := tar.Header{Typeflag: tar.TypeReg, Name: f.name[1:], Mode: f.mode, Size: int64(len(f.content)), ModTime: modTime}
 		if err := w.WriteHeader(&h); err != nil {
 			return nil, err
 		}
@@ -89,17 +84,17 @@ func layerOf(at time.Time, files ...file) (v1.Layer, error) {
 	if err := w.Close(); err != nil {
 		return nil, err
 	}
-	open := func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(packed.Bytes())), nil }
+	open := func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(archive.Bytes())), nil }
 	return tarball.LayerFromOpener(open, tarball.WithMediaType(types.OCILayer), tarball.WithCompressedCaching)
 }
 
-func makeDirs(w *tar.Writer, at time.Time, dir string, made map[string]bool) error {
-	if made[dir] {
+func makeDirs(w *tar.Writer, modTime time.Time, dir string, created map[string]bool) error {
+	if created[dir] {
 		return nil
 	}
-	if err := makeDirs(w, at, path.Dir(dir), made); err != nil {
+	if err := makeDirs(w, modTime, path.Dir(dir), created); err != nil {
 		return err
 	}
-	made[dir] = true
-	return w.WriteHeader(&tar.Header{Typeflag: tar.TypeDir, Name: dir[1:] + "/", Mode: 0o755, ModTime: at})
+	created[dir] = true
+	return w.WriteHeader(&tar.Header{Typeflag: tar.TypeDir, Name: dir[1:] + "/", Mode: 0o755, ModTime: modTime})
 }

@@ -10,16 +10,14 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/types"
 )
 
-// part is one layer, for one platform or for all.
-type part struct {
-	what  string
-	layer v1.Layer
-	plain int // bytes of its files
+type namedLayer struct {
+	name             string
+	layer            v1.Layer
+	uncompressedSize int
 }
 
-// parts are the layers of an image, what changes least first, so that a node
-// that has an older image fetches the controller only.
-func parts(ctx context.Context, c config, bundle []byte, p v1.Platform) ([]part, error) {
+// buildLayers puts the most stable layers first, so that nodes can reuse them.
+func buildLayers(ctx context.Context, c config, bundle []byte, p v1.Platform) ([]namedLayer, error) {
 	entrypoint, err := compile(ctx, c, "./entrypoint", p)
 	if err != nil {
 		return nil, err
@@ -32,8 +30,8 @@ func parts(ctx context.Context, c config, bundle []byte, p v1.Platform) ([]part,
 	if err != nil {
 		return nil, err
 	}
-	var all []part
-	for _, each := range []struct {
+	var layers []namedLayer
+	for _, spec := range []struct {
 		what  string
 		files []file
 	}{
@@ -45,27 +43,26 @@ func parts(ctx context.Context, c config, bundle []byte, p v1.Platform) ([]part,
 		{"entrypoint", []file{{"/entrypoint", 0o555, entrypoint}, {"/cel", 0o555, cel}}},
 		{"millrace", []file{{"/millrace", 0o555, controller}}},
 	} {
-		layer, err := layerOf(c.time, each.files...)
+		layer, err := buildLayer(c.time, spec.files...)
 		if err != nil {
 			return nil, err
 		}
 		size := 0
-		for _, f := range each.files {
+		for _, f := range spec.files {
 			size += len(f.content)
 		}
-		all = append(all, part{each.what, layer, size})
+		layers = append(layers, namedLayer{spec.what, layer, size})
 	}
-	return all, nil
+	return layers, nil
 }
 
-// imageOf puts layers and configuration together.
-func imageOf(c config, p v1.Platform, all []part) (v1.Image, error) {
+func buildImage(c config, p v1.Platform, layers []namedLayer) (v1.Image, error) {
 	base := mutate.ConfigMediaType(mutate.MediaType(empty.Image, types.OCIManifestSchema1), types.OCIConfigJSON)
-	adds := make([]mutate.Addendum, 0, len(all))
-	for _, each := range all {
+	adds := make([]mutate.Addendum, 0, len(layers))
+	for _, layer := range layers {
 		adds = append(adds, mutate.Addendum{
-			Layer:   each.layer,
-			History: v1.History{Created: v1.Time{Time: c.time}, CreatedBy: "millrace/internal/image: " + each.what},
+			Layer:   layer.layer,
+			History: v1.History{Created: v1.Time{Time: c.time}, CreatedBy: "millrace/internal/image: " + layer.name},
 		})
 	}
 	image, err := mutate.Append(base, adds...)
@@ -80,7 +77,7 @@ func imageOf(c config, p v1.Platform, all []part) (v1.Image, error) {
 	file.OS, file.Architecture, file.Variant = p.OS, p.Architecture, p.Variant
 	file.Created = v1.Time{Time: c.time}
 	file.Config = v1.Config{
-		User:       strconv.Itoa(user) + ":" + strconv.Itoa(user),
+		User:       strconv.Itoa(nonrootUID) + ":" + strconv.Itoa(nonrootUID),
 		Entrypoint: []string{"/millrace"},
 		WorkingDir: "/",
 		Labels:     labels(c),
@@ -88,7 +85,6 @@ func imageOf(c config, p v1.Platform, all []part) (v1.Image, error) {
 	return mutate.ConfigFile(image, file)
 }
 
-// labels are those of the OCI image specification that we can fill.
 func labels(c config) map[string]string {
 	all := map[string]string{
 		"org.opencontainers.image.title":    "millrace",

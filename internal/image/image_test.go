@@ -92,7 +92,7 @@ func images(t *testing.T, index v1.ImageIndex) map[string]v1.Image {
 
 // What is in the image, for each platform: two static programs, certificates,
 // and a user who is nobody.
-func TestTheImage(t *testing.T) {
+func TestImageContents(t *testing.T) {
 	dir, said := made(t, "-module", source(t), "-revision", "abc", "-source", "https://example.com/millrace")
 	index, err := readLayout(dir)
 	must(t, err)

@@ -12,11 +12,11 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/layout"
 )
 
-// refName names an image within a layout (OCI image specification).
+// refName is the OCI annotation that names an image within a layout.
 const refName = "org.opencontainers.image.ref.name"
 
-// replaceable refuses to replace a folder that is something else than a layout.
-func replaceable(dir string) error {
+// checkReplaceable returns an error unless dir is missing, empty or an OCI layout.
+func checkReplaceable(dir string) error {
 	entries, err := os.ReadDir(dir)
 	switch {
 	case errors.Is(err, fs.ErrNotExist), err == nil && len(entries) == 0:
@@ -30,14 +30,14 @@ func replaceable(dir string) error {
 	return nil
 }
 
-// writeLayout replaces dir by a layout that holds one index under one name. It
-// is written beside dir first, so that who stops half-way has the old one.
+// writeLayout replaces dir with a layout of one index. It writes to a temporary directory first, so
+// an interrupted build keeps the old layout.
 func writeLayout(dir, tag string, index v1.ImageIndex) error {
-	half := dir + ".part"
-	if err := os.RemoveAll(half); err != nil {
+	tmp := dir + ".part"
+	if err := os.RemoveAll(tmp); err != nil {
 		return err
 	}
-	path, err := layout.Write(half, empty.Index)
+	path, err := layout.Write(tmp, empty.Index)
 	if err != nil {
 		return err
 	}
@@ -47,10 +47,9 @@ func writeLayout(dir, tag string, index v1.ImageIndex) error {
 	if err := os.RemoveAll(dir); err != nil {
 		return err
 	}
-	return os.Rename(half, dir)
+	return os.Rename(tmp, dir)
 }
 
-// readLayout returns the index that writeLayout wrote.
 func readLayout(dir string) (v1.ImageIndex, error) {
 	root, err := layout.ImageIndexFromPath(dir)
 	if err != nil {

@@ -1,31 +1,16 @@
-// Image makes Millrace's container image and pushes it, without a container
-// engine: an image is a few tar files and JSON documents, and all that goes
-// into this one is static programs: the controller, the entrypoint and its CEL evaluator.
+// Command image builds and pushes Millrace's container image without a container engine.
 //
-//	go build ──▶ millrace ──┐
-//	go build ──▶ entrypoint ┼──▶ layers ──▶ image (amd64) ─┐
-//	CA bundle, passwd ──────┘               image (arm64) ─┴─▶ index ──▶ OCI layout (a folder)
+//	go -C internal/image run . -out DIR -version v0.1.0
+//	go -C internal/image run . push DIR NAME
 //
-//	go -C internal/image run . -out DIR -version v0.1.0    build
-//	go -C internal/image run . push DIR NAME               to a registry
+// DIR is an OCI layout, which crane, skopeo and ctr can also read. Use an absolute path,
+// because -C changes the working directory.
 //
-// (-C is where relative folders start from, so give absolute ones.)
+// The build is reproducible: the digest depends only on the source, flags, CA bundle, Go
+// release and SOURCE_DATE_EPOCH. The image runs as user 65532, and has no shell and no
+// writable files.
 //
-// What it promises:
-//
-//  1. The same source, version, revision, CA bundle and Go release give the same
-//     digest, on any machine: no clock, user, path or file order gets in. The
-//     time in the image is SOURCE_DATE_EPOCH, else 1970.
-//  2. The layout is complete or the one before is still there.
-//  3. The image runs as user 65532 with a read-only root; it has no shell and no
-//     package manager, and nothing is writable in it.
-//
-// Other tools read the layout too: `crane push DIR NAME`, `skopeo copy --all
-// oci:DIR:VERSION docker://NAME`, `tar -C DIR -c . | ctr images import
-// --base-name millrace -`.
-//
-// It is a module of its own so that what it needs to talk to registries is not
-// among what Millrace itself depends on. No goroutine is started here.
+// It is a separate module, so that its dependencies stay out of Millrace's go.mod.
 package main
 
 import (
@@ -60,19 +45,19 @@ func run(ctx context.Context, args []string, out io.Writer) error {
 
 func runBuild(ctx context.Context, args []string, out io.Writer) error {
 	var c config
-	f := flags("image")
-	f.StringVar(&c.out, "out", "", "`folder` for the OCI layout; one that is there is replaced")
+	f := newFlagSet("image")
+	f.StringVar(&c.outDir, "out", "", "`folder` for the OCI layout; one that is there is replaced")
 	f.StringVar(&c.version, "version", "", "`version` of the programs and the image")
 	f.StringVar(&c.revision, "revision", "", "`commit` that the source is at (optional)")
 	f.StringVar(&c.source, "source", "", "`URL` of the source (optional)")
 	f.StringVar(&c.tag, "tag", "", "`name` of the image in the layout (default: the version)")
-	f.StringVar(&c.module, "module", "../..", "`folder` of the module millrace")
-	f.StringVar(&c.bundle, "ca", "", "`file` of CA certificates (default: this machine's)")
+	f.StringVar(&c.moduleDir, "module", "../..", "`folder` of the module millrace")
+	f.StringVar(&c.caBundle, "ca", "", "`file` of CA certificates (default: this machine's)")
 	platforms := f.String("platform", "linux/amd64,linux/arm64", "comma-separated `platforms`")
-	if err := parse(f, args, 0); err != nil {
+	if err := parseFlags(f, args, 0); err != nil {
 		return err
 	}
-	if c.out == "" || c.version == "" {
+	if c.outDir == "" || c.version == "" {
 		return errors.New("-out and -version are needed\n" + usage)
 	}
 	if c.tag == "" {
@@ -89,28 +74,28 @@ func runBuild(ctx context.Context, args []string, out io.Writer) error {
 }
 
 func runPush(ctx context.Context, args []string, out io.Writer) error {
-	f := flags("image push")
+	f := newFlagSet("image push")
 	insecure := f.Bool("insecure", false, "the registry speaks plain HTTP (on localhost it may anyway)")
-	if err := parse(f, args, 2); err != nil {
+	if err := parseFlags(f, args, 2); err != nil {
 		return err
 	}
 	return push(ctx, f.Arg(0), f.Arg(1), *insecure, out)
 }
 
-func flags(name string) *flag.FlagSet {
+func newFlagSet(name string) *flag.FlagSet {
 	f := flag.NewFlagSet(name, flag.ContinueOnError)
 	f.SetOutput(io.Discard) // run's caller prints the error
 	return f
 }
 
-// parse wants as many arguments after the flags as it is told.
-func parse(f *flag.FlagSet, args []string, arguments int) error {
+// parseFlags parses args and requires exactly wantArgs positional arguments.
+func parseFlags(f *flag.FlagSet, args []string, wantArgs int) error {
 	err := f.Parse(args)
-	if err == nil && f.NArg() == arguments {
+	if err == nil && f.NArg() == wantArgs {
 		return nil
 	}
 	if err == nil {
-		err = fmt.Errorf("%d arguments, not %d", f.NArg(), arguments)
+		err = fmt.Errorf("%d arguments, not %d", f.NArg(), wantArgs)
 	}
 	return fmt.Errorf("%w\n%s", err, usage)
 }

@@ -10,8 +10,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 )
 
-// push uploads the layout in dir, for all its platforms, as image. Who may is
-// what `docker login` has left in ~/.docker/config.json.
+// push uploads the layout in dir to a registry, with the credentials from `docker login`.
 func push(ctx context.Context, dir, image string, insecure bool, out io.Writer) error {
 	index, err := readLayout(dir)
 	if err != nil {
@@ -32,5 +31,5 @@ func push(ctx context.Context, dir, image string, insecure bool, out io.Writer) 
 	if err != nil {
 		return err
 	}
-	return row(out, "pushed", ref.Context().Name()+"@"+digest.String()+"  "+ref.Identifier())
+	return printRow(out, "pushed", ref.Context().Name()+"@"+digest.String()+"  "+ref.Identifier())
 }

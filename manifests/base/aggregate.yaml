@@ -1,7 +1,6 @@
-# What those may do to Tasks and runs who have view, edit or admin, in a namespace or in
-# all: the API server adds it to these ClusterRoles of its own by the labels. No status is
-# among it, which is the controller's to write. Who may make a run may make a pod that does
-# as much, with any ServiceAccount of the namespace, and edit lets them do that anyway.
+# Aggregates permissions on Tekton resources into the built-in view, edit and admin roles.
+# Only the controller writes status. Creating a run is equivalent to creating a pod with any
+# ServiceAccount of the namespace, which edit already allows.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -1,11 +1,11 @@
-# Who may look at /debug from outside of the controller's pod: whoever may ask for a token
-# of this ServiceAccount, as millrace why does, or is bound to this ClusterRole.
+# Remote access to /debug requires a binding to this ClusterRole, or a token of this
+# ServiceAccount. millrace why requests such a token.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: millrace-debug
   namespace: tekton-pipelines
-automountServiceAccountToken: false # no pod runs as it
+automountServiceAccountToken: false # no pod uses this ServiceAccount
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

@@ -19,7 +19,7 @@ spec:
         prometheus.io/port: "9090"
     spec:
       serviceAccountName: millrace-controller
-      # Longer than the workers' own drain, so that the lease is given back and not waited for.
+      # Longer than the workers' drain timeout, so that the leader has time to release its Lease.
       terminationGracePeriodSeconds: 40
       nodeSelector: {kubernetes.io/os: linux}
       # No runAsUser: the image's user applies, unless the platform assigns a UID as OpenShift does.
@@ -35,7 +35,7 @@ spec:
         image: millrace
         args:
         - --leader-elect=true
-        # Where the API server's proxy reaches it, for millrace why. A token is asked for.
+        # millrace why reaches this address through the API server's proxy. It requires a token.
         - --debug-bind-address=:6060
         env:
         - name: SYSTEM_NAMESPACE
@@ -43,8 +43,8 @@ spec:
         # The steps' entrypoint comes from this pod's own image; see --entrypoint-image.
         - name: POD_NAME
           valueFrom: {fieldRef: {apiVersion: v1, fieldPath: metadata.name}}
-        # Go looks at a cgroup for its processors and not for its memory. Of each MiB of the
-        # limit below it gets a million bytes, so that 4.6% are left for what it does not count.
+        # Go ignores the cgroup's memory limit. This gives it a million bytes for each MiB of the
+        # limit, which leaves 4.6% for memory that the runtime does not count.
         - name: MEMORY_LIMIT_MIB
           valueFrom: {resourceFieldRef: {resource: limits.memory, divisor: 1Mi}}
         - {name: GOMEMLIMIT, value: $(MEMORY_LIMIT_MIB)000000}
@@ -64,8 +64,7 @@ spec:
         readinessProbe:
           httpGet: {path: /readyz, port: metrics}
           periodSeconds: 2
-        # With little to do it takes 56 MB, half of which are the program's own file. What
-        # objects take beside: docs/sizing.md#memory.
+        # An idle controller uses 56 MB, half of it the mapped binary. See docs/sizing.md#memory.
         resources:
           requests: {cpu: 50m, memory: 64Mi}
           limits: {memory: 512Mi}

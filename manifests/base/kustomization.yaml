@@ -1,4 +1,4 @@
-# What every install has. Apply an overlay, not this: kubectl apply -k manifests/overlays/single
+# The base of all overlays. Apply an overlay instead: kubectl apply -k manifests/overlays/single
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -1,4 +1,4 @@
-# Tekton's namespace, so that tkn and existing ConfigMaps find what they look for.
+# Uses Tekton's namespace, so that tkn and existing ConfigMaps keep working.
 apiVersion: v1
 kind: Namespace
 metadata:

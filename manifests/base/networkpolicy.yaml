@@ -1,5 +1,5 @@
-# Who may speak to the controller. A kubelet's probes come from the pod's own node, which
-# every network plugin lets through; kubectl port-forward comes from inside the pod.
+# Restricts traffic to the controller. Kubelet probes and kubectl port-forward need no rule,
+# because they originate on the pod's node and inside the pod.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -12,22 +12,18 @@ spec:
       app.kubernetes.io/component: controller
   policyTypes: [Ingress, Egress]
   ingress:
-  # The API server asks the webhook. It runs on the host's network, behind a tunnel, or
-  # outside the cluster, and so has no address or label that is known here. It stands
-  # before /debug too, which asks everybody for a token.
-  # (protocol is said, though it is the default: kubectl takes a list that it has not sent
-  # so for one that has changed.)
+  # The API server calls the webhook and proxies /debug, which requires a token. It has no
+  # predictable address or label, so these ports accept any source.
+  # protocol is explicit, or else kubectl apply would report a change every time.
   - ports: [{port: webhook, protocol: TCP}, {port: debug, protocol: TCP}]
-  # Metrics are for Prometheus, in the namespace that it has most often, or in one with
+  # Metrics are open to Prometheus's usual namespace, and to any namespace labelled with
   #   kubectl label namespace NAME metrics=enabled
   - from:
     - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}
     - namespaceSelector: {matchLabels: {metrics: enabled}}
     ports: [{port: metrics, protocol: TCP}]
-  # Out it goes to DNS, to the API server, and to whatever server a run names: any host,
-  # any port. A rule of ports would be a guess at yours (API servers alone have 443, 6443,
-  # 8443 and 16443), and some network plugins do not count the API server among the
-  # addresses of an ipBlock, not even of 0.0.0.0/0. It is said and not left out, so that
-  # it holds in a namespace where another policy denies all.
+  # Egress is unrestricted: the controller needs DNS, the API server and any server that a run
+  # names. API server ports vary, and some network plugins exclude the API server from every
+  # ipBlock. The explicit rule also overrides a default-deny policy in the namespace.
   egress:
   - {}

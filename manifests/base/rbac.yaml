@@ -4,7 +4,7 @@ metadata:
   name: millrace-controller
   namespace: tekton-pipelines
 ---
-# In every namespace where runs live: manifests/overlays/namespaced makes a Role of it.
+# Permissions in every namespace with runs. The namespaced overlay turns this into a Role.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -13,9 +13,8 @@ rules:
 - apiGroups: [tekton.dev]
   resources: [taskruns, tasks, stepactions, pipelineruns, pipelines, customruns]
   verbs: [get, list, watch]
-# A run gets the labels of its Task or Pipeline, and else only a status. A
-# PipelineRun makes a run for each task, which may be a pipeline, and cancels those by
-# their spec.status.
+# The controller copies a definition's labels to its run. It also creates a PipelineRun's
+# child runs, and cancels them through spec.status.
 - apiGroups: [tekton.dev]
   resources: [taskruns, customruns, pipelineruns]
   verbs: [create, patch]
@@ -43,16 +42,15 @@ rules:
 - apiGroups: [tekton.dev]
   resources: [verificationpolicies]
   verbs: [list]
-# Pods, and the runs of a PipelineRun, name their owner as one that blocks
-# deletion; servers with the
-# OwnerReferencesPermissionEnforcement plugin ask for this verb then.
+# Pods and child runs set blockOwnerDeletion, for which the
+# OwnerReferencesPermissionEnforcement admission plugin requires this verb.
 - apiGroups: [tekton.dev]
   resources: [taskruns/finalizers, pipelineruns/finalizers]
   verbs: [update]
 - apiGroups: [""]
   resources: [pods]
   verbs: [get, list, watch, create, delete, patch]
-# For workspaces that are bound to a template.
+# For workspaces with a volumeClaimTemplate.
 - apiGroups: [""]
   resources: [persistentvolumeclaims]
   verbs: [get, create, patch, delete] # patch and delete are for reruns and cleanup
@@ -60,7 +58,7 @@ rules:
 - apiGroups: [apps]
   resources: [statefulsets]
   verbs: [get, create, delete]
-# Which credentials and pull secrets a ServiceAccount has, and what is in those.
+# To read a ServiceAccount's credentials and pull secrets.
 - apiGroups: [""]
   resources: [serviceaccounts]
   verbs: [get, list, watch]
@@ -76,7 +74,7 @@ rules:
   verbs: [get]
 - apiGroups: [""]
   resources: [events]
-  verbs: [create, patch, list] # what is wrong with a pod's volumes is told in events alone
+  verbs: [create, patch, list] # only events report a pod's volume errors
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -91,7 +89,7 @@ subjects:
   name: millrace-controller
   namespace: tekton-pipelines
 ---
-# On what is in no namespace.
+# Permissions on cluster-scoped resources.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -101,14 +99,14 @@ rules:
 - apiGroups: [""]
   resources: [nodes]
   verbs: [get]
-# Whose token it is, and what they may, where somebody looks at /debug: see debug.yaml.
+# To authenticate and authorize requests to /debug. See debug.yaml.
 - apiGroups: [authentication.k8s.io]
   resources: [tokenreviews]
   verbs: [create]
 - apiGroups: [authorization.k8s.io]
   resources: [subjectaccessreviews]
   verbs: [create]
-# Where the API server is told whom to trust when it asks the webhook.
+# To keep the caBundle of the webhooks up to date.
 - apiGroups: [admissionregistration.k8s.io]
   resources: [mutatingwebhookconfigurations, validatingwebhookconfigurations]
   resourceNames: [millrace-webhook]
@@ -131,15 +129,15 @@ subjects:
   name: millrace-controller
   namespace: tekton-pipelines
 ---
-# In its own namespace: the leader's Lease, and settings.
+# Permissions in the controller's namespace: the leader's Lease and the settings.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: millrace-install
   namespace: tekton-pipelines
 rules:
-# A create cannot be narrowed to a name: the name is not known to the authorizer yet. Nor
-# can a list: who leads looks whether replicas are left that share the work.
+# RBAC cannot restrict create or list by name. The leader lists Leases to detect
+# remaining shards.
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
   verbs: [create, list]
@@ -147,7 +145,7 @@ rules:
   resources: [leases]
   resourceNames: [millrace-controller]
   verbs: [get, update]
-# Read at the start, then watched by name, each by itself.
+# Each ConfigMap is read at startup and then watched by name.
 - apiGroups: [""]
   resources: [configmaps]
   resourceNames: [feature-flags, config-defaults, config-observability, config-events]
@@ -167,14 +165,14 @@ subjects:
   name: millrace-controller
   namespace: tekton-pipelines
 ---
-# There, too: the webhook's certificate, and the ConfigMaps that Tekton's tools expect.
+# Also in that namespace: the webhook's certificate, and the ConfigMaps that Tekton's tools expect.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: millrace-webhook
   namespace: tekton-pipelines
 rules:
-# A create cannot be narrowed here either.
+# RBAC cannot restrict create by name.
 - apiGroups: [""]
   resources: [secrets]
   verbs: [create]

@@ -1,9 +1,6 @@
-# Whom the API server asks about objects of ours before it stores them; what becomes of
-# one that came while nobody could be asked is in docs/admission.md.
-#
-# Rules are as narrow as they can be: our kinds, as they are created and updated, not
-# their status. A caBundle is not here: each replica keeps it up to date, together with
-# its certificate.
+# Admission webhooks for creates and updates of Tekton resources, excluding status.
+# docs/admission.md describes objects that are created while the webhook is unavailable.
+# The controller sets caBundle when it issues its certificate.
 apiVersion: v1
 kind: Service
 metadata:
@@ -49,24 +46,24 @@ webhooks:
     resources: [resolutionrequests]
     operations: [CREATE, UPDATE]
     scope: Namespaced
-  # An object that is written in an older version is shown to us in one of those above.
+  # The API server converts older versions to one of the versions above.
   matchPolicy: Equivalent
-  # A cluster goes on working without us: see docs/admission.md.
+  # An unavailable webhook must not block the cluster. See docs/admission.md.
   failurePolicy: Ignore
   timeoutSeconds: 5
   sideEffects: None
-  # Another webhook after this one may leave something for the defaults to fill in.
+  # A later webhook may add fields that need defaults.
   reinvocationPolicy: IfNeeded
   namespaceSelector:
     matchExpressions:
     - {key: kubernetes.io/metadata.name, operator: NotIn, values: [tekton-pipelines, kube-system]}
   matchConditions:
-  # The controller fills in and judges itself what it makes, and what it patches is the
-  # label or the spec.status of a run.
+  # Skip the controller's requests. It defaults and validates the runs that it creates, and
+  # patches only metadata and spec.status.
   - name: not-by-the-controller
     expression: request.userInfo.username != 'system:serviceaccount:tekton-pipelines:millrace-controller'
-  # What is on its way out only has its finalizers taken off. What is being created is not,
-  # whatever it says.
+  # Skip updates of terminating objects, which only remove finalizers. A create is never
+  # skipped, even with a deletionTimestamp.
   - name: not-being-deleted
     expression: "request.operation == 'CREATE' || !has(object.metadata.deletionTimestamp)"
 ---

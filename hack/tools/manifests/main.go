@@ -1,20 +1,13 @@
-// Command manifests renders each overlay of manifests/ into one file, for a release:
+// Command manifests renders the YAML files of a release:
 //
-//	manifests/overlays/*  ──kustomize──▶ objects ──image, version──▶ OUT/<overlay>.yaml
-//	manifests/components/monitoring ──────────────────────────────▶ OUT/monitoring.yaml
-//	           └─ spec of the PrometheusRule, and its tests ───────▶ OUT/millrace.rules, OUT/rules_test.yaml
-//	crds ─────────────────────────────────────────────────────────▶ OUT/crds.yaml
+//	manifests/overlays/* ────────────▶ OUT/<overlay>.yaml
+//	manifests/components/monitoring ─▶ OUT/monitoring.yaml, millrace.rules, rules_test.yaml
+//	crds ────────────────────────────▶ OUT/crds.yaml
 //
-// Its tests are what holds the manifests to the truth: each object is what the API's
-// types say and has no field that they do not know (schema_test.go); a rule or a panel asks
-// only for metrics and labels that the program exposes (metrics_test.go); each alert has a
-// test in testdata/rules.yaml that it fires, one that it keeps still (rules_test.go), and a
-// heading in docs/operating.md. Those tests are promtool's to run: `make rules`.
+// Its tests check the manifests against the API types, and the alerts and dashboard against
+// the exported metrics. `make rules` runs the alerts' promtool tests.
 //
-// It is a module of its own so that the product depends neither on kustomize nor on
-// Prometheus, of which it takes the parser, and the engine for the picture of the
-// dashboard (dashboard). promtool, which needs twice as many packages,
-// is another one (hack/tools/promtool).
+// It is a separate module, so that Millrace depends on neither kustomize nor Prometheus.
 package main
 
 import (
@@ -39,12 +32,11 @@ func main() {
 	}
 }
 
-// run writes a file for each of Overlays.
 func run(out string, release Release) error {
 	if err := os.MkdirAll(out, 0o755); err != nil {
 		return fmt.Errorf("make the folder of the output: %w", err)
 	}
-	overlays, err := Overlays(tree)
+	overlays, err := Overlays(manifestsDir)
 	if err != nil {
 		return err
 	}

@@ -118,7 +118,7 @@ func complaints(t *testing.T, query string, metrics map[string]set) (all []strin
 	return all
 }
 
-func TestRulesAskForWhatIsExposed(t *testing.T) {
+func TestRulesUseOnlyExportedMetrics(t *testing.T) {
 	metrics := exposed(t)
 	for name, rule := range allRules(t) {
 		for _, each := range complaints(t, rule.Expr, metrics) {
@@ -128,7 +128,7 @@ func TestRulesAskForWhatIsExposed(t *testing.T) {
 }
 
 // What the two tests beside it go by finds what is wrong.
-func TestAQueryForNothingIsFound(t *testing.T) {
+func TestQueryForUnknownMetricIsDetected(t *testing.T) {
 	metrics := exposed(t)
 	for query, want := range map[string]string{
 		`workqueue_depth{job="millrace",name="taskrun"}`:       "",
@@ -163,7 +163,7 @@ type panel struct {
 	Targets                  []struct{ Expr string }
 }
 
-func TestPanelsAskForWhatIsExposed(t *testing.T) {
+func TestPanelsUseOnlyExportedMetrics(t *testing.T) {
 	config := the[corev1.ConfigMap](t, rendered(t, "monitoring"))
 	if config.Labels["grafana_dashboard"] != "1" {
 		t.Error("Grafana would not find it")
@@ -206,7 +206,7 @@ func TestPanelsAskForWhatIsExposed(t *testing.T) {
 
 // Panels that lie on each other are moved by Grafana, each time in another way.
 func TestPanelsDoNotOverlap(t *testing.T) {
-	text, err := os.ReadFile(filepath.Join(tree, "components", "monitoring", "dashboard.json"))
+	text, err := os.ReadFile(filepath.Join(manifestsDir, "components", "monitoring", "dashboard.json"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -25,12 +25,12 @@ func manual(t *testing.T) string {
 
 // Each kustomization that the manual shows can be built, as a user's would be: in a folder
 // beside the one of this repository.
-func TestKustomizationsOfThePageCanBeBuilt(t *testing.T) {
+func TestDocumentedKustomizationsBuild(t *testing.T) {
 	folder := t.TempDir()
-	if err := os.CopyFS(filepath.Join(folder, "millrace", "manifests"), os.DirFS(tree)); err != nil {
+	if err := os.CopyFS(filepath.Join(folder, "millrace", "manifests"), os.DirFS(manifestsDir)); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.CopyFS(filepath.Join(folder, "millrace", "crds"), os.DirFS(filepath.Join(tree, "..", "crds"))); err != nil {
+	if err := os.CopyFS(filepath.Join(folder, "millrace", "crds"), os.DirFS(filepath.Join(manifestsDir, "..", "crds"))); err != nil {
 		t.Fatal(err)
 	}
 	root := filepath.Join(folder, "mine")
@@ -47,7 +47,7 @@ func TestKustomizationsOfThePageCanBeBuilt(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(root, "kustomization.yaml"), []byte(text), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		built, err := build(root)
+		built, err := runKustomize(root)
 		if err != nil {
 			t.Errorf("%v:\n%s", err, text)
 			continue
@@ -132,7 +132,7 @@ func besideTekton(t *testing.T, built []byte) {
 }
 
 // The formula for memory is made of what was measured last.
-func TestTheFormulaHasTheMeasuredBytes(t *testing.T) {
+func TestMemoryFormulaMatchesMeasurements(t *testing.T) {
 	measured := read(t, "docs", "performance.md")
 	for _, row := range []string{
 		"heap-plain-pod", "heap-plain-taskrun", "heap-plain-pipelinerun", "heap-packed-pod", "heap-packed-taskrun", "heap-packed-pipelinerun",
@@ -151,7 +151,7 @@ func TestTheFormulaHasTheMeasuredBytes(t *testing.T) {
 
 // The formula for CPU refers to rows by their titles in the table of make bench-scale, and
 // to what the Deployment asks for.
-func TestTheFormulaForCPUNamesRowsThatAreThere(t *testing.T) {
+func TestCPUFormulaNamesExistingRows(t *testing.T) {
 	_, chapter, _ := strings.Cut(read(t, "docs", "sizing.md"), "\n## CPU\n")
 	chapter, _, _ = strings.Cut(chapter, "\n## ")
 	chapter = strings.Join(strings.Fields(chapter), " ")

@@ -11,57 +11,55 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/filesys"
 )
 
-// tree is manifests/, seen from here.
-const tree = "../../../manifests"
+// manifestsDir is relative to this package.
+const manifestsDir = "../../../manifests"
 
-// Overlays are the folders that are rendered, by the names of their files: those of
-// overlays, the component for monitoring, and the CRDs, which the overlay of a namespace
-// is without.
-func Overlays(tree string) (map[string]string, error) {
-	entries, err := os.ReadDir(filepath.Join(tree, "overlays"))
+// Overlays maps each output name to the directory to render: the overlays, the monitoring
+// component, and the CRDs, which the namespaced overlay omits.
+func Overlays(dir string) (map[string]string, error) {
+	entries, err := os.ReadDir(filepath.Join(dir, "overlays"))
 	if err != nil {
 		return nil, fmt.Errorf("list the overlays: %w", err)
 	}
 	found := map[string]string{
-		"crds":       filepath.Join(tree, "..", "crds"),
-		"monitoring": filepath.Join(tree, "components", "monitoring"),
+		"crds":       filepath.Join(dir, "..", "crds"),
+		"monitoring": filepath.Join(dir, "components", "monitoring"),
 	}
 	for _, e := range entries {
-		found[e.Name()] = filepath.Join(tree, "overlays", e.Name())
+		found[e.Name()] = filepath.Join(dir, "overlays", e.Name())
 	}
 	return found, nil
 }
 
-// A Release is what is not in the manifests, since it is another each time.
+// A Release holds the values that differ between releases.
 type Release struct {
-	// Image of the controller: a name with a tag, a digest, or both.
+	// Image is the controller's image, with a tag, a digest or both.
 	Image string
-	// Version is a label of all objects. It must be what a label's value can be.
+	// Version labels every object, so it must be a valid label value.
 	Version string
-	// Runbooks is where docs/operating.md can be read, for the links of alerts. Default:
-	// its path in the repository, which is no link.
+	// Runbooks is the URL of docs/operating.md, for links in alerts. Default: the repository path.
 	Runbooks string
 }
 
-// Render is what `kubectl kustomize` makes of the folder, for that release.
+// Render returns the output of `kubectl kustomize` for root, with the release's values applied.
 func Render(root string, release Release) ([]byte, error) {
-	above, err := os.MkdirTemp("", "manifests-")
+	dir, err := os.MkdirTemp("", "manifests-")
 	if err != nil {
 		return nil, fmt.Errorf("make a folder: %w", err)
 	}
-	defer os.RemoveAll(above) //nolint:errcheck // it is in the folder for what nobody needs
-	text, err := kustomization(above, root, release)
+	defer os.RemoveAll(dir) //nolint:errcheck // a leftover temporary directory is harmless
+	text, err := kustomization(dir, root, release)
 	if err != nil {
 		return nil, err
 	}
-	if err := os.WriteFile(filepath.Join(above, "kustomization.yaml"), []byte(text), 0o644); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, "kustomization.yaml"), []byte(text), 0o644); err != nil {
 		return nil, fmt.Errorf("write a kustomization: %w", err)
 	}
-	return build(above)
+	return runKustomize(dir)
 }
 
-// build is `kubectl kustomize`.
-func build(root string) ([]byte, error) {
+// runKustomize does the same as `kubectl kustomize`.
+func runKustomize(root string) ([]byte, error) {
 	options := krusty.MakeDefaultOptions()
 	options.PluginConfig = types.DisabledPluginConfig()
 	objects, err := krusty.MakeKustomizer(options).Run(filesys.MakeFsOnDisk(), root)
@@ -75,36 +73,36 @@ func build(root string) ([]byte, error) {
 	return text, nil
 }
 
-// kustomization is what a user writes above one of ours, in the folder above. It names
-// ours by a relative path, for kustomize takes no other.
-func kustomization(above, root string, release Release) (string, error) {
+// kustomization returns a kustomization.yaml for dir that wraps root. kustomize accepts only a
+// relative path to root.
+func kustomization(dir, root string, release Release) (string, error) {
 	root, err := filepath.Abs(root)
 	if err != nil {
 		return "", fmt.Errorf("find %s: %w", root, err)
 	}
-	above, err = filepath.EvalSymlinks(above) // on some systems the folder for temporary files is one
+	dir, err = filepath.EvalSymlinks(dir) // the temporary directory is a symlink on some systems
 	if err != nil {
-		return "", fmt.Errorf("find %s: %w", above, err)
+		return "", fmt.Errorf("find %s: %w", dir, err)
 	}
-	path, err := filepath.Rel(above, root)
+	path, err := filepath.Rel(dir, root)
 	if err != nil {
 		return "", fmt.Errorf("find %s: %w", root, err)
 	}
 	kind, links := "resources", ""
 	if filepath.Base(filepath.Dir(root)) == "components" {
-		kind, links = "components", linksTo(release.Runbooks)
+		kind, links = "components", runbookReplacements(release.Runbooks)
 	}
 	return fmt.Sprintf(`apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 %s: [%s]
 images: [%s]
 labels: [{includeSelectors: false, includeTemplates: true, pairs: {app.kubernetes.io/version: %q}}]
-%s`, kind, path, imageOf(release.Image), release.Version, links), nil
+%s`, kind, path, imageOverride(release.Image), release.Version, links), nil
 }
 
-// linksTo has each alert's runbook_url begin with that page: what is before the # is
-// replaced.
-func linksTo(page string) string {
+// runbookReplacements returns the kustomize replacements that point each alert's runbook_url at
+// page.
+func runbookReplacements(page string) string {
 	if page == "" {
 		return ""
 	}
@@ -121,9 +119,9 @@ replacements:
 `, "page="+page)
 }
 
-// imageOf is how a kustomization names an image. A tag is what follows the last
-// colon, unless that is the port of a registry; with a digest, a tag adds nothing.
-func imageOf(image string) string {
+// imageOverride converts an image reference to a kustomize images entry. A digest takes precedence
+// over a tag.
+func imageOverride(image string) string {
 	name, digest, pinned := strings.Cut(image, "@")
 	tag := "latest"
 	if colon := strings.LastIndex(name, ":"); colon > strings.LastIndex(name, "/") {

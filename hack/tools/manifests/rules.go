@@ -9,10 +9,10 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// writeRules makes of the rendered component for monitoring what Prometheus and promtool
-// read, who know no PrometheusRule: its spec, and beside it the tests of it.
+// writeRules writes the PrometheusRule's spec as a plain rules file, and its promtool tests next to
+// it.
 func writeRules(out string, monitoring []byte, release Release) ([]string, error) {
-	rules, err := specOfRules(monitoring)
+	rules, err := ruleSpec(monitoring)
 	if err != nil {
 		return nil, err
 	}
@@ -24,12 +24,12 @@ func writeRules(out string, monitoring []byte, release Release) ([]string, error
 		tests = bytes.ReplaceAll(tests, []byte(" docs/operating.md#"), []byte(" "+release.Runbooks+"#"))
 	}
 	var files []string
-	for _, each := range []struct {
+	for _, output := range []struct {
 		name string
 		text []byte
 	}{{"millrace.rules", rules}, {"rules_test.yaml", tests}} {
-		file := filepath.Join(out, each.name)
-		if err := os.WriteFile(file, each.text, 0o644); err != nil {
+		file := filepath.Join(out, output.name)
+		if err := os.WriteFile(file, output.text, 0o644); err != nil {
 			return nil, fmt.Errorf("write %s: %w", file, err)
 		}
 		files = append(files, file)
@@ -37,8 +37,8 @@ func writeRules(out string, monitoring []byte, release Release) ([]string, error
 	return files, nil
 }
 
-// specOfRules is the spec of the one PrometheusRule among rendered objects.
-func specOfRules(rendered []byte) ([]byte, error) {
+// ruleSpec returns the spec of the PrometheusRule among the rendered objects.
+func ruleSpec(rendered []byte) ([]byte, error) {
 	for doc := range bytes.SplitSeq(rendered, []byte("\n---\n")) {
 		var object struct {
 			Kind string `json:"kind"`

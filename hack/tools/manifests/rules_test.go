@@ -51,7 +51,7 @@ func rules(t *testing.T) map[string]rulefmt.Rule {
 // allRules are the installed alerts and recording rules, by name.
 func allRules(t *testing.T) map[string]rulefmt.Rule {
 	t.Helper()
-	roots, err := Overlays(tree)
+	roots, err := Overlays(manifestsDir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,7 +59,7 @@ func allRules(t *testing.T) map[string]rulefmt.Rule {
 	if err != nil {
 		t.Fatal(err)
 	}
-	spec, err := specOfRules(text)
+	spec, err := ruleSpec(text)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -94,7 +94,7 @@ func tests(t *testing.T) ruleTests {
 }
 
 // Whoever renders with links tests with links.
-func TestTestsExpectTheLinksThatWereAskedFor(t *testing.T) {
+func TestRuleTestsUseTheRunbookURL(t *testing.T) {
 	out := t.TempDir()
 	files, err := writeRules(out, []byte("kind: PrometheusRule\nspec: {groups: []}\n"), Release{Runbooks: runbooks})
 	if err != nil || len(files) != 2 {
@@ -108,14 +108,14 @@ func TestTestsExpectTheLinksThatWereAskedFor(t *testing.T) {
 	if links := strings.Count(string(text), " runbook_url: "+runbooks+"#millrace"); n == 0 || links != n {
 		t.Errorf("of %d links expected %d are those", n, links)
 	}
-	if _, err := specOfRules([]byte("kind: Secret\n")); err == nil {
+	if _, err := ruleSpec([]byte("kind: Secret\n")); err == nil {
 		t.Error("rules were found where there are none")
 	}
 }
 
 // A rule that never fired in a test may have a typing error; one that was never seen to
 // keep still may fire always.
-func TestEachAlertIsSeenToFireAndToKeepStill(t *testing.T) {
+func TestEachAlertHasFiringAndSilentTests(t *testing.T) {
 	fired, still := map[string]bool{}, map[string]bool{}
 	for _, test := range tests(t).Tests {
 		for _, check := range test.AlertRuleTest {
@@ -148,13 +148,13 @@ func whole(t *testing.T, name string, texts map[string]string) {
 	}
 }
 
-func TestEachAlertSaysWhatToLookAt(t *testing.T) {
+func TestEachAlertHasARunbook(t *testing.T) {
 	headings := map[string]string{} // and what is said to be their severity
 	for _, found := range regexp.MustCompile(`(?m)^#### (\w+)$(?:\n\n\*(\w+)\.\* )?`).FindAllStringSubmatch(read(t, "docs", "operating.md"), -1) {
 		headings[found[1]] = found[2]
 	}
 	installed := rules(t)
-	source, err := os.ReadFile(filepath.Join(tree, "components", "monitoring", "rules.yaml"))
+	source, err := os.ReadFile(filepath.Join(manifestsDir, "components", "monitoring", "rules.yaml"))
 	if err != nil || strings.Count(string(source), " runbook_url: docs/operating.md#millrace") != len(installed) {
 		t.Errorf("without an URL of the page, an alert has something else than its path: %v", err)
 	}

@@ -53,7 +53,7 @@ func decoder(t *testing.T) runtime.Decoder {
 // rendered is each object of a file.
 func rendered(t *testing.T, overlay string) (objects []runtime.Object) {
 	t.Helper()
-	roots, err := Overlays(tree)
+	roots, err := Overlays(manifestsDir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -88,7 +88,7 @@ func decoded(t *testing.T, what string, text []byte) (objects []runtime.Object) 
 func withComponent(t *testing.T, name string) []runtime.Object {
 	t.Helper()
 	above := t.TempDir()
-	text, err := kustomization(above, filepath.Join(tree, "overlays", "ha"), Release{Image: image, Version: version})
+	text, err := kustomization(above, filepath.Join(manifestsDir, "overlays", "ha"), Release{Image: image, Version: version})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -97,7 +97,7 @@ func withComponent(t *testing.T, name string) []runtime.Object {
 	if err := os.WriteFile(filepath.Join(above, "kustomization.yaml"), []byte(text), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	built, err := build(above)
+	built, err := runKustomize(above)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -130,14 +130,14 @@ type overlays map[string][]runtime.Object
 // Each is rendered once for all of these: that takes longer than to look at it.
 func TestOverlays(t *testing.T) {
 	in := overlays{}
-	roots, err := Overlays(tree)
+	roots, err := Overlays(manifestsDir)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for name := range roots {
 		in[name] = rendered(t, name)
 	}
-	components, err := os.ReadDir(filepath.Join(tree, "components"))
+	components, err := os.ReadDir(filepath.Join(manifestsDir, "components"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -182,7 +182,7 @@ func eachObjectIsWhatTheTypesSay(t *testing.T, in overlays) {
 }
 
 // A decoder that took everything would make the test above pass.
-func TestAnUnknownFieldIsRefused(t *testing.T) {
+func TestUnknownFieldIsRejected(t *testing.T) {
 	for _, doc := range []string{
 		"apiVersion: policy/v1\nkind: PodDisruptionBudget\nspec: {maxUnavailible: 1}",
 		"apiVersion: monitoring.coreos.com/v1\nkind: PodMonitor\nspec: {podMetricsEndpoints: [{ports: metrics}]}",
@@ -195,9 +195,9 @@ func TestAnUnknownFieldIsRefused(t *testing.T) {
 }
 
 // A file that no kustomization names is installed by nobody.
-func TestEveryFileIsNamed(t *testing.T) {
+func TestEveryFileIsInAKustomization(t *testing.T) {
 	n := 0
-	err := filepath.WalkDir(tree, func(path string, entry os.DirEntry, err error) error {
+	err := filepath.WalkDir(manifestsDir, func(path string, entry os.DirEntry, err error) error {
 		if err != nil || entry.IsDir() || entry.Name() == "kustomization.yaml" {
 			return err
 		}
@@ -291,7 +291,7 @@ func theImageIsTheOneThatWasAskedFor(t *testing.T, in overlays) {
 		"a:v1" + digest:  `{name: millrace, newName: "a", digest: "` + digest[1:] + `"}`,
 		"h:1/a" + digest: `{name: millrace, newName: "h:1/a", digest: "` + digest[1:] + `"}`,
 	} {
-		if got := imageOf(name); got != want {
+		if got := imageOverride(name); got != want {
 			t.Errorf("%s is %s, want %s", name, got, want)
 		}
 	}

@@ -46,14 +46,14 @@ func haveAShardEach(t *testing.T, objects []runtime.Object, n int) {
 }
 
 // What docs/sharding.md says is written for another number does what it says there.
-func TestAsManyReplicasShareAsAKustomizationSays(t *testing.T) {
+func TestDocumentedShardCountOverrideWorks(t *testing.T) {
 	block := ""
 	for part := range strings.SplitSeq(read(t, "docs", "sharding.md"), "\n\n") {
 		if strings.Contains(part, "count: 6") {
 			block = strings.ReplaceAll("\n"+part, "\n    ", "\n")
 		}
 	}
-	overlay, err := filepath.Abs(filepath.Join(tree, "overlays", "sharded"))
+	overlay, err := filepath.Abs(filepath.Join(manifestsDir, "overlays", "sharded"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -69,7 +69,7 @@ func TestAsManyReplicasShareAsAKustomizationSays(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(mine, "kustomization.yaml"), []byte(block), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	out, err := build(mine)
+	out, err := runKustomize(mine)
 	if err != nil {
 		t.Fatalf("%v:\n%s", err, block)
 	}

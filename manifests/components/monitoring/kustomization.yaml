@@ -1,5 +1,5 @@
-# For clusters with the Prometheus operator (PodMonitor, PrometheusRule) and Grafana. It
-# is a component, since without the operator's CRDs it cannot be applied. In an overlay of yours:
+# Adds a PodMonitor, alerts and a Grafana dashboard. Requires the Prometheus operator's CRDs.
+# In your overlay:
 #   resources: [../millrace/manifests/overlays/ha]
 #   components: [../millrace/manifests/components/monitoring]
 apiVersion: kustomize.config.k8s.io/v1alpha1
@@ -14,7 +14,7 @@ configMapGenerator:
   options:
     disableNameSuffixHash: true
     labels:
-      # Grafana's sidecar looks for this one.
+      # Grafana's sidecar selects dashboards by this label.
       grafana_dashboard: "1"
       app.kubernetes.io/name: millrace
       app.kubernetes.io/part-of: millrace

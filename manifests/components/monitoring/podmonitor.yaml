@@ -1,5 +1,4 @@
-# Pods and not the Service: a replica that is not ready is the one to look at, and its
-# Service leaves it out.
+# Scrapes pods directly, because the Service omits replicas that are not ready.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
@@ -9,7 +8,7 @@ metadata:
     app.kubernetes.io/name: millrace
     app.kubernetes.io/part-of: millrace
 spec:
-  # Gives job="millrace". The rules go by it: other controllers have workqueue_depth too.
+  # Sets job="millrace". The rules select on it, because other controllers export workqueue_depth too.
   jobLabel: app.kubernetes.io/name
   selector:
     matchLabels:

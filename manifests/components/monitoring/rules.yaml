@@ -1,8 +1,8 @@
 # Each alert has a runbook in docs/operating.md and tests in hack/tools/manifests.
 # That page also explains how to turn runbook_url into a link.
-#   critical  runs are not worked on, or will not be soon
-#   warning   something is wrong, and goes on being wrong by itself
-#   info      somebody's runs, or nodes, rather than the controller
+#   critical  runs are not being reconciled, or soon will not be
+#   warning   a problem that will not resolve by itself
+#   info      a problem with a user's runs or with nodes, not with the controller
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:

@@ -1,5 +1,4 @@
-# Where a collector of OpenTelemetry is, and how many of a million runs are traced. What
-# differs at yours: docs/tracing.md.
+# Sets the OpenTelemetry collector and the sampling rate. See docs/tracing.md.
 #   resources: [../millrace/manifests/overlays/ha]
 #   components: [../millrace/manifests/components/tracing]
 apiVersion: kustomize.config.k8s.io/v1alpha1

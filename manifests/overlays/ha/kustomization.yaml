@@ -1,5 +1,5 @@
-# Two replicas. One holds the Lease and works; the other has its caches warm and takes
-# over within seconds. Both serve the webhook.
+# Two replicas: a leader, and a standby with warm caches that takes over within seconds.
+# Both serve the webhook.
 #   kubectl apply -k manifests/overlays/ha
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization

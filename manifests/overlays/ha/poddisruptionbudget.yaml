@@ -1,5 +1,4 @@
-# A drain of nodes takes one replica at a time, and waits for the next until there are
-# two again. One that is not ready does no good, and must not hold up the drain.
+# A node drain evicts one replica at a time. A replica that is not ready never blocks it.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

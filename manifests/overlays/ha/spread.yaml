@@ -1,5 +1,4 @@
-# On nodes and in zones of their own, where there are some: a cluster of one node has
-# both replicas there, rather than one that waits for ever.
+# Spreads the replicas over nodes and zones where possible. A one-node cluster runs both.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -8,7 +7,7 @@ metadata:
 spec:
   strategy:
     type: RollingUpdate
-    rollingUpdate: {maxUnavailable: 0, maxSurge: 1} # an update never has fewer than two
+    rollingUpdate: {maxUnavailable: 0, maxSurge: 1} # keep two replicas during an update
   template:
     spec:
       topologySpreadConstraints:
@@ -19,7 +18,7 @@ spec:
           matchLabels:
             app.kubernetes.io/name: millrace
             app.kubernetes.io/component: controller
-        matchLabelKeys: [pod-template-hash] # those of the last version are on their way out
+        matchLabelKeys: [pod-template-hash] # ignore the pods of the previous version
       - topologyKey: topology.kubernetes.io/zone
         maxSkew: 1
         whenUnsatisfiable: ScheduleAnyway

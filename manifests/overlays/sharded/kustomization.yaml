@@ -1,11 +1,9 @@
-# Four replicas that share the namespaces: each works on a part of them, and has only
-# that part in its caches. One that goes is replaced by the others. All serve the webhook.
-# In a kustomization of yours, which names the image as well:
+# Four replicas, each of which caches and reconciles a range of the namespaces. If one fails,
+# the others take over its range. All serve the webhook. In your kustomization, set the image and:
 #   resources: [../millrace/manifests/overlays/sharded]
-# An install with a leader is changed by it, and back: docs/sharding.md.
-# For fewer replicas set their count there. More take three things, which are shown there:
-# the count, SHARDS as in shards.yaml, and the names of Leases as in rbac.yaml. With more
-# replicas than shards the rest stands by.
+# See docs/sharding.md to switch to or from a single leader. For fewer replicas, lower the count.
+# For more, also raise SHARDS in shards.yaml and add Lease names in rbac.yaml. Replicas beyond
+# the number of shards are standbys.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

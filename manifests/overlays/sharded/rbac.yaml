@@ -1,5 +1,4 @@
-# The Leases of shards, in its own namespace. That they may be created and listed is in the
-# base, and that the leader's may be read.
+# Access to the shard Leases. The base already grants create and list, and get on the leader's Lease.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

@@ -1,4 +1,4 @@
-# SHARDS is --shards.
+# SHARDS sets --shards.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

@@ -11,8 +11,7 @@ import (
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 )
 
-// compile builds one package of the module as a static program without anything
-// of this machine in it, and returns its bytes.
+// compile builds a package as a static, reproducible binary and returns its bytes.
 func compile(ctx context.Context, c config, pkg string, p v1.Platform) ([]byte, error) {
 	dir, err := os.MkdirTemp("", "image")
 	if err != nil {
@@ -23,12 +22,12 @@ func compile(ctx context.Context, c config, pkg string, p v1.Platform) ([]byte, 
 
 	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-buildvcs=false",
 		"-ldflags", "-s -w -X main.version="+c.version, "-o", file, pkg)
-	cmd.Dir = c.module
+	cmd.Dir = c.moduleDir
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOWORK=off", "GOOS="+p.OS, "GOARCH="+p.Architecture)
-	var said bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &said, &said
+	var output bytes.Buffer
+	cmd.Stdout, cmd.Stderr = &output, &output
 	if err := cmd.Run(); err != nil {
-		return nil, fmt.Errorf("building %s for %s: %w\n%s", pkg, p.String(), err, said.Bytes())
+		return nil, fmt.Errorf("building %s for %s: %w\n%s", pkg, p.String(), err, output.Bytes())
 	}
 	return os.ReadFile(file)
 }
