@@ -10,28 +10,28 @@ import (
 	"time"
 )
 
-// Claim 12, for what only the inside can see.
-func TestTenantsThatHaveGoneAreForgotten(t *testing.T) {
+// Guarantee 12: memory is bounded.
+func TestNamespacesWithoutKeysAreRemoved(t *testing.T) {
 	q := New(Config[string]{Namespace: func(k string) string { return k }})
-	for i := range 3 * keepIdle {
+	for i := range 3 * maxCachedIdle {
 		q.Add(fmt.Sprint(i), Cause{})
 	}
-	for range 3 * keepIdle {
+	for range 3 * maxCachedIdle {
 		k, _, err := q.Get(context.Background())
 		if err != nil {
 			t.Fatal(err)
 		}
 		q.Done(k)
 	}
-	if n := len(q.ready.tenants); n > keepIdle+keepSpare {
-		t.Errorf("%d tenants are kept, want at most %d", n, keepIdle+keepSpare)
+	if n := len(q.ready.namespaces); n > maxCachedIdle+maxPooled {
+		t.Errorf("%d tenants are kept, want at most %d", n, maxCachedIdle+maxPooled)
 	}
-	if n := q.keys.n; n > keepIdle+keepSpare {
-		t.Errorf("%d idle keys are kept, want at most %d", n, keepIdle+keepSpare)
+	if n := q.entries.size; n > maxCachedIdle+maxPooled {
+		t.Errorf("%d idle keys are kept, want at most %d", n, maxCachedIdle+maxPooled)
 	}
 }
 
-// Claim 13.
+// Guarantee 13: no goroutine and one timer.
 func TestShutDownStopsTheTimer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := New(Config[string]{})
@@ -43,41 +43,42 @@ func TestShutDownStopsTheTimer(t *testing.T) {
 		q.AddRateLimited("fails", Cause{})
 		q.ShutDown()
 		q.Done("fails")
-		if q.alarm.timer.Stop() {
+		if q.timer.timer.Stop() {
 			t.Error("the timer was running after ShutDown")
 		}
 	})
 }
 
 // However many keys are due, the lock is not held for all of them at once.
-func TestTheAlarmTakesABatchAtATime(t *testing.T) {
+func TestTimerPromotesDueKeysInBatches(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := New(Config[int]{})
-		for i := range 3 * ringBatch {
+		for i := range 3 * promoteBatch {
 			q.AddAfter(i, time.Second, Cause{})
 		}
-		q.alarm.off()
+		q.timer.stop()
 		time.Sleep(2 * time.Second)
 		q.mu.Lock()
-		q.promoteLocked()
+		q.promoteDueLocked()
 		first := q.ready.len()
 		q.mu.Unlock()
 		time.Sleep(time.Second) // the alarm takes the rest
 		synctest.Wait()
-		if all := q.Len(); first != ringBatch || all != 3*ringBatch {
-			t.Errorf("%d keys at first and %d at last, want %d and %d", first, all, ringBatch, 3*ringBatch)
+		if all := q.Len(); first != promoteBatch || all != 3*promoteBatch {
+			t.Errorf("%d keys at first and %d at last, want %d and %d", first, all, promoteBatch, 3*promoteBatch)
 		}
 	})
 }
 
-// Claim 15, in the moment between a time that has come and the alarm that says
+// Guarantee 15: only an expired delay is a cause.
+// Checked in the moment between a time that has come and the alarm that says
 // so.
-func TestADelayWhoseTimeHasComeIsToldThoughTheAlarmIsLate(t *testing.T) {
+func TestExpiredDelayIsReportedBeforeTimerFires(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := New(Config[string]{})
 		q.AddAfter("a", time.Second, Cause{Event: "requeue-after"})
 		q.AddAfter("b", time.Second+1, Cause{Event: "requeue-after"})
-		q.alarm.off()
+		q.timer.stop()
 		time.Sleep(time.Second)
 		for key, want := range map[string]string{"a": "[requeue-after update]", "b": "[update]"} {
 			q.Add(key, Cause{Event: "update"})
@@ -88,16 +89,17 @@ func TestADelayWhoseTimeHasComeIsToldThoughTheAlarmIsLate(t *testing.T) {
 	})
 }
 
-// Claim 6. The count of failures stops where it would overflow, and the order
+// Guarantee 6: backoffs are bounded and never overflow.
+// The count of failures stops where it would overflow, and the order
 // of keys that are due at once is right beyond the end of its count.
 func TestCountsDoNotOverflow(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := New(Config[string]{Limiter: Exponential(time.Millisecond, time.Second)})
-		q.orders = math.MaxUint32 - 1
+		q.delaySeq = math.MaxUint32 - 1
 		for _, k := range []string{"a", "b", "c", "d"} {
 			q.AddRateLimited(k, Cause{Event: "retry"})
 		}
-		q.keys.find("a", q.keys.hash("a")).failures = math.MaxInt32
+		q.entries.find("a", q.entries.hash("a")).failures = math.MaxInt32
 		time.Sleep(time.Millisecond)
 		synctest.Wait()
 		for _, want := range []string{"a", "b", "c", "d"} {
@@ -119,29 +121,31 @@ func TestCountsDoNotOverflow(t *testing.T) {
 	})
 }
 
-// Claim 13; kubernetes issue 94811 had 78,000 idle queues that kept three cores
+// Guarantee 13: no goroutine and one timer.
+// Kubernetes issue 94811 had 78,000 idle queues that kept three cores
 // busy. A queue that has never delayed a key has no timer, and one whose delayed
 // keys are gone sets none.
-func TestAnIdleQueueHasNoTimer(t *testing.T) {
+func TestIdleQueueHasNoTimer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := New(Config[string]{})
 		q.Add("a", Cause{})
-		if _, _, err := q.Get(t.Context()); err != nil || q.alarm.timer != nil {
-			t.Fatalf("Get: %v, timer: %v", err, q.alarm.timer)
+		if _, _, err := q.Get(t.Context()); err != nil || q.timer.timer != nil {
+			t.Fatalf("Get: %v, timer: %v", err, q.timer.timer)
 		}
 		q.AddAfter("a", time.Second, Cause{})
 		q.Done("a")
 		q.Reset("a")
 		time.Sleep(time.Second) // it rings once, in vain
 		synctest.Wait()
-		if q.alarm.set {
+		if q.timer.armed {
 			t.Error("the timer is set without a key to wait for")
 		}
 	})
 }
 
-// Claim 12, measured: the table and the heap have room to spare at this count.
-func TestAKeyThatBacksOffCostsAHundredAndFortyBytes(t *testing.T) {
+// Guarantee 12: memory is bounded.
+// The table and the heap have room to spare at this count.
+func TestKeyInBackoffUses140Bytes(t *testing.T) {
 	type key struct{ namespace, name string }
 	const n = 50_000
 	keys := make([]key, n)
@@ -162,7 +166,7 @@ func TestAKeyThatBacksOffCostsAHundredAndFortyBytes(t *testing.T) {
 	if each > 140 {
 		t.Errorf("%d bytes for each key", each)
 	}
-	if q.delayed[0].later != q.delayed[n-1].later {
+	if q.delayed[0].delayCause != q.delayed[n-1].delayCause {
 		t.Error("the cause that all have is not shared")
 	}
 	q.ShutDown()
@@ -178,22 +182,22 @@ func heapAlloc() int64 {
 }
 
 // Causes that are all different are kept one by one; what is shared is bounded.
-func TestOnlyAFewReasonsAreShared(t *testing.T) {
+func TestSharedCausesAreBounded(t *testing.T) {
 	q := New(Config[int]{})
-	for i := range 10 * maxPlain {
+	for i := range 10 * maxSharedCauses {
 		q.AddAfter(i, time.Hour, Cause{Event: fmt.Sprint("event-", i)})
 		q.AddAfter(-1-i, time.Hour, Cause{Event: "update", Name: fmt.Sprint("pod-", i)})
 	}
-	for i := range 10 * maxPlain {
+	for i := range 10 * maxSharedCauses {
 		if got, want := fmt.Sprint(q.Explain(i).Causes, q.Explain(-1-i).Causes), fmt.Sprintf("[event-%d] [update pod-%d]", i, i); got != want {
 			t.Errorf("causes = %s, want %s", got, want)
 		}
 	}
-	if n := len(q.reasons.plain); n != maxPlain {
+	if n := len(q.causePool.shared); n != maxSharedCauses {
 		t.Errorf("%d reasons are shared", n)
 	}
 	q.ShutDown()
-	if n := q.reasons.n; n == 0 || n > keepSpare {
+	if n := q.causePool.freeCount; n == 0 || n > maxPooled {
 		t.Errorf("%d reasons are spare", n)
 	}
 }

@@ -6,39 +6,31 @@ import (
 	"time"
 )
 
-// Cause is one reason why a key is in the queue. It answers "why was this
-// reconciled?" after the event itself is gone: the queue carries keys, never
-// objects, so whatever should survive until the reconcile has to be said here.
-//
-// The strings are kept as they are given, so they must not be cut out of a
-// buffer that is larger than they are. A Cause without Source and Event is not
-// kept.
+// Cause records why a key was enqueued. The queue retains the strings without copying
+// them, so they must not be substrings of a large buffer. A Cause with neither Source nor
+// Event is ignored.
 type Cause struct {
-	// Source is who asked: a resource ("pods") or a stage ("reconcile").
+	// Source is the resource ("pods") or stage ("reconcile") that enqueued the key.
 	Source string
-	// Event is what happened there, in lower case: create, update, delete,
-	// generic, initial, resync; from a worker: retry, requeue, requeue-after.
+	// Event is create, update, delete, generic, initial or resync for a handler, and retry,
+	// requeue or requeue-after for a worker.
 	Event string
-	// Name is the object that brought the news, where that is not the key
-	// itself: the pod of a TaskRun's key.
+	// Name is the object that changed, if it is not the key's own: a TaskRun's pod, for example.
 	Name string
-	// OldRV and NewRV are that object's resourceVersions around the event.
-	// Of merged causes they are the first old one and the last new one.
+	// OldRV and NewRV are the object's resourceVersions before and after the event. A merged
+	// cause has the first OldRV and the last NewRV.
 	OldRV, NewRV string
-	// Count is how many events this stands for; 0 is taken as 1.
+	// Count is the number of merged events. Zero means 1.
 	Count int
-	// First and Last are when the first and the last of them reached the
-	// queue; of a delay or a backoff, when its time came, so that the time from
-	// First to the run is always how long the run was overdue. The queue sets
-	// them. What the caller puts into First is only told to Trace.OnAsk.
+	// First and Last are when the first and last event reached the queue, or when a delay
+	// expired. The queue sets both. A First set by the caller is only passed to Trace.OnAsk.
 	First, Last time.Time
 }
 
-// Others is the Event of the cause that takes in what the bounded set has no
-// room for: it has a count and times, and no names.
+// Others is the Event of the cause that counts the events beyond Config.MaxCauses.
 const Others = "others"
 
-// String is the cause on one line of a log: "pods update tr-1-pod 7→9 ×3".
+// String formats the cause for a log line, such as "pods update tr-1-pod 7→9 ×3".
 func (c Cause) String() string {
 	words := make([]string, 0, 5)
 	for _, w := range []string{c.Source, c.Event, c.Name} {

@@ -6,76 +6,173 @@ import (
 	"time"
 )
 
-// delayed is the keys that are Waiting or BackingOff, and that no worker has,
-// as a heap: the first to be due is at the root.
-type delayed[K comparable] []*entry[K]
+const (
+	// promoteBatch limits how many due keys become ready per lock acquisition, so that
+	// 100,000 keys that are due together do not block the workers.
+	promoteBatch = 512
+	// minShrinkCapacity is the capacity above which a mostly empty heap is reallocated.
+	minShrinkCapacity = 4096
+)
 
-func (d delayed[K]) Len() int { return len(d) }
-
-func (d delayed[K]) Less(i, j int) bool {
-	if d[i].wish.due != d[j].wish.due {
-		return d[i].wish.due < d[j].wish.due
+// AddAfter enqueues key after d, or immediately if d is not positive. If the key runs
+// earlier for another reason, the delay and its cause are dropped.
+func (q *Queue[K]) AddAfter(key K, d time.Duration, c Cause) {
+	state := Waiting
+	if d <= 0 {
+		state = Ready
 	}
-	return int32(d[i].order-d[j].order) < 0 // right also after the count has begun anew
+	q.addDelayed(key, state, d, &c)
 }
 
-func (d delayed[K]) Swap(i, j int) {
-	d[i], d[j] = d[j], d[i]
-	d[i].at, d[j].at = int32(i), int32(j)
+// HoldBack throttles a key that runs too often. It starts a backoff of d that counts as a
+// delay instead of a failure. Only AddUrgent ends it early.
+func (q *Queue[K]) HoldBack(key K, d time.Duration, c Cause) { q.addDelayed(key, BackingOff, d, &c) }
+
+func (q *Queue[K]) addDelayed(key K, state State, d time.Duration, c *Cause) {
+	hash := q.entries.hash(key)
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.shuttingDown {
+		return
+	}
+	q.stats.Delays++
+	now := q.clock.nowLocked()
+	q.enqueueLocked(q.entryLocked(key, hash), schedule{state: state, due: addSaturating(now, max(d, 0))}, c, now)
 }
 
-// Push and Pop are for container/heap.
-func (d *delayed[K]) Push(x any) {
-	e := x.(*entry[K]) //nolint:forcetypeassert // It is what add gave to container/heap.
-	e.at = int32(len(*d))
-	*d = append(*d, e)
+func (q *Queue[K]) pushDelayedLocked(e *entry[K], now int64) {
+	q.delaySeq++
+	e.delaySeq = q.delaySeq
+	heap.Push(&q.delayed, e)
+	if e.schedule.state == BackingOff {
+		q.stats.BackingOff++
+	}
+	if e.schedule.retryAfter > 0 {
+		q.releasable.push(e)
+	}
+	q.timer.fireBy(now, q.delayed[0].schedule.due, q.onTimer)
 }
 
-func (d *delayed[K]) Pop() any {
-	last := len(*d) - 1
-	e := (*d)[last]
-	(*d)[last] = nil
-	*d = (*d)[:last]
+func (q *Queue[K]) removeDelayedLocked(e *entry[K]) {
+	heap.Remove(&q.delayed, int(e.heapIndex))
+	if cap(q.delayed) > minShrinkCapacity && len(q.delayed) < cap(q.delayed)/8 {
+		q.delayed = slices.Clone(q.delayed)
+	}
+	if e.schedule.state == BackingOff {
+		q.stats.BackingOff--
+	}
+	if e.schedule.retryAfter > 0 {
+		q.releasable.remove(e)
+	}
+}
+
+// recheckDelayLocked runs at Done for a delay that was requested during the reconcile. The
+// delay may have expired since, or the queue may have been shut down.
+func (q *Queue[K]) recheckDelayLocked(e *entry[K]) {
+	switch now := q.clock.nowLocked(); {
+	case q.shuttingDown:
+		q.cancelDelayLocked(e)
+	case e.schedule.due <= now:
+		q.promoteLocked(e, now)
+	}
+}
+
+// cancelDelayLocked drops the pending delay or backoff of e, along with its causes.
+func (q *Queue[K]) cancelDelayLocked(e *entry[K]) {
+	q.causePool.release(&e.causes)
+	q.causePool.release(&e.delayCause)
+	q.moveLocked(e, schedule{}, 0)
+}
+
+func (q *Queue[K]) onTimer() {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.timer.armed = false
+	q.promoteDueLocked()
+}
+
+// promoteDueLocked makes one batch of due keys ready and sets the timer for the rest.
+func (q *Queue[K]) promoteDueLocked() {
+	now := q.clock.nowLocked()
+	for n := 0; n < promoteBatch && len(q.delayed) > 0 && q.delayed[0].schedule.due <= now; n++ {
+		q.promoteLocked(q.delayed[0], now)
+	}
+	if len(q.delayed) > 0 {
+		q.timer.fireBy(now, q.delayed[0].schedule.due, q.onTimer)
+	}
+}
+
+func (q *Queue[K]) promoteLocked(e *entry[K], now int64) {
+	q.recordExpiredDelayLocked(e, now)
+	q.moveLocked(e, schedule{state: Ready, due: now, flags: e.schedule.flags}, now)
+}
+
+// recordExpiredDelayLocked adds the delay's cause to the causes of e once the delay has expired.
+func (q *Queue[K]) recordExpiredDelayLocked(e *entry[K], now int64) {
+	if e.delayCause != nil && e.schedule.due <= now {
+		var c Cause
+		e.delayCause.copyTo(&c)
+		q.causePool.release(&e.delayCause)
+		q.causePool.add(&e.causes, &c, e.schedule.due)
+	}
+}
+
+// delayHeap is a min-heap of entries ordered by due time. It implements heap.Interface.
+type delayHeap[K comparable] []*entry[K]
+
+func (h delayHeap[K]) Len() int { return len(h) }
+
+func (h delayHeap[K]) Less(i, j int) bool {
+	if h[i].schedule.due != h[j].schedule.due {
+		return h[i].schedule.due < h[j].schedule.due
+	}
+	return int32(h[i].delaySeq-h[j].delaySeq) < 0 // This also holds after the counter wraps.
+}
+
+func (h delayHeap[K]) Swap(i, j int) {
+	h[i], h[j] = h[j], h[i]
+	h[i].heapIndex, h[j].heapIndex = int32(i), int32(j)
+}
+
+// Push implements heap.Interface.
+func (h *delayHeap[K]) Push(x any) {
+	e := x.(*entry[K]) //nolint:forcetypeassert // Only entries are pushed.
+	e.heapIndex = int32(len(*h))
+	*h = append(*h, e)
+}
+
+func (h *delayHeap[K]) Pop() any {
+	last := len(*h) - 1
+	e := (*h)[last]
+	(*h)[last] = nil
+	*h = (*h)[:last]
 	return e
 }
 
-func (d *delayed[K]) add(e *entry[K]) { heap.Push(d, e) }
-
-func (d *delayed[K]) remove(e *entry[K]) {
-	heap.Remove(d, int(e.at))
-	if cap(*d) > shrinkFrom && len(*d) < cap(*d)/8 {
-		*d = slices.Clone(*d)
-	}
+// delayTimer is the queue's only timer. Unlike a ticker, it uses no CPU in an idle queue.
+type delayTimer struct {
+	timer    *time.Timer
+	armed    bool
+	deadline int64 // never later than the earliest due time
 }
 
-// alarm is the queue's one timer. A timer is not a goroutine: until it rings it
-// is 100 bytes in the runtime's heap, and a queue without delayed keys has none
-// set at all (78,000 idle queues that ticked twice a second once cost two to
-// three cores: kubernetes issue 94811).
-type alarm struct {
-	timer *time.Timer
-	set   bool
-	at    int64 // when it rings, if set; never later than the first due key
-}
-
-// wake sees to it that ring is called at the time at, or earlier. An alarm
-// that is left standing from a key that has gone is not turned off: it costs
-// one look at the heap, where turning it off would cost one for each such key.
-func (a *alarm) wake(now, at int64, ring func()) {
-	if a.set && a.at <= at {
+// fireBy ensures that callback runs no later than deadline. The timer is not reset when its
+// key leaves the heap, because one spurious wake-up is cheaper than a reset per key.
+func (t *delayTimer) fireBy(now, deadline int64, callback func()) {
+	if t.armed && t.deadline <= deadline {
 		return
 	}
-	a.set, a.at = true, at
-	if a.timer == nil {
-		a.timer = time.AfterFunc(time.Duration(at-now), ring)
+	t.armed, t.deadline = true, deadline
+	if t.timer == nil {
+		t.timer = time.AfterFunc(time.Duration(deadline-now), callback)
 	} else {
-		a.timer.Reset(time.Duration(at - now))
+		t.timer.Reset(time.Duration(deadline - now))
 	}
 }
 
-func (a *alarm) off() {
-	if a.timer != nil {
-		a.timer.Stop()
+func (t *delayTimer) stop() {
+	if t.timer != nil {
+		t.timer.Stop()
 	}
-	a.set = false
+	t.armed = false
 }

@@ -141,10 +141,11 @@ func (f *flood) times() floodTimes {
 	return floodTimes{done[len(done)/2], done[len(done)-1], late[len(late)/2]}
 }
 
-// Claim 17, for what it is there. Runs that have ended do not wait until all others have
+// Guarantee 17: urgent keys go first in their namespace.
+// Runs that have ended do not wait until all others have
 // begun: half of them are done in less than four fifths of the time, and the last is not
 // done much later, since it is the same work.
-func TestInAFloodWhatHasEndedDoesNotWaitForWhatHasNotBegun(t *testing.T) {
+func TestCompletionsOvertakeNewRunsInFlood(t *testing.T) {
 	for _, n := range []int{2_000, 10_000} {
 		synctest.Test(t, func(t *testing.T) {
 			as, first := runFlood(n, false), runFlood(n, true)

@@ -8,70 +8,72 @@ import (
 	"time"
 )
 
-// inOrder checks what the fields of Queue and entry say of themselves.
-func (q *Queue[K]) inOrder(t *testing.T) {
+// checkInvariants checks what the fields of Queue and entry say of themselves.
+func (q *Queue[K]) checkInvariants(t *testing.T) {
 	t.Helper()
+	s := q.Stats()
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	var counts [states]int
-	keys, troubled, tenants := 0, 0, map[*tenant[K]]int{}
-	for _, e := range q.keys.entries {
+	var counts [Dirty + 1]int
+	keys, troubled, tenants := 0, 0, map[*namespaceQueues[K]]int{}
+	for _, e := range q.entries.entries {
 		if e == nil {
 			continue
 		}
 		keys++
 		counts[e.state()]++
-		tenants[e.tenant]++
-		if e.wish.floor > 0 && e.hold == nil {
+		tenants[e.namespace]++
+		if e.schedule.retryAfter > 0 && e.active == nil {
 			troubled++
 		}
 		switch {
-		case q.keys.find(e.key, e.hash) != e:
+		case q.entries.find(e.key, e.hash) != e:
 			t.Fatalf("%v is in the table and not found", e.key)
-		case e.state() == Idle && (e.causes != nil || e.later != nil):
+		case e.state() == Idle && (e.causes != nil || e.delayCause != nil):
 			t.Fatalf("%v is idle and has causes", e.key)
-		case e.later != nil && !e.wish.delayed(), e.wish.floor > 0 && e.wish.state != BackingOff:
-			t.Fatalf("%v has kept something of a backoff that is over: %+v", e.key, e.wish)
+		case e.delayCause != nil && !e.schedule.delayed(), e.schedule.retryAfter > 0 && e.schedule.state != BackingOff:
+			t.Fatalf("%v has kept something of a backoff that is over: %+v", e.key, e.schedule)
 		}
 	}
-	if keys != q.keys.n || counts != q.counts {
-		t.Fatalf("%d keys in states %v; the queue says %d in %v", keys, counts, q.keys.n, q.counts)
+	reported := [Dirty + 1]int{q.idle.size + q.idleFailed.size, s.Waiting, s.BackingOff, s.Ready, s.Processing, s.Dirty}
+	if keys != q.entries.size || counts != reported {
+		t.Fatalf("%d keys in states %v; the queue says %d in %v", keys, counts, q.entries.size, reported)
 	}
 	for place, n := range map[string][2]int{
-		"idle":     {q.rested.n + q.remembered.n, counts[Idle]},
+		"idle":     {q.idle.size + q.idleFailed.size, counts[Idle]},
 		"ready":    {q.ready.len(), counts[Ready]},
 		"delayed":  {len(q.delayed), counts[Waiting] + counts[BackingOff]},
-		"at work":  {q.working.n, counts[Processing] + counts[Dirty]},
-		"troubled": {q.troubled.n, troubled},
+		"at work":  {q.processing.size, counts[Processing] + counts[Dirty]},
+		"troubled": {q.releasable.size, troubled},
 	} {
 		if n[0] != n[1] {
 			t.Fatalf("%d keys hang among those that are %s, where %d should", n[0], place, n[1])
 		}
 	}
 	lined := 0
-	for _, tenant := range q.ready.tenants {
-		lined += tenant.line[news].len() + tenant.line[low].len()
+	for _, tenant := range q.ready.namespaces {
+		lined += tenant.byLane[normalLane].len() + tenant.byLane[lowLane].len()
 	}
 	if lined != counts[Ready] {
 		t.Fatalf("%d keys stand in line, and %d are ready", lined, counts[Ready])
 	}
 	for tenant, n := range tenants {
-		if tenant.keys != n || q.ready.tenants[tenant.name] != tenant {
-			t.Fatalf("tenant %q has %d keys, and says %d", tenant.name, n, tenant.keys)
+		if tenant.keyCount != n || q.ready.namespaces[tenant.name] != tenant {
+			t.Fatalf("tenant %q has %d keys, and says %d", tenant.name, n, tenant.keyCount)
 		}
 	}
-	if len(tenants) != len(q.ready.tenants) {
-		t.Fatalf("%d tenants have keys, %d are known", len(tenants), len(q.ready.tenants))
+	if len(tenants) != len(q.ready.namespaces) {
+		t.Fatalf("%d tenants have keys, %d are known", len(tenants), len(q.ready.namespaces))
 	}
-	if len(q.delayed) > 0 && (!q.alarm.set || q.alarm.at > q.delayed[0].wish.due) {
-		t.Fatalf("the first key is due at %d, the alarm is %+v", q.delayed[0].wish.due, q.alarm)
+	if len(q.delayed) > 0 && (!q.timer.armed || q.timer.deadline > q.delayed[0].schedule.due) {
+		t.Fatalf("the first key is due at %d, the alarm is %+v", q.delayed[0].schedule.due, q.timer)
 	}
 }
 
 // A key hangs in one place, whatever is done to it, also where there are so many
 // that idle ones make room for others, which the model does not reach.
-func TestEveryKeyHangsInOnePlace(t *testing.T) {
-	const keys, steps, hands = 4 * keepIdle, 60_000, 300
+func TestInvariantsHoldUnderRandomOperations(t *testing.T) {
+	const keys, steps, hands = 4 * maxCachedIdle, 60_000, 300
 	synctest.Test(t, func(t *testing.T) {
 		r := rand.New(rand.NewPCG(1, 2))
 		q := New(Config[int]{Namespace: func(k int) string { return fmt.Sprint(k % 500) }, MaxRemembered: 300})
@@ -119,10 +121,10 @@ func TestEveryKeyHangsInOnePlace(t *testing.T) {
 				clear(held)
 			}
 			if step%500 == 0 {
-				q.inOrder(t)
+				q.checkInvariants(t)
 			}
 		}
 		q.ShutDown()
-		q.inOrder(t)
+		q.checkInvariants(t)
 	})
 }

@@ -6,18 +6,14 @@ import (
 	"golang.org/x/time/rate"
 )
 
-// Limiter answers how long a key that has failed stays away, given how many
-// times it had failed before without a Forget (0 at its first failure), and the
-// longest delay that will be taken, whatever the answer is. It is called with
-// the queue's lock held: it must be quick and must not call the queue. The count
-// lives in the queue, beside the key, so a limiter has no map of its own that
-// could grow for keys that are gone (kubernetes PR 138743).
+// Limiter returns the backoff for a key, given its number of earlier consecutive failures and the
+// longest delay that the queue will apply. It runs under the queue's lock, so it must be fast and
+// must not call the queue. The queue stores the failure counts, so a limiter needs no per-key state
+// that could leak.
 type Limiter func(failures int, atMost time.Duration) time.Duration
 
-// Exponential doubles the delay with each failure, from base to at most limit.
-// The result is in [0, limit] for every count: client-go's computes in floating
-// point and hands out 2^63 ns, a negative duration, at the 64th failure of a
-// base of 1 ns.
+// Exponential returns a Limiter that doubles the delay with each failure, from base up to limit. It
+// does not overflow for any failure count.
 func Exponential(base, limit time.Duration) Limiter {
 	return func(failures int, _ time.Duration) time.Duration {
 		if failures >= 63 || base > limit>>failures {
@@ -27,15 +23,10 @@ func Exponential(base, limit time.Duration) Limiter {
 	}
 }
 
-// Bucket lets perSecond keys a second through, and burst at once, whoever they
-// are. Each call takes a token, ahead of time if need be, and the token is
-// never given back: with 10,000 keys failing at once, at 10 a second, the last
-// waits a quarter of an hour. So it belongs between failures and the server,
-// and never before keys that are well (kubernetes issue 104554).
-//
-// A token that is too far ahead to be waited for is not taken: the failures of
-// a server's long outage leave no longer a wait behind for those that come after
-// it than the longest that they were given themselves.
+// Bucket returns a token-bucket Limiter that all keys share. Each call reserves a token: if 10,000
+// keys fail at once at 10 per second, the last waits 1000 seconds. Use it only for retries. A
+// reservation beyond atMost is cancelled, so a long outage does not delay the failures that follow
+// it.
 func Bucket(perSecond float64, burst int) Limiter {
 	l := rate.NewLimiter(rate.Limit(perSecond), max(burst, 1))
 	return func(_ int, atMost time.Duration) time.Duration {
@@ -49,8 +40,7 @@ func Bucket(perSecond float64, burst int) Limiter {
 	}
 }
 
-// Max asks every limiter, because each has its own account to keep, and takes
-// the longest delay.
+// Max returns a Limiter that calls every limiter and uses the longest delay.
 func Max(limiters ...Limiter) Limiter {
 	return func(failures int, atMost time.Duration) time.Duration {
 		var longest time.Duration
@@ -61,10 +51,8 @@ func Max(limiters ...Limiter) Limiter {
 	}
 }
 
-// DefaultLimiter is what controllers have run with for years: a key's own
-// failures from 5 ms, doubling, to 1000 s (a quarter of an hour: soon enough
-// to heal overnight, too seldom to hurt), and 10 a second with a burst of 100
-// for all keys together. Each call makes a limiter with a bucket of its own.
+// DefaultLimiter returns a new Limiter with client-go's defaults: a per-key exponential backoff
+// from 5ms to 1000s, and a shared bucket of 10 per second with a burst of 100.
 func DefaultLimiter() Limiter {
 	return Max(Exponential(5*time.Millisecond, 1000*time.Second), Bucket(10, 100))
 }

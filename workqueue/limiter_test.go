@@ -12,9 +12,10 @@ import (
 
 const forever = time.Duration(math.MaxInt64)
 
-// Claim 6, for every base, limit and count that can be thought of; P2 is the
+// Guarantee 6: backoffs are bounded and never overflow.
+// Checked for every base, limit and count that can be thought of; P2 is the
 // base of 1 ns.
-func TestExponentialStaysBetweenNothingAndItsLimit(t *testing.T) {
+func TestExponentialStaysWithinLimit(t *testing.T) {
 	durations := []time.Duration{0, 1, 2, 3, 5 * time.Millisecond, time.Second, 1000 * time.Second, 1<<62 - 1, 1 << 62, 1<<63 - 1}
 	for _, base := range durations {
 		for _, limit := range durations {
@@ -53,7 +54,7 @@ func TestExponentialDoubles(t *testing.T) {
 
 // The documented default: a burst of 100 at the pace of their own failures,
 // and then ten a second.
-func TestDefaultLimiterIsTheLongerOfTheTwo(t *testing.T) {
+func TestDefaultLimiterReturnsLongerDelay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		next := workqueue.DefaultLimiter()
 		for i := range 100 {
@@ -74,7 +75,7 @@ func TestDefaultLimiterIsTheLongerOfTheTwo(t *testing.T) {
 	})
 }
 
-func TestABucketWithoutRoomStillLetsKeysThrough(t *testing.T) {
+func TestBucketWithZeroBurstAdmitsKeys(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		next := workqueue.Bucket(10, 0)
 		if first, second := next(0, forever), next(0, forever); first != 0 || second != 100*time.Millisecond {
@@ -85,7 +86,7 @@ func TestABucketWithoutRoomStillLetsKeysThrough(t *testing.T) {
 
 // Kubernetes issue 104554: ten thousand keys that fail share the bucket, and
 // nobody else waits for it.
-func TestTheBucketIsForRetriesOnly(t *testing.T) {
+func TestBucketDelaysOnlyRetries(t *testing.T) {
 	story(t, workqueue.Config[string]{Limiter: workqueue.DefaultLimiter()}, func(r *rig) {
 		for i := range 10_000 {
 			r.AddRateLimited(fmt.Sprint("ns/", i), because("retry"))
@@ -104,7 +105,7 @@ func TestTheBucketIsForRetriesOnly(t *testing.T) {
 
 // The failures of an outage do not run up a debt in the bucket, which the first
 // key that fails by itself afterwards would have to pay: it would be 400 s here.
-func TestAnOutageRunsUpNoDebt(t *testing.T) {
+func TestOutageLeavesNoTokenDebt(t *testing.T) {
 	story(t, workqueue.Config[string]{Limiter: workqueue.DefaultLimiter()}, func(r *rig) {
 		for range 20 {
 			for i := range 500 {

@@ -594,8 +594,8 @@ func (m *model) fatalf(format string, args ...any) {
 // ShutDown only now and then.
 var weights = []int{0, 0, 0, 1, 1, 2, 3, 3, 4, 4, 4, 5, 6, 7, 7, 7, 7, 7, 8, 8, 8, 8, 8, 9, 9, 9, 11, 11, 11, 11, 12, 12, 12}
 
-// Claims 1 to 12 and 15 to 17, for any order of calls.
-func TestQueueAgreesWithTheModel(t *testing.T) {
+// Guarantees 1 to 12 and 15 to 17 hold for any order of calls.
+func TestQueueMatchesModel(t *testing.T) {
 	const runs, steps = 150, 300
 	for seed := range uint64(runs) {
 		synctest.Test(t, func(t *testing.T) {

@@ -12,22 +12,22 @@ func TestTableOfStatesInTheDocumentation(t *testing.T) {
 	const early, late = 5, 9
 	type row struct {
 		held bool
-		have wish
+		have schedule
 	}
 	rows := []row{
-		{false, wish{}},
-		{false, wish{state: Waiting, due: early}},
-		{false, wish{state: BackingOff, due: early}},
-		{false, wish{state: Ready}},
-		{true, wish{}},
-		{true, wish{state: Waiting, due: early}},
-		{true, wish{state: BackingOff, due: early}},
-		{true, wish{state: Ready}},
-		{true, wish{state: Ready, marks: urgent}},
+		{false, schedule{}},
+		{false, schedule{state: Waiting, due: early}},
+		{false, schedule{state: BackingOff, due: early}},
+		{false, schedule{state: Ready}},
+		{true, schedule{}},
+		{true, schedule{state: Waiting, due: early}},
+		{true, schedule{state: BackingOff, due: early}},
+		{true, schedule{state: Ready}},
+		{true, schedule{state: Ready, flags: flagUrgent}},
 	}
-	asks := []wish{
+	asks := []schedule{
 		{state: Ready},
-		{state: Ready, marks: urgent},
+		{state: Ready, flags: flagUrgent},
 		{state: Waiting, due: late},
 		{state: BackingOff, due: late},
 	}
@@ -69,9 +69,9 @@ func columns(line string) []string {
 	return out
 }
 
-func name(held bool, w wish, showUrgent bool) string {
+func name(held bool, w schedule, showUrgent bool) string {
 	then := w.state.String()
-	if w.is(urgent) && showUrgent {
+	if w.has(flagUrgent) && showUrgent {
 		then = "urgent"
 	}
 	switch {

@@ -14,11 +14,14 @@ import (
 	"millrace/workqueue"
 )
 
-// Claims 1, 2 and 10 under real goroutines: many adders, many workers that
+// Guarantee 1: one worker holds a key at a time.
+// Guarantee 2: no add is lost.
+// Guarantee 10: shutdown keeps ready keys and drops delayed keys.
+// Under real goroutines: many adders, many workers that
 // fail, delay, forget and call Done twice, and a drain at the end. No key is
 // ever with two workers, and the last version of every key is seen by a run
 // that began after it was added.
-func TestManyWorkersLoseNothingAndShareNothing(t *testing.T) {
+func TestConcurrentWorkersNeverLoseOrShareKeys(t *testing.T) {
 	const keys, adders, workers, adds = 50, 4, 16, 5000
 	q := workqueue.New(workqueue.Config[int]{
 		Limiter:   workqueue.Exponential(time.Microsecond, 50*time.Microsecond),
@@ -148,7 +151,8 @@ func TestCancelledWorkersStrandNoKey(t *testing.T) {
 	}
 }
 
-// Claim 13. New queues and used queues run no goroutine, where client-go has two for
+// Guarantee 13: no goroutine and one timer.
+// New queues and used queues run no goroutine, where client-go has two for
 // each, and leaks them (kubernetes issue 134323; controller-runtime issue 649). They
 // are not shut down here: a bubble fails if it is left with a goroutine.
 func TestQueuesHaveNoGoroutines(t *testing.T) {
@@ -163,8 +167,8 @@ func TestQueuesHaveNoGoroutines(t *testing.T) {
 	})
 }
 
-// Claim 14.
-func TestTheLifeOfAKnownKeyDoesNotAllocate(t *testing.T) {
+// Guarantee 14: a known key does not allocate.
+func TestKnownKeyDoesNotAllocate(t *testing.T) {
 	q := workqueue.New(workqueue.Config[key]{Namespace: namespace})
 	keys := someKeys(100)
 	timeout := workqueue.Cause{Source: "reconcile", Event: "requeue-after"}

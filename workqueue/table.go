@@ -2,35 +2,31 @@ package workqueue
 
 import "hash/maphash"
 
-// fewest is how many slots a table has at the least.
-const fewest = 16
+const minSlots = 16
 
-// table finds the entry of a key. It is a hash table with open addressing and
-// not a map for what a map would cost: the key a second time beside the entry's
-// own (62 bytes for each key, of a queue's 200), and the largest size that it
-// ever had, for ever.
+// table is an open-addressing hash table of entries with linear probing. A Go map would store each
+// key a second time (62 more bytes per key) and would never shrink.
 //
-// The entry of a key lies at its hash's slot, or in the next free one after it;
-// between the two no slot is empty. So a search ends at an empty slot, and take
-// closes the gap that it makes.
+// No slot between an entry's home slot and its actual slot is empty, so a lookup stops at the first
+// empty slot.
 type table[K comparable] struct {
 	seed    maphash.Seed
-	hashes  []uint32 // of the key in each slot; searches look here first
+	hashes  []uint32 // parallel to entries; compared before the keys
 	entries []*entry[K]
-	n       int
+	size    int
 }
 
 func newTable[K comparable]() table[K] {
 	t := table[K]{seed: maphash.MakeSeed()}
-	t.resize(fewest)
+	t.resize(minSlots)
 	return t
 }
 
-// hash may be called without the queue's lock.
+// hash does not need the queue's lock.
 func (t *table[K]) hash(key K) uint32 { return uint32(maphash.Comparable(t.seed, key)) }
 
 func (t *table[K]) find(key K, hash uint32) *entry[K] {
-	for i := t.home(hash); t.entries[i] != nil; i = t.after(i) {
+	for i := t.homeSlot(hash); t.entries[i] != nil; i = t.nextSlot(i) {
 		if t.hashes[i] == hash && t.entries[i].key == key {
 			return t.entries[i]
 		}
@@ -38,57 +34,55 @@ func (t *table[K]) find(key K, hash uint32) *entry[K] {
 	return nil
 }
 
-// put adds e, whose key is not there yet. At seven eighths the table doubles:
-// searches stay short since they pass over hashes, 16 to a line of the cache.
-func (t *table[K]) put(e *entry[K]) {
-	if t.n >= len(t.entries)/8*7 {
+// insert adds e, whose key must be absent. The table doubles when it is 7/8 full. Probing stays
+// fast at that load because 16 hashes fit in one cache line.
+func (t *table[K]) insert(e *entry[K]) {
+	if t.size >= len(t.entries)/8*7 {
 		t.resize(2 * len(t.entries))
 	}
-	t.place(e)
-	t.n++
+	t.putInFreeSlot(e)
+	t.size++
 }
 
-func (t *table[K]) place(e *entry[K]) {
-	i := t.home(e.hash)
+func (t *table[K]) putInFreeSlot(e *entry[K]) {
+	i := t.homeSlot(e.hash)
 	for t.entries[i] != nil {
-		i = t.after(i)
+		i = t.nextSlot(i)
 	}
 	t.hashes[i], t.entries[i] = e.hash, e
 }
 
-// remove takes e out, which is there.
+// remove deletes e, which must be present.
 func (t *table[K]) remove(e *entry[K]) {
-	gap := t.home(e.hash)
+	gap := t.homeSlot(e.hash)
 	for t.entries[gap] != e {
-		gap = t.after(gap)
+		gap = t.nextSlot(gap)
 	}
-	// Whoever lies behind the gap, and would have lain in it or before it had it
-	// been free, moves up.
-	for i := t.after(gap); t.entries[i] != nil; i = t.after(i) {
-		if t.distance(t.home(t.hashes[i]), i) >= t.distance(gap, i) {
+	// Shift later entries back into the gap so that lookups still reach them.
+	for i := t.nextSlot(gap); t.entries[i] != nil; i = t.nextSlot(i) {
+		if t.distance(t.homeSlot(t.hashes[i]), i) >= t.distance(gap, i) {
 			t.hashes[gap], t.entries[gap] = t.hashes[i], t.entries[i]
 			gap = i
 		}
 	}
 	t.entries[gap] = nil
-	t.n--
-	if len(t.entries) > fewest && t.n < len(t.entries)/8 {
-		t.resize(max(len(t.entries)/4, fewest))
+	t.size--
+	if len(t.entries) > minSlots && t.size < len(t.entries)/8 {
+		t.resize(max(len(t.entries)/4, minSlots))
 	}
 }
 
-// resize moves everybody to a table of slots, a power of two. The hashes are
-// known, so that 100,000 keys take about a millisecond.
+// resize rebuilds the table with the given number of slots, which must be a power of two.
 func (t *table[K]) resize(slots int) {
 	entries := t.entries
 	t.hashes, t.entries = make([]uint32, slots), make([]*entry[K], slots)
 	for _, e := range entries {
 		if e != nil {
-			t.place(e)
+			t.putInFreeSlot(e)
 		}
 	}
 }
 
-func (t *table[K]) home(hash uint32) int      { return int(hash) & (len(t.entries) - 1) }
-func (t *table[K]) after(i int) int           { return (i + 1) & (len(t.entries) - 1) }
+func (t *table[K]) homeSlot(hash uint32) int  { return int(hash) & (len(t.entries) - 1) }
+func (t *table[K]) nextSlot(i int) int        { return (i + 1) & (len(t.entries) - 1) }
 func (t *table[K]) distance(from, to int) int { return (to - from) & (len(t.entries) - 1) }

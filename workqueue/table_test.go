@@ -6,7 +6,7 @@ import (
 )
 
 // The table is a map, whatever is put in and taken out; and it gets smaller.
-func TestTheTableAgreesWithAMap(t *testing.T) {
+func TestTableMatchesMap(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	table, model := newTable[int](), map[int]*entry[int]{}
 	largest := 0
@@ -33,7 +33,7 @@ func TestTheTableAgreesWithAMap(t *testing.T) {
 			delete(model, key)
 		default:
 			e := &entry[int]{key: key, hash: hash}
-			table.put(e)
+			table.insert(e)
 			model[key] = e
 		}
 		largest = max(largest, len(table.entries))
@@ -44,19 +44,19 @@ func TestTheTableAgreesWithAMap(t *testing.T) {
 		}
 		table.remove(want)
 	}
-	if table.n != 0 || len(table.entries) > 8*fewest || largest < 2048 {
-		t.Errorf("%d keys in %d slots are left; the table had %d slots", table.n, len(table.entries), largest)
+	if table.size != 0 || len(table.entries) > 8*minSlots || largest < 2048 {
+		t.Errorf("%d keys in %d slots are left; the table had %d slots", table.size, len(table.entries), largest)
 	}
 }
 
 // Keys whose hashes are all alike lie in one row, and are found.
-func TestTheTableBearsCollisions(t *testing.T) {
+func TestTableHandlesCollisions(t *testing.T) {
 	table := newTable[int]()
 	var entries []*entry[int]
 	for key := range 200 {
 		e := &entry[int]{key: key, hash: uint32(key%3) - 2} // around the end of the table
 		entries = append(entries, e)
-		table.put(e)
+		table.insert(e)
 	}
 	for i, e := range entries {
 		if i%2 == 0 {

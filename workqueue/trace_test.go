@@ -8,7 +8,7 @@ import (
 )
 
 // Whoever asks, in whatever form, is told of with what came of it.
-func TestAnAskIsToldWithWhatItMadeOfTheKey(t *testing.T) {
+func TestOnAskReportsStateTransition(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var told []string
 		begun := time.Now()

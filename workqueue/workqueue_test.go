@@ -125,8 +125,8 @@ func story(t *testing.T, cfg workqueue.Config[string], tell func(*rig)) {
 	synctest.Test(t, func(t *testing.T) { tell(newRig(t, cfg)) })
 }
 
-// Claim 3.
-func TestAllWhoAskShareOneRun(t *testing.T) {
+// Guarantee 3: adds share one reconcile.
+func TestAddsAreDeduplicated(t *testing.T) {
 	story(t, workqueue.Config[string]{}, func(r *rig) {
 		r.Add("ns/a", workqueue.Cause{Source: "pods", Event: "create", Name: "a-pod", NewRV: "5"})
 		r.Add("ns/a", workqueue.Cause{Source: "pods", Event: "update", Name: "a-pod", OldRV: "5", NewRV: "7"})
@@ -145,7 +145,8 @@ func TestAllWhoAskShareOneRun(t *testing.T) {
 	})
 }
 
-// Claims 1 and 2.
+// Guarantee 1: one worker holds a key at a time.
+// Guarantee 2: no add is lost.
 func TestAddWhileProcessingRunsOnceMoreAfterDone(t *testing.T) {
 	story(t, workqueue.Config[string]{}, func(r *rig) {
 		r.Add("ns/a", because("create"))
@@ -168,7 +169,8 @@ func TestAddWhileProcessingRunsOnceMoreAfterDone(t *testing.T) {
 	})
 }
 
-// Claim 4. client-go runs twice: kubernetes issue 126027.
+// Guarantee 4: the earliest request wins.
+// client-go runs twice: kubernetes issue 126027.
 func TestAddAfterAndAddAreOneRun(t *testing.T) {
 	story(t, workqueue.Config[string]{}, func(r *rig) {
 		r.AddAfter("ns/a", time.Minute, because("requeue-after"))
@@ -183,8 +185,8 @@ func TestAddAfterAndAddAreOneRun(t *testing.T) {
 	})
 }
 
-// Claim 4.
-func TestTheEarliestDelayWins(t *testing.T) {
+// Guarantee 4: the earliest request wins.
+func TestEarliestDelayWins(t *testing.T) {
 	story(t, workqueue.Config[string]{}, func(r *rig) {
 		r.AddAfter("ns/a", time.Hour, because("requeue-after"))
 		r.AddAfter("ns/a", time.Minute, because("requeue-after"))
@@ -198,7 +200,7 @@ func TestTheEarliestDelayWins(t *testing.T) {
 
 // What client-go cannot do (kubernetes issue 133560): a run replaces the delay
 // that an earlier run asked for, with a later one too.
-func TestEachRunChoosesItsOwnNextTime(t *testing.T) {
+func TestReconcileReplacesPreviousDelay(t *testing.T) {
 	story(t, workqueue.Config[string]{}, func(r *rig) {
 		r.AddAfter("ns/a", time.Minute, because("requeue-after"))
 		time.Sleep(30 * time.Second)
@@ -210,7 +212,7 @@ func TestEachRunChoosesItsOwnNextTime(t *testing.T) {
 	})
 }
 
-func TestAddAfterNothingIsAdd(t *testing.T) {
+func TestAddAfterZeroIsAdd(t *testing.T) {
 	story(t, workqueue.Config[string]{}, func(r *rig) {
 		r.AddAfter("ns/a", 0, because("requeue-after"))
 		r.run("ns/a")
@@ -226,7 +228,7 @@ func TestAddAfterNothingIsAdd(t *testing.T) {
 }
 
 // A delay asked for by a worker begins when it asks, not at Done.
-func TestADelayThatEndsWhileProcessingMakesTheKeyReadyAtDone(t *testing.T) {
+func TestDelayExpiringWhileProcessingMakesKeyReadyAtDone(t *testing.T) {
 	story(t, workqueue.Config[string]{}, func(r *rig) {
 		r.Add("ns/a", because("create"))
 		r.get("ns/a")
@@ -239,7 +241,7 @@ func TestADelayThatEndsWhileProcessingMakesTheKeyReadyAtDone(t *testing.T) {
 	})
 }
 
-func TestKeysDueAtOnceRunInTheOrderInWhichTheyWereAsked(t *testing.T) {
+func TestKeysDueTogetherKeepEnqueueOrder(t *testing.T) {
 	story(t, workqueue.Config[string]{}, func(r *rig) {
 		for _, k := range []string{"ns/c", "ns/a", "ns/d", "ns/b"} {
 			r.AddAfter(k, time.Second, because("requeue-after"))
@@ -270,7 +272,7 @@ func TestManyKeysDueAtOnceAllBecomeReady(t *testing.T) {
 	})
 }
 
-// Claim 5.
+// Guarantee 5: only AddUrgent and Release end a backoff.
 func TestAddDoesNotEndABackoff(t *testing.T) {
 	story(t, workqueue.Config[string]{}, func(r *rig) {
 		r.Add("ns/a", because("create"))
@@ -286,7 +288,7 @@ func TestAddDoesNotEndABackoff(t *testing.T) {
 	})
 }
 
-// Claim 5.
+// Guarantee 5: only AddUrgent and Release end a backoff.
 func TestAddUrgentEndsABackoff(t *testing.T) {
 	story(t, workqueue.Config[string]{}, func(r *rig) {
 		r.Add("ns/a", because("create"))
@@ -303,10 +305,11 @@ func TestAddUrgentEndsABackoff(t *testing.T) {
 	})
 }
 
-// Claim 5, for the key that hears of itself: each failing run changes the
+// Guarantee 5: only AddUrgent and Release end a backoff.
+// Checked for the key that hears of itself: each failing run changes the
 // object, and so brings an event for its own key. client-go runs 235,000 times
 // in 300 ms here; with a backoff of 1, 2, 4 … seconds it should be 6 in 40 s.
-func TestAFailingKeyThatHearsOfItselfDoesNotSpin(t *testing.T) {
+func TestFailingKeyDoesNotSpinOnItsOwnEvents(t *testing.T) {
 	for _, when := range []string{"before", "after", "both"} {
 		t.Run(when, func(t *testing.T) {
 			story(t, workqueue.Config[string]{}, func(r *rig) {
@@ -338,7 +341,7 @@ func TestAFailingKeyThatHearsOfItselfDoesNotSpin(t *testing.T) {
 }
 
 // A spec that was changed while the old one was failing is tried at once.
-func TestUrgentNewsDuringAFailingRunAreNotPushedBack(t *testing.T) {
+func TestUrgentAddDuringFailingReconcileSkipsBackoff(t *testing.T) {
 	for _, first := range []string{"news", "failure"} {
 		story(t, workqueue.Config[string]{}, func(r *rig) {
 			r.Add("ns/a", because("create"))
@@ -358,8 +361,8 @@ func TestUrgentNewsDuringAFailingRunAreNotPushedBack(t *testing.T) {
 	}
 }
 
-// Claim 6.
-func TestForgetBeginsAgainAtTheFirstDelay(t *testing.T) {
+// Guarantee 6: backoffs are bounded and never overflow.
+func TestForgetRestartsBackoffAtBaseDelay(t *testing.T) {
 	story(t, workqueue.Config[string]{}, func(r *rig) {
 		r.Add("ns/a", because("create"))
 		for _, seconds := range []int{1, 2, 4, 8} {
@@ -384,7 +387,7 @@ func TestForgetDoesNotShortenABackoff(t *testing.T) {
 }
 
 // A server in trouble says when to come back, and is asked at least every 30 s.
-func TestABackoffCanHaveAFloorAndACeiling(t *testing.T) {
+func TestBackoffRespectsMinimumAndMaximum(t *testing.T) {
 	story(t, workqueue.Config[string]{}, func(r *rig) {
 		fail := func() {
 			r.get("ns/a")
@@ -406,9 +409,10 @@ func TestABackoffCanHaveAFloorAndACeiling(t *testing.T) {
 	})
 }
 
-// Claim 15, as a real cluster showed its lack: a run asks to be called again
+// Guarantee 15: only an expired delay is a cause.
+// Checked as a real cluster showed its lack: a run asks to be called again
 // at its timeout, in 59 minutes, and its pod has news every minute.
-func TestADelayIsACauseOfTheRunThatItsTimeBringsAndOfNoOther(t *testing.T) {
+func TestDelayCauseIsReportedOnlyIfDelayExpires(t *testing.T) {
 	story(t, workqueue.Config[string]{}, func(r *rig) {
 		reconcile := func(want string) {
 			t.Helper()
@@ -431,8 +435,9 @@ func TestADelayIsACauseOfTheRunThatItsTimeBringsAndOfNoOther(t *testing.T) {
 	})
 }
 
-// Claim 15. The news came while the run was at work that asked for the delay.
-func TestADelayOfADirtyKeyIsNotTold(t *testing.T) {
+// Guarantee 15: only an expired delay is a cause.
+// The news came while the run was at work that asked for the delay.
+func TestDelayCauseOfDirtyKeyIsDropped(t *testing.T) {
 	for _, first := range []string{"news", "delay"} {
 		story(t, workqueue.Config[string]{}, func(r *rig) {
 			r.Add("ns/a", because("create"))
@@ -452,9 +457,10 @@ func TestADelayOfADirtyKeyIsNotTold(t *testing.T) {
 	}
 }
 
-// Claim 15, for the time that came before the news, though the key was not
+// Guarantee 15: only an expired delay is a cause.
+// Checked for the time that came before the news, though the key was not
 // ready yet: a worker had it.
-func TestADelayThatEndedWhileProcessingIsToldBesideLaterNews(t *testing.T) {
+func TestExpiredDelayIsReportedWithLaterEvents(t *testing.T) {
 	story(t, workqueue.Config[string]{}, func(r *rig) {
 		r.Add("ns/a", because("create"))
 		r.get("ns/a")
@@ -469,8 +475,8 @@ func TestADelayThatEndedWhileProcessingIsToldBesideLaterNews(t *testing.T) {
 	})
 }
 
-// Claim 15.
-func TestARetryIsToldUnlessUrgentNewsCameBeforeIt(t *testing.T) {
+// Guarantee 15: only an expired delay is a cause.
+func TestRetryCauseIsReportedUnlessUrgentAddCameFirst(t *testing.T) {
 	story(t, workqueue.Config[string]{}, func(r *rig) {
 		r.Add("ns/a", because("create"))
 		r.fail("ns/a")
@@ -490,8 +496,8 @@ func TestARetryIsToldUnlessUrgentNewsCameBeforeIt(t *testing.T) {
 	})
 }
 
-// Claim 15.
-func TestOfTwoDelaysTheOneThatCountsIsTold(t *testing.T) {
+// Guarantee 15: only an expired delay is a cause.
+func TestOnlyEffectiveDelayIsReported(t *testing.T) {
 	story(t, workqueue.Config[string]{}, func(r *rig) {
 		r.AddAfter("ns/a", time.Hour, because("timeout"))
 		r.AddAfter("ns/a", time.Minute, because("poll"))
@@ -518,8 +524,8 @@ func TestOfTwoDelaysTheOneThatCountsIsTold(t *testing.T) {
 	})
 }
 
-// Claim 7.
-func TestResetIsACleanSlate(t *testing.T) {
+// Guarantee 7: Reset clears failures and delays.
+func TestResetClearsFailuresAndDelays(t *testing.T) {
 	story(t, workqueue.Config[string]{}, func(r *rig) {
 		r.Add("ns/a", because("create"))
 		r.fail("ns/a")
@@ -570,8 +576,8 @@ func TestResetOfAReadyKeyKeepsItReady(t *testing.T) {
 	})
 }
 
-// Claim 8.
-func TestNewsGoBeforeTheInitialList(t *testing.T) {
+// Guarantee 8: low-priority keys go last without starving.
+func TestEventsGoBeforeInitialList(t *testing.T) {
 	story(t, workqueue.Config[string]{LowEvery: 4}, func(r *rig) {
 		for i := range 3 {
 			r.AddLow(fmt.Sprintf("ns/low-%d", i), because("initial"))
@@ -585,9 +591,10 @@ func TestNewsGoBeforeTheInitialList(t *testing.T) {
 	})
 }
 
-// Claim 8. controller-runtime's priority queue never serves it: 20,000 Gets
+// Guarantee 8: low-priority keys go last without starving.
+// controller-runtime's priority queue never serves it: 20,000 Gets
 // were tried.
-func TestALowKeyIsServedWhileNewsNeverEnd(t *testing.T) {
+func TestLowPriorityKeyIsNotStarved(t *testing.T) {
 	story(t, workqueue.Config[string]{LowEvery: 4}, func(r *rig) {
 		r.AddLow("ns/low-0", because("resync"))
 		r.AddLow("ns/low-1", because("resync"))
@@ -611,7 +618,7 @@ func TestALowKeyIsServedWhileNewsNeverEnd(t *testing.T) {
 	})
 }
 
-func TestNewsTakeALowKeyAlong(t *testing.T) {
+func TestAddPromotesLowPriorityKey(t *testing.T) {
 	story(t, workqueue.Config[string]{}, func(r *rig) {
 		for _, k := range []string{"ns/a", "ns/b", "ns/c"} {
 			r.AddLow(k, because("initial"))
@@ -628,7 +635,7 @@ func TestNewsTakeALowKeyAlong(t *testing.T) {
 }
 
 // The model found that an urgent ask sent a ready key to the end of the line.
-func TestAskingAgainDoesNotCostAReadyKeyItsPlace(t *testing.T) {
+func TestReadyKeyKeepsPositionWhenAddedAgain(t *testing.T) {
 	story(t, workqueue.Config[string]{}, func(r *rig) {
 		r.Add("ns/a", because("create"))
 		r.Add("ns/b", because("create"))
@@ -642,7 +649,7 @@ func TestAskingAgainDoesNotCostAReadyKeyItsPlace(t *testing.T) {
 
 // A retry keeps the lane of the run that failed, or a bad start would turn the
 // whole initial list into news.
-func TestARetryKeepsItsLane(t *testing.T) {
+func TestRetryKeepsPriority(t *testing.T) {
 	story(t, workqueue.Config[string]{}, func(r *rig) {
 		r.AddLow("ns/low", because("initial"))
 		r.fail("ns/low")
@@ -658,7 +665,8 @@ func TestARetryKeepsItsLane(t *testing.T) {
 	})
 }
 
-// Claim 9, and invariant I14: one run behind another namespace's flood.
+// Guarantee 9: namespaces are served round-robin.
+// Checked and invariant I14: one run behind another namespace's flood.
 func TestNamespacesTakeTurns(t *testing.T) {
 	cfg := workqueue.Config[string]{Namespace: func(k string) string { ns, _, _ := strings.Cut(k, "/"); return ns }}
 	story(t, cfg, func(r *rig) {
@@ -674,8 +682,9 @@ func TestNamespacesTakeTurns(t *testing.T) {
 	})
 }
 
-// Claim 17. What has ended is written down before more is begun.
-func TestUrgentKeysGoBeforeTheirNamespacesOthers(t *testing.T) {
+// Guarantee 17: urgent keys go first in their namespace.
+// What has ended is written down before more is begun.
+func TestUrgentKeysGoFirstInTheirNamespace(t *testing.T) {
 	story(t, workqueue.Config[string]{}, func(r *rig) {
 		for _, k := range []string{"ns/a", "ns/b", "ns/c"} {
 			r.Add(k, because("create"))
@@ -689,9 +698,10 @@ func TestUrgentKeysGoBeforeTheirNamespacesOthers(t *testing.T) {
 	})
 }
 
-// Claim 17: the wait begins anew with each plain key, and an urgent one that comes while
+// Guarantee 17: urgent keys go first in their namespace.
+// The wait begins anew with each plain key, and an urgent one that comes while
 // its key is at work goes first as well.
-func TestAPlainKeyIsServedWhileUrgentOnesNeverEnd(t *testing.T) {
+func TestNonUrgentKeyIsNotStarved(t *testing.T) {
 	story(t, workqueue.Config[string]{PlainEvery: 3}, func(r *rig) {
 		for i := range 3 {
 			r.Add(fmt.Sprint("ns/plain-", i), because("create"))
@@ -708,9 +718,10 @@ func TestAPlainKeyIsServedWhileUrgentOnesNeverEnd(t *testing.T) {
 	})
 }
 
-// Claim 17: a server that had no time for what a run came to is asked again before it is
+// Guarantee 17: urgent keys go first in their namespace.
+// A server that had no time for what a run came to is asked again before it is
 // asked for more; and who comes after its end has no part in that.
-func TestTheRetryOfAnUrgentRunIsAheadToo(t *testing.T) {
+func TestRetryOfUrgentKeyKeepsHighPriority(t *testing.T) {
 	story(t, workqueue.Config[string]{}, func(r *rig) {
 		r.AddUrgent("ns/a", because("ended"))
 		r.fail("ns/a")
@@ -726,8 +737,10 @@ func TestTheRetryOfAnUrgentRunIsAheadToo(t *testing.T) {
 	})
 }
 
-// Claims 9 and 17: in one namespace everything is urgent, and the others do not notice.
-func TestUrgentKeysDoNotCostOtherNamespacesTheirTurn(t *testing.T) {
+// Guarantee 9: namespaces are served round-robin.
+// Guarantee 17: urgent keys go first in their namespace.
+// In one namespace everything is urgent, and the others do not notice.
+func TestUrgentKeysDoNotDelayOtherNamespaces(t *testing.T) {
 	cfg := workqueue.Config[string]{Namespace: func(k string) string { ns, _, _ := strings.Cut(k, "/"); return ns }}
 	story(t, cfg, func(r *rig) {
 		for i := range 1000 {
@@ -742,7 +755,7 @@ func TestUrgentKeysDoNotCostOtherNamespacesTheirTurn(t *testing.T) {
 }
 
 // The namespace's only key left the low lane before its turn.
-func TestANamespaceThatLostItsKeyLosesItsTurn(t *testing.T) {
+func TestEmptiedNamespaceLosesItsTurn(t *testing.T) {
 	cfg := workqueue.Config[string]{Namespace: func(k string) string { return k[:1] }}
 	story(t, cfg, func(r *rig) {
 		r.AddLow("a/1", because("initial"))
@@ -756,7 +769,8 @@ func TestANamespaceThatLostItsKeyLosesItsTurn(t *testing.T) {
 	})
 }
 
-// Claim 11. client-go queues the key twice (kubernetes issue 79934).
+// Guarantee 11: an unpaired Done is ignored.
+// client-go queues the key twice (kubernetes issue 79934).
 func TestDoneWithoutGetIsIgnored(t *testing.T) {
 	var unpaired []string
 	cfg := workqueue.Config[string]{}
@@ -780,9 +794,10 @@ func TestDoneWithoutGetIsIgnored(t *testing.T) {
 	})
 }
 
-// Claim 10. controller-runtime's priority queue panics at the second ShutDown, and
+// Guarantee 10: shutdown keeps ready keys and drops delayed keys.
+// controller-runtime's priority queue panics at the second ShutDown, and
 // keeps what is queued to itself.
-func TestShutDownHandsOutWhatIsQueuedAndDropsWhatIsDelayed(t *testing.T) {
+func TestShutDownKeepsReadyKeysAndDropsDelayedKeys(t *testing.T) {
 	story(t, workqueue.Config[string]{}, func(r *rig) {
 		r.Add("ns/fails", because("create"))
 		r.fail("ns/fails")
@@ -809,7 +824,7 @@ func TestShutDownHandsOutWhatIsQueuedAndDropsWhatIsDelayed(t *testing.T) {
 	})
 }
 
-func TestAFailureAskedForBeforeShutDownIsDroppedAtDone(t *testing.T) {
+func TestBackoffRequestedBeforeShutDownIsDroppedAtDone(t *testing.T) {
 	story(t, workqueue.Config[string]{}, func(r *rig) {
 		r.Add("ns/a", because("create"))
 		r.get("ns/a")
@@ -824,8 +839,9 @@ func TestAFailureAskedForBeforeShutDownIsDroppedAtDone(t *testing.T) {
 	})
 }
 
-// Claim 10. client-go's ShutDownWithDrain returns with the dirty key queued.
-func TestDrainWaitsForQueuedAndForWorkInHand(t *testing.T) {
+// Guarantee 10: shutdown keeps ready keys and drops delayed keys.
+// client-go's ShutDownWithDrain returns with the dirty key queued.
+func TestDrainWaitsForQueuedAndInFlightKeys(t *testing.T) {
 	story(t, workqueue.Config[string]{}, func(r *rig) {
 		var done []string
 		worker := func() {
@@ -855,7 +871,7 @@ func TestDrainWaitsForQueuedAndForWorkInHand(t *testing.T) {
 	})
 }
 
-func TestDrainSaysWhatIsLeftWhenItsTimeIsUp(t *testing.T) {
+func TestDrainReportsRemainingKeysOnTimeout(t *testing.T) {
 	story(t, workqueue.Config[string]{Name: "taskrun"}, func(r *rig) {
 		for _, k := range []string{"ns/a", "ns/b", "ns/c"} {
 			r.Add(k, because("create"))
@@ -891,7 +907,7 @@ func TestGetReturnsWhenItsContextEnds(t *testing.T) {
 
 // A worker that is woken for a key and told to stop in the same moment leaves
 // the key to another one that sleeps.
-func TestAWakeUpIsPassedOn(t *testing.T) {
+func TestCancelledGetWakesNextWaiter(t *testing.T) {
 	for range 200 {
 		story(t, workqueue.Config[string]{}, func(r *rig) {
 			ctx, cancel := context.WithCancel(context.Background())
@@ -933,7 +949,7 @@ func TestShutDownWakesEveryWorker(t *testing.T) {
 	})
 }
 
-// Claim 12.
+// Guarantee 12: memory is bounded.
 func TestCausesAreBounded(t *testing.T) {
 	story(t, workqueue.Config[string]{MaxCauses: 3}, func(r *rig) {
 		for i := range 10 {
@@ -952,8 +968,9 @@ func TestCausesAreBounded(t *testing.T) {
 	})
 }
 
-// Claim 12; kubernetes PR 138743: a million keys that fail once and vanish.
-func TestFailuresOfKeysThatVanishAreBounded(t *testing.T) {
+// Guarantee 12: memory is bounded.
+// Kubernetes PR 138743: a million keys that fail once and vanish.
+func TestFailureCountsOfIdleKeysAreBounded(t *testing.T) {
 	story(t, workqueue.Config[string]{MaxRemembered: 100}, func(r *rig) {
 		for i := range 1000 {
 			k := fmt.Sprintf("ns/%d", i)
@@ -977,8 +994,9 @@ func TestFailuresOfKeysThatVanishAreBounded(t *testing.T) {
 	})
 }
 
-// Claim 12. More keys than any spare list, through every state, and then none.
-func TestAQueueGivesBackMemory(t *testing.T) {
+// Guarantee 12: memory is bounded.
+// More keys than any spare list, through every state, and then none.
+func TestQueueReleasesMemory(t *testing.T) {
 	const n = 100_000
 	q := workqueue.New(workqueue.Config[string]{Limiter: workqueue.Exponential(0, 0)})
 	before := heap()
@@ -1078,7 +1096,7 @@ func TestExplain(t *testing.T) {
 
 // A key that is held back runs at that time, or for urgent news, and has failed no
 // more often than before.
-func TestAKeyThatIsHeldBackWaitsForUrgentNewsOnly(t *testing.T) {
+func TestHoldBackIsEndedOnlyByAddUrgent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := workqueue.New(workqueue.Config[string]{})
 		for _, c := range []struct {

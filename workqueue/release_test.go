@@ -34,8 +34,8 @@ func (r *rig) due(key string) time.Duration {
 	return time.Until(x.Due)
 }
 
-// Claim 16.
-func TestReleaseEndsBackoffsOfTheServersTrouble(t *testing.T) {
+// Guarantee 16: Release shortens only backoffs from AddTroubled.
+func TestReleaseEndsOnlyServerErrorBackoffs(t *testing.T) {
 	story(t, workqueue.Config[string]{}, func(r *rig) {
 		for i := range 5 {
 			k := fmt.Sprint("ns/", i)
@@ -68,8 +68,9 @@ func TestReleaseEndsBackoffsOfTheServersTrouble(t *testing.T) {
 	})
 }
 
-// Claim 16. What an earlier Release has given away is not given away again.
-func TestReleasesShareOnePace(t *testing.T) {
+// Guarantee 16: Release shortens only backoffs from AddTroubled.
+// What an earlier Release has given away is not given away again.
+func TestReleaseCallsShareRateLimit(t *testing.T) {
 	story(t, workqueue.Config[string]{}, func(r *rig) {
 		for i := range 100 {
 			k := fmt.Sprint("ns/", i)
@@ -93,8 +94,9 @@ func TestReleasesShareOnePace(t *testing.T) {
 	})
 }
 
-// Claim 16. The pause that the server asked for is a lower bound.
-func TestReleaseKeepsTheServersPause(t *testing.T) {
+// Guarantee 16: Release shortens only backoffs from AddTroubled.
+// The pause that the server asked for is a lower bound.
+func TestReleaseRespectsRetryAfter(t *testing.T) {
 	story(t, workqueue.Config[string]{}, func(r *rig) {
 		r.Add("ns/a", because("create"))
 		for range 4 {
@@ -121,9 +123,10 @@ func TestReleaseKeepsTheServersPause(t *testing.T) {
 	})
 }
 
-// Claim 16. A server that comes and goes: whoever was released and has failed
+// Guarantee 16: Release shortens only backoffs from AddTroubled.
+// A server that comes and goes: whoever was released and has failed
 // again waits for its own time, however often somebody says that all is well.
-func TestAReleaseInVainIsNotRepeated(t *testing.T) {
+func TestFailedReleaseIsNotRepeated(t *testing.T) {
 	story(t, workqueue.Config[string]{}, func(r *rig) {
 		var runs []time.Duration
 		start := time.Now()
@@ -145,9 +148,10 @@ func TestAReleaseInVainIsNotRepeated(t *testing.T) {
 	})
 }
 
-// Claim 16. Whose own time comes before his turn would be let go later than he
+// Guarantee 16: Release shortens only backoffs from AddTroubled.
+// Whose own time comes before his turn would be let go later than he
 // goes anyway.
-func TestAKeyThatIsDueBeforeItsTurnIsNotReleased(t *testing.T) {
+func TestReleaseNeverExtendsBackoff(t *testing.T) {
 	story(t, workqueue.Config[string]{}, func(r *rig) {
 		for _, k := range []string{"ns/a", "ns/b", "ns/c"} {
 			r.Add(k, because("create"))
@@ -175,7 +179,7 @@ func TestAKeyThatIsDueBeforeItsTurnIsNotReleased(t *testing.T) {
 }
 
 // After a success, or news that made it run, a key can be released as before.
-func TestAReleaseCountsForOneRun(t *testing.T) {
+func TestKeyCanBeReleasedAgainAfterReconcile(t *testing.T) {
 	story(t, workqueue.Config[string]{}, func(r *rig) {
 		r.Add("ns/a", because("create"))
 		r.ail("ns/a", 0)
@@ -200,7 +204,7 @@ func TestAReleaseCountsForOneRun(t *testing.T) {
 }
 
 // Whatever takes a key out of its backoff takes it from those to be released.
-func TestNothingButABackoffIsReleased(t *testing.T) {
+func TestKeyLeavingBackoffIsNotReleased(t *testing.T) {
 	story(t, workqueue.Config[string]{}, func(r *rig) {
 		keys := []string{"ns/urgent", "ns/reset", "ns/due", "ns/sooner", "ns/held"}
 		for _, k := range keys {
@@ -239,8 +243,9 @@ func TestNothingButABackoffIsReleased(t *testing.T) {
 	})
 }
 
-// Claim 6, for a pause that no server means.
-func TestAPauseWithoutEndDoesNotOverflow(t *testing.T) {
+// Guarantee 6: backoffs are bounded and never overflow.
+// Checked for a pause that no server means.
+func TestMaximumRetryAfterDoesNotOverflow(t *testing.T) {
 	story(t, workqueue.Config[string]{}, func(r *rig) {
 		r.Add("ns/a", because("create"))
 		r.ail("ns/a", math.MaxInt64)

@@ -1,0 +1,100 @@
+package workqueue
+
+import (
+	"math"
+	"time"
+)
+
+// AddRateLimited counts a failure of key and enqueues it after the limiter's delay. Workers
+// call it before Done. If the key runs before the backoff ends, c is dropped.
+func (q *Queue[K]) AddRateLimited(key K, c Cause) { q.addWithBackoff(key, 0, math.MaxInt64, false, &c) }
+
+// AddRateLimitedWithin is like AddRateLimited but clamps the delay to [atLeast, atMost]. If
+// the two conflict, atLeast wins. The failure count stops growing once the delay reaches
+// atMost, so a long outage does not inflate the backoff for a later, unrelated failure.
+func (q *Queue[K]) AddRateLimitedWithin(key K, atLeast, atMost time.Duration, c Cause) {
+	q.addWithBackoff(key, atLeast, atMost, false, &c)
+}
+
+func (q *Queue[K]) addWithBackoff(key K, atLeast, atMost time.Duration, releasable bool, c *Cause) {
+	hash := q.entries.hash(key)
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.shuttingDown {
+		return
+	}
+	q.stats.Retries++
+	e := q.entryLocked(key, hash)
+	delay := q.cfg.Limiter(int(e.failures), atMost)
+	if delay < atMost || e.failures == 0 {
+		q.setFailuresLocked(e, min(e.failures, math.MaxInt32-1)+1)
+	}
+	delay = max(min(delay, atMost), atLeast, 0)
+	now := q.clock.nowLocked()
+	var activeFlags scheduleFlags
+	if e.active != nil {
+		activeFlags = e.active.flags
+	}
+	request := schedule{state: BackingOff, due: addSaturating(now, delay), flags: activeFlags & priorityFlags}
+	if releasable && activeFlags&flagReleased == 0 {
+		request.retryAfter = encodeRetryAfter(now, atLeast)
+	}
+	q.enqueueLocked(e, request, c, now)
+	if onRetry := q.cfg.Trace.OnRetry; onRetry != nil {
+		onRetry(key, int(e.failures), delay)
+	}
+}
+
+// Forget resets the failure count of key. It does not shorten a backoff in progress.
+func (q *Queue[K]) Forget(key K) {
+	hash := q.entries.hash(key)
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if e := q.entries.find(key, hash); e != nil {
+		q.setFailuresLocked(e, 0)
+		q.trimIdleLocked()
+	}
+}
+
+// Reset clears the failures, delay and backoff of key when its object was recreated with a
+// new UID. A ready or dirty key stays queued. Follow Reset with an Add, which is not
+// delayed even if the old object's reconcile is still in flight and fails.
+func (q *Queue[K]) Reset(key K) {
+	hash := q.entries.hash(key)
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	e := q.entries.find(key, hash)
+	if e == nil {
+		return
+	}
+	q.setFailuresLocked(e, 0)
+	if e.schedule.state != Ready {
+		q.cancelDelayLocked(e)
+	}
+	if e.active != nil {
+		e.active.keyReset = true
+	}
+	q.trimIdleLocked()
+}
+
+// NumRequeues returns the failure count of key since the last Forget or Reset.
+func (q *Queue[K]) NumRequeues(key K) int {
+	hash := q.entries.hash(key)
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if e := q.entries.find(key, hash); e != nil {
+		return int(e.failures)
+	}
+	return 0
+}
+
+// setFailuresLocked sets the failure count and moves an idle entry to the matching idle list.
+func (q *Queue[K]) setFailuresLocked(e *entry[K], failures int32) {
+	if e.failures == failures || e.state() != Idle {
+		e.failures = failures
+		return
+	}
+	q.idleList(e).remove(e)
+	e.failures = failures
+	q.idleList(e).push(e)
+}

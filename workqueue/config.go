@@ -1,0 +1,49 @@
+package workqueue
+
+// Config configures a Queue. The zero value is valid.
+type Config[K comparable] struct {
+	// Name appears in errors and in the name label of metrics.
+	Name string
+	// Limiter computes the backoff for AddRateLimited. Default: DefaultLimiter().
+	Limiter Limiter
+	// Namespace returns the namespace of a key, for round-robin fairness. It runs under the
+	// queue's lock and must be deterministic. Default: all keys share one namespace.
+	Namespace func(K) string
+	// LowEvery prevents starvation of low-priority keys: they get one of every LowEvery
+	// turns while other keys are ready too. 1 serves them first. Default: 8.
+	LowEvery int
+	// PlainEvery prevents starvation of non-urgent keys: they get one of every PlainEvery
+	// turns of their namespace while urgent keys are ready too. 1 serves them first. Default: 4.
+	PlainEvery int
+	// MaxCauses limits the causes kept for one reconcile, including the final Others cause.
+	// The minimum is 2. Default: 8.
+	MaxCauses int
+	// MaxRemembered limits how many idle keys keep a failure count. Beyond the limit, the
+	// key that has been idle longest is forgotten. Default: 10000.
+	MaxRemembered int
+	// Trace holds optional hooks for metrics and debugging.
+	Trace Trace[K]
+}
+
+func (c Config[K]) withDefaults() Config[K] {
+	if c.Limiter == nil {
+		c.Limiter = DefaultLimiter()
+	}
+	if c.Namespace == nil {
+		c.Namespace = func(K) string { return "" }
+	}
+	if c.LowEvery <= 0 {
+		c.LowEvery = 8
+	}
+	if c.PlainEvery <= 0 {
+		c.PlainEvery = 4
+	}
+	if c.MaxCauses <= 0 {
+		c.MaxCauses = 8
+	}
+	c.MaxCauses = max(c.MaxCauses, 2)
+	if c.MaxRemembered <= 0 {
+		c.MaxRemembered = 10_000
+	}
+	return c
+}

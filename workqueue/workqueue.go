@@ -1,0 +1,248 @@
+package workqueue
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+)
+
+// ErrShutDown is returned by Get when the queue is shut down and has no ready keys.
+var ErrShutDown = errors.New("workqueue is shut down")
+
+// Queue is a deduplicating, rate-limiting work queue. It is safe for concurrent use.
+type Queue[K comparable] struct {
+	cfg Config[K]
+
+	mu      sync.Mutex
+	entries table[K] // one entry per known key, which deduplicates adds
+
+	// Each entry is in exactly one of these five collections.
+	ready      readyQueue[K] // keys that Get can return
+	processing list[K]       // keys between Get and Done, including dirty keys
+	delayed    delayHeap[K]  // keys that are waiting or backing off
+	idle       list[K]       // recently used entries, cached to avoid allocations
+	idleFailed list[K]       // idle keys that still have a failure count
+
+	waiters      waiters
+	shuttingDown bool
+	drained      chan struct{} // closed after ShutDown once no key is ready or processing
+
+	clock       clock
+	timer       delayTimer
+	delaySeq    uint32  // source of entry.delaySeq
+	releasable  list[K] // delayed keys whose backoff Release may shorten, oldest first
+	nextRelease int64   // earliest time at which Release may make another key ready
+
+	causePool      causePool
+	freeReconciles []*activeReconcile
+	stats          Stats // holds only the counters and BackingOff; Stats computes the rest
+}
+
+// New returns an empty queue. It starts no goroutine.
+func New[K comparable](cfg Config[K]) *Queue[K] {
+	cfg = cfg.withDefaults()
+	return &Queue[K]{
+		cfg:       cfg,
+		entries:   newTable[K](),
+		ready:     readyQueue[K]{namespaces: map[string]*namespaceQueues[K]{}},
+		drained:   make(chan struct{}),
+		clock:     clock{epoch: time.Now()},
+		causePool: causePool{maxCauses: cfg.MaxCauses},
+	}
+}
+
+// Name returns Config.Name.
+func (q *Queue[K]) Name() string { return q.cfg.Name }
+
+// Add enqueues key. A key that is being processed runs again after Done, and a key in
+// backoff runs when the backoff ends.
+func (q *Queue[K]) Add(key K, c Cause) { q.add(key, 0, &c) }
+
+// AddLow enqueues key at low priority, for an initial list or a resync. The key stays at
+// low priority only if every add for its next reconcile was an AddLow.
+func (q *Queue[K]) AddLow(key K, c Cause) { q.add(key, flagLowPriority, &c) }
+
+// AddUrgent enqueues key for an event that makes earlier failures irrelevant, such as a
+// spec change. It ends a backoff, and a failure of the reconcile in flight does not delay
+// it. The key and its retries go before the non-urgent keys of its namespace. Never use it
+// for events that the reconcile itself causes, or a failing key will hot-loop.
+func (q *Queue[K]) AddUrgent(key K, c Cause) { q.add(key, flagUrgent|flagHighPriority, &c) }
+
+func (q *Queue[K]) add(key K, flags scheduleFlags, c *Cause) {
+	hash, now := q.entries.hash(key), q.clock.read()
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.shuttingDown {
+		return
+	}
+	now = q.clock.advance(now)
+	q.enqueueLocked(q.entryLocked(key, hash), schedule{state: Ready, due: now, flags: flags}, c, now)
+}
+
+// enqueueLocked schedules the next reconcile of e and records its cause. If a reconcile
+// is already pending, the two requests are merged into one.
+func (q *Queue[K]) enqueueLocked(e *entry[K], request schedule, c *Cause, now int64) {
+	from, rescheduled := e.state(), true
+	if e.schedule.state == Idle {
+		q.moveLocked(e, request, now)
+	} else {
+		rescheduled = q.mergeLocked(e, request, now)
+	}
+	if request.state == Ready {
+		q.causePool.add(&e.causes, c, now)
+	} else if rescheduled {
+		e.delayCause = q.causePool.newDelayCause(c)
+	}
+	if q.cfg.Trace.OnAsk != nil {
+		q.traceEnqueueLocked(e, from, request, c)
+	}
+}
+
+// Get blocks until a key is ready and marks it as processing. The returned causes are
+// valid until Done. Get returns ErrShutDown when the queue is shut down and empty. It
+// returns ctx.Err() when ctx is done, even if keys are ready.
+func (q *Queue[K]) Get(ctx context.Context) (K, []Cause, error) {
+	key, active, err := q.pop(ctx)
+	if err != nil {
+		return key, nil, err
+	}
+	return key, active.exportCauses(q.clock.epoch), nil
+}
+
+func (q *Queue[K]) pop(ctx context.Context) (key K, active *activeReconcile, err error) {
+	now := q.clock.read()
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	for ctx.Err() == nil {
+		if e := q.ready.pop(q.cfg.LowEvery, q.cfg.PlainEvery); e != nil {
+			q.processing.push(e)
+			q.startReconcileLocked(e, q.clock.advance(now))
+			return e.key, e.active, nil
+		}
+		if q.shuttingDown {
+			return key, nil, ErrShutDown
+		}
+		q.waiters.wait(ctx, &q.mu)
+		now = q.clock.read()
+	}
+	if q.ready.len() > 0 {
+		q.waiters.signal() // This call may have consumed the wake-up for a ready key.
+	}
+	return key, nil, ctx.Err()
+}
+
+// Done marks key as no longer processing. If key was added in the meantime, it is queued
+// again. Call Done exactly once per Get: a second call is ignored if the key is not
+// processing, but would end the turn of another worker that has taken the key since.
+func (q *Queue[K]) Done(key K) {
+	hash := q.entries.hash(key)
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	e := q.entries.find(key, hash)
+	if e == nil || e.active == nil {
+		q.countUnpairedDoneLocked(key)
+		return
+	}
+	if e.schedule.delayed() {
+		q.recheckDelayLocked(e)
+	}
+	q.processing.remove(e)
+	q.finishReconcileLocked(e)
+	q.linkLocked(e, q.clock.latest)
+	q.trimIdleLocked()
+	if q.shuttingDown {
+		q.signalDrainedLocked()
+	}
+}
+
+// moveLocked gives e a new schedule and moves it to the back of the matching collection.
+// An entry that is processing stays in place until Done, so no second worker can get it.
+func (q *Queue[K]) moveLocked(e *entry[K], next schedule, now int64) {
+	if next.state == Ready && e.schedule.state != Ready {
+		q.countAddLocked(e.key)
+	}
+	if e.active != nil {
+		e.schedule = next
+		return
+	}
+	q.unlinkLocked(e)
+	e.schedule = next
+	q.linkLocked(e, now)
+}
+
+// linkLocked inserts e, which is not processing, into the collection for its state.
+func (q *Queue[K]) linkLocked(e *entry[K], now int64) {
+	switch e.schedule.state {
+	case Idle:
+		q.idleList(e).push(e)
+	case Ready:
+		q.ready.push(e)
+		q.waiters.signal()
+	default:
+		q.pushDelayedLocked(e, now)
+	}
+}
+
+// unlinkLocked reverses linkLocked. The state of e must not change between the two calls.
+func (q *Queue[K]) unlinkLocked(e *entry[K]) {
+	switch e.schedule.state {
+	case Idle:
+		q.idleList(e).remove(e)
+	case Ready:
+		q.ready.remove(e)
+	default:
+		q.removeDelayedLocked(e)
+	}
+}
+
+// Len returns the number of ready keys.
+func (q *Queue[K]) Len() int {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.ready.len()
+}
+
+// ShutDown rejects further adds and drops the keys that are waiting or backing off. Get
+// returns the remaining ready and dirty keys, and then ErrShutDown. ShutDown is idempotent.
+func (q *Queue[K]) ShutDown() {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.shuttingDown {
+		return
+	}
+	q.shuttingDown = true
+	q.timer.stop()
+	for len(q.delayed) > 0 {
+		q.cancelDelayLocked(q.delayed[len(q.delayed)-1])
+		q.trimIdleLocked()
+	}
+	q.waiters.broadcast()
+	q.signalDrainedLocked()
+}
+
+// Drain shuts the queue down and waits until all ready, processing and dirty keys are done.
+// Workers must keep calling Get. If ctx ends first, the error reports how many keys remain.
+func (q *Queue[K]) Drain(ctx context.Context) error {
+	q.ShutDown()
+	select {
+	case <-q.drained:
+		return nil
+	case <-ctx.Done():
+	}
+	s := q.Stats()
+	return fmt.Errorf("drain workqueue %q with %d keys queued and %d in flight: %w",
+		q.cfg.Name, s.Ready+s.Dirty, s.Processing+s.Dirty, context.Cause(ctx))
+}
+
+func (q *Queue[K]) signalDrainedLocked() {
+	if q.ready.len() > 0 || q.processing.size > 0 {
+		return
+	}
+	select {
+	case <-q.drained:
+	default:
+		close(q.drained)
+	}
+}
