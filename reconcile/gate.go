@@ -5,9 +5,11 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/resourceversion"
+	"k8s.io/klog/v2"
 )
 
 // Cache is a local copy of a resource; an *indexer.Indexer is one. The gate tells
@@ -244,4 +246,26 @@ func (g *Gate) late(key types.NamespacedName) {
 	if a.stale >= maxStaleWaits {
 		*a = account{doubt: true}
 	}
+}
+
+// pass waits until the caches have seen the key's own writes. If that takes too
+// long, the key backs off, so that it does not keep a worker from others. A stop
+// ends the wait: the reconcile has not begun, and the next process begins it.
+func (p *Pool) pass(taking context.Context, log klog.Logger, key types.NamespacedName) bool {
+	ctx, cancel := context.WithTimeout(taking, p.cfg.GateTimeout)
+	defer cancel()
+	begun := time.Now()
+	err := p.cfg.Gate.Wait(ctx, key)
+	if err == nil {
+		return true
+	}
+	if taking.Err() != nil {
+		return false
+	}
+	p.queue.AddRateLimitedWithin(key, 0, p.cfg.TroubleCeiling, p.cause("stale"))
+	log.Info("Reconcile postponed until the cache shows the key's own writes", "err", err)
+	if f := p.cfg.Trace.OnStaleWait; f != nil {
+		f(key, time.Since(begun), err)
+	}
+	return false
 }

@@ -50,3 +50,15 @@ type Reconciled struct {
 	// Causes are those of Causes(ctx), and valid as long.
 	Causes []workqueue.Cause
 }
+
+func (t Trace) started(key types.NamespacedName) {
+	if t.OnStart != nil {
+		t.OnStart(key)
+	}
+}
+
+func (t Trace) finished(done Reconciled) {
+	if t.OnReconcile != nil {
+		t.OnReconcile(done)
+	}
+}

@@ -225,3 +225,9 @@ func (p *Pool) damp(log klog.Logger, done Reconciled, alone bool) bool {
 	log.Info("Hot loop detected; throttling the key", "delay", delay, "causes", lines(done.Causes), "result", done.Result)
 	return true
 }
+
+// The events of which a key that asks for itself hears.
+const (
+	eventRequeueAfter = "requeue-after"
+	eventHeldBack     = "held-back"
+)

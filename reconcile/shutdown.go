@@ -1,0 +1,40 @@
+package reconcile
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"k8s.io/klog/v2"
+)
+
+// errDraining is the cause of the ctx of a reconcile that a shutdown interrupts.
+var errDraining = errors.New("the drain timeout expired during shutdown")
+
+// waitForWorkers returns when all workers have exited. It interrupts the reconciles that are
+// still running DrainTimeout after ctx is done.
+func (p *Pool) waitForWorkers(ctx context.Context, workers *sync.WaitGroup, interrupt context.CancelCauseFunc) error {
+	exited := make(chan struct{})
+	go func() {
+		workers.Wait()
+		close(exited)
+	}()
+	select {
+	case <-exited:
+		return nil
+	case <-ctx.Done():
+	}
+	drainTimer := time.NewTimer(p.cfg.DrainTimeout)
+	defer drainTimer.Stop()
+	select {
+	case <-exited:
+		klog.FromContext(ctx).V(1).Info("Workers have stopped")
+		return nil
+	case <-drainTimer.C:
+	}
+	interrupt(errDraining)
+	<-exited
+	return fmt.Errorf("pool %s: reconciles in flight were interrupted %v after the stop", p.name, p.cfg.DrainTimeout)
+}
