@@ -15,7 +15,7 @@ func (*currentCache) WaitFor(context.Context, string) error { return nil }
 func (*currentCache) Rewinds() int                          { return 0 }
 
 // What only the inside can see: a gate does not remember keys for ever.
-func TestAGateForgetsKeysThatOweNothing(t *testing.T) {
+func TestGateDeletesKeysWithoutPendingWrites(t *testing.T) {
 	g, cache := NewGate(), &currentCache{}
 	for _, name := range []string{"a", "b", "c"} {
 		key := types.NamespacedName{Name: name}
@@ -28,34 +28,34 @@ func TestAGateForgetsKeysThatOweNothing(t *testing.T) {
 		}
 		g.Clear(key)
 	}
-	if len(g.keys) != 0 {
-		t.Errorf("%d keys are remembered", len(g.keys))
+	if len(g.pending) != 0 {
+		t.Errorf("%d keys are remembered", len(g.pending))
 	}
 }
 
 // What only the inside can see: what is remembered of keys that run by themselves,
 // and of what they wrote, is bounded, whatever becomes of their objects.
-func TestWhatIsRememberedOfLoopsIsBounded(t *testing.T) {
-	var l loops
-	var e echoes
+func TestHotLoopStateIsBounded(t *testing.T) {
+	var l loopDetector
+	var e recentWrites
 	now := time.Now()
 	for i := range 10_000 {
 		key := types.NamespacedName{Name: strconv.Itoa(i)}
 		now = now.Add(10 * time.Millisecond)
-		l.hot(key, true, now)
-		e.note(key, strconv.Itoa(i))
+		l.recordReconcile(key, true, now)
+		e.record(key, strconv.Itoa(i))
 	}
-	if len(l.streaks) > 2*manyStreaks { // a thousand of them are of the last ten seconds
-		t.Errorf("%d streaks, want at most %d", len(l.streaks), 2*manyStreaks)
+	if len(l.streaks) > 2*minPruneSize { // a thousand of them are of the last ten seconds
+		t.Errorf("%d streaks, want at most %d", len(l.streaks), 2*minPruneSize)
 	}
-	if len(e.keys) > manyEchoes || len(e.order) > manyEchoes {
-		t.Errorf("writes of %d keys, want at most %d", len(e.keys), manyEchoes)
+	if len(e.versionsByKey) > maxRecentKeys || len(e.order) > maxRecentKeys {
+		t.Errorf("writes of %d keys, want at most %d", len(e.versionsByKey), maxRecentKeys)
 	}
 	last := types.NamespacedName{Name: "9999"}
 	for i := range 100 {
-		e.note(last, "again "+strconv.Itoa(i))
+		e.record(last, "again "+strconv.Itoa(i))
 	}
-	if own := e.take(last); len(own) != keptEchoes || own[keptEchoes-1] != "again 99" {
+	if own := e.take(last); len(own) != maxWritesPerKey || own[maxWritesPerKey-1] != "again 99" {
 		t.Errorf("of one key these writes are known: %v", own)
 	}
 	if own := e.take(last); len(own) != 0 {

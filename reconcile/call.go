@@ -9,13 +9,12 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// ErrTimeout is the cause of the ctx of a reconcile that took longer than the
-// pool's Timeout, and is in the error that it then returned.
+// ErrTimeout is the context cause of a reconcile that exceeds PoolConfig.Timeout. The pool wraps it
+// around the reconcile's error.
 var ErrTimeout = errors.New("reconcile timed out")
 
-// call runs the Func, makes an error of its panic, and adds to an error why the
-// Func's ctx had ended.
-func (p *Pool) call(ctx context.Context, key types.NamespacedName) (result Result, err error) {
+// callFunc runs the Func with a timeout and converts a panic into a *PanicError.
+func (p *Pool) callFunc(ctx context.Context, key types.NamespacedName) (result Result, err error) {
 	if p.cfg.Timeout > 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeoutCause(ctx, p.cfg.Timeout, ErrTimeout)
@@ -23,22 +22,21 @@ func (p *Pool) call(ctx context.Context, key types.NamespacedName) (result Resul
 	}
 	defer func() {
 		if v := recover(); v != nil {
-			caught := &PanicError{Value: v, Stack: debug.Stack()}
-			result, err = Result{}, caught
+			panicErr := &PanicError{Value: v, Stack: debug.Stack()}
+			result, err = Result{}, panicErr
 			if f := p.cfg.Trace.OnPanic; f != nil {
-				f(key, caught)
+				f(key, panicErr)
 			}
 		}
 	}()
 	result, err = p.fn(ctx, key)
-	if err != nil && ctx.Err() != nil { // "context canceled" alone says nothing
+	if err != nil && ctx.Err() != nil { // Add the reason for the cancellation.
 		err = fmt.Errorf("%w: %w", context.Cause(ctx), err)
 	}
 	return result, err
 }
 
-// PanicError is what a panic of a Func becomes: an error of that key, which backs
-// off like any other, while the others are served.
+// PanicError is the error of a reconcile that panicked. Only that key backs off.
 type PanicError struct {
 	Value any
 	Stack []byte

@@ -8,29 +8,27 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// SetCondition puts c into conditions, in place of the one of its type or at the
-// end, and tells whether anything changed: if not, there is nothing to write.
+// SetCondition adds c to conditions or replaces the condition of the same type, and reports whether
+// anything changed. LastTransitionTime changes only with Status. It defaults to now and is
+// truncated to seconds.
 //
-// LastTransitionTime moves only when Status does, not with each reconcile; then
-// it is c's, or now if c has none. It has whole seconds, as on the wire. c is
-// refused, and nothing changed, if it has no Type, if its Status is not True,
-// False or Unknown (which is: not determined yet), or if its Reason is not in
-// CamelCase: tools match on reasons, and the API server refuses empty ones.
+// SetCondition returns an error and changes nothing if c has no Type, an invalid Status, or a
+// Reason that is not CamelCase.
 func SetCondition(conditions *[]metav1.Condition, c metav1.Condition) (changed bool, err error) {
-	if err := checkCondition(c); err != nil {
+	if err := validateCondition(c); err != nil {
 		return false, err
 	}
 	if c.LastTransitionTime.IsZero() {
 		c.LastTransitionTime = metav1.NewTime(time.Now())
 	}
 	c.LastTransitionTime = metav1.NewTime(c.LastTransitionTime.Truncate(time.Second))
-	if have := meta.FindStatusCondition(*conditions, c.Type); have != nil && have.LastTransitionTime.IsZero() {
-		have.LastTransitionTime, changed = c.LastTransitionTime, true // the API server requires it
+	if existing := meta.FindStatusCondition(*conditions, c.Type); existing != nil && existing.LastTransitionTime.IsZero() {
+		existing.LastTransitionTime, changed = c.LastTransitionTime, true // The API server requires it.
 	}
 	return meta.SetStatusCondition(conditions, c) || changed, nil
 }
 
-func checkCondition(c metav1.Condition) error {
+func validateCondition(c metav1.Condition) error {
 	switch c.Status {
 	case metav1.ConditionTrue, metav1.ConditionFalse, metav1.ConditionUnknown:
 	default:
@@ -39,17 +37,17 @@ func checkCondition(c metav1.Condition) error {
 	switch {
 	case c.Type == "":
 		return fmt.Errorf("condition with reason %q has no type", c.Reason)
-	case !camelCase(c.Reason):
+	case !isCamelCase(c.Reason):
 		return fmt.Errorf("condition %q: reason %q is not in CamelCase", c.Type, c.Reason)
 	}
 	return nil
 }
 
-func camelCase(s string) bool {
+func isCamelCase(s string) bool {
 	for i, r := range s {
 		upper := 'A' <= r && r <= 'Z'
-		other := 'a' <= r && r <= 'z' || '0' <= r && r <= '9'
-		if !upper && (i == 0 || !other) {
+		lowerOrDigit := 'a' <= r && r <= 'z' || '0' <= r && r <= '9'
+		if !upper && (i == 0 || !lowerOrDigit) {
 			return false
 		}
 	}

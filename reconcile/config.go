@@ -2,41 +2,33 @@ package reconcile
 
 import "time"
 
-// PoolConfig of a Pool. Its zero value works.
+// PoolConfig configures a Pool. The zero value is valid.
 type PoolConfig struct {
-	// Workers is how many keys are reconciled at once. Default: 8, since a
-	// reconcile spends its time waiting for the API server, not computing.
+	// Workers is the maximum number of concurrent reconciles. Default: 8, because a reconcile
+	// mostly waits for the API server.
 	Workers int
-	// Timeout of one reconcile. Default: 3 minutes: its few API calls find their
-	// time even where each takes half a minute. With one minute a server with such
-	// a latency was asked for ever and never got to do anything: a reconcile that
-	// is cut begins with asking what is there. A call without an answer is given
-	// up by its client, and earlier. Negative: none. It ends the Func's ctx; a Func
-	// that does not look at its ctx cannot be stopped.
+	// Timeout cancels the context of a reconcile that runs too long. Negative disables it. Default:
+	// 3 minutes, so that a reconcile completes even if each API call takes 30 seconds.
 	Timeout time.Duration
-	// DrainTimeout is how long reconciles in hand may go on after Run's ctx has
-	// ended; then their ctx ends too. Default: 25 s, what is left of the 30 s
-	// that Kubernetes gives a pod to stop. Negative: none.
+	// DrainTimeout is how long reconciles in flight may continue after Run's context ends. Negative
+	// interrupts them immediately. Default: 25s, within a pod's 30s grace period.
 	DrainTimeout time.Duration
-	// Sources that have to be synced before the first reconcile.
+	// Sources must all be synced before the first reconcile.
 	Sources []Source
-	// Gate that each reconcile has to pass. Default: none.
+	// Gate delays a reconcile until the caches reflect the key's own writes. It is optional.
 	Gate *Gate
-	// GateTimeout bounds the wait at the Gate. Default: 10 s, while a watch
-	// that is well shows a write after some milliseconds.
+	// GateTimeout limits each wait at the Gate. Default: 10s.
 	GateTimeout time.Duration
-	// Trouble tells errors of the server's from the key's, and the pause that
-	// the server asks for. Default: ServerTrouble.
+	// Trouble reports whether an error comes from an unhealthy API server, and returns its
+	// Retry-After. Default: ServerTrouble.
 	Trouble func(error) (retryAfter time.Duration, trouble bool)
-	// TroubleCeiling is the longest backoff after the server's errors and after
-	// waits at the Gate in vain. Default: 30 s: who has failed through a long
-	// outage should not sleep for a quarter of an hour after its end.
+	// TroubleCeiling is the maximum backoff after a server error or a Gate timeout, so that keys
+	// recover soon after a long outage. Default: 30s.
 	TroubleCeiling time.Duration
-	// ReleaseGap is the pace at which keys that back off because of the server
-	// are let go when it is well again: one in each gap, at most. Default: 4 ms,
-	// so that 500 keys are back after two seconds.
+	// ReleaseGap is the minimum interval between keys that leave their backoff early after the API
+	// server recovers. Default: 4ms, or 500 keys in two seconds.
 	ReleaseGap time.Duration
-	// Trace gets the pool's news. Default: nobody.
+	// Trace holds optional hooks for metrics and debugging.
 	Trace Trace
 }
 

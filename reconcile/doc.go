@@ -1,119 +1,64 @@
-// Package reconcile runs functions of a key, and holds what such functions share.
+// Package reconcile runs a pool of workers that reconcile the keys of a work queue.
 //
-// It is the end of the chain, where keys become writes:
+// This is the last stage of the informer pipeline, where keys become writes. A Func does not
+// handle an event. It reads the current state, computes the desired state and writes the
+// difference, so it must be idempotent. The pool supplies the rest: cache sync, retries,
+// timeouts, panic recovery and read-your-writes consistency. Start in reconcile.go.
 //
-//	              ┌────────────────────── pool ──────────────────────┐
-//	workqueue ────│─Get─▶ worker ──▶ gate: have the caches seen what │      ┌─▶ caches (read)
-//	    ▲         │        … N       this key's last run wrote?      │      │
-//	    │         │                   │ yes                          │      │
-//	    │         │                   └──▶ Func(ctx, key) ───────────│──────┴─▶ API server (write)
-//	    │         │                         │ Result, error          │             │
-//	    └─────────│──── Forget, AddAfter, ◀─┘                        │             ▼
-//	              │     AddRateLimited, Done                         │      gate.Wrote, gate.Doubt
-//	              └──────────────────────────────────────────────────┘
+//	workqueue ──Get──▶ worker ──▶ Gate.Wait ──▶ Func(ctx, key) ──read───▶ caches
+//	    ▲                             ▲           │  │      └────write──▶ API server
+//	    │                             └───Wrote───┘  │ Result, error
+//	    └─── Forget, AddAfter, AddRateLimited, Done ─┘
 //
-// A Func does not handle an event. It reads what is, computes what should be, and
-// writes the difference, if there is one; so it may be called too often, and must
-// not mind. What it returns says when it should be called again:
+// The return value decides when the key runs again:
 //
-//	the Func returns …                          the key runs again  its failures  logged  outcome
-//	Result{}, nil                               with the next news  forgotten     no      success
-//	Result{RequeueAfter: d}, nil                after d             forgotten     no      requeue_after
-//	Result{RequeueAfter: d, Requeue: true}, nil  after d            forgotten     no      requeue_after
-//	Result{RequeueAfter: -d}, nil               after the backoff   counted       no      requeue
-//	Result{Requeue: true}, nil                  after the backoff   counted       no      requeue
-//	anything, err                               after the backoff   counted       once    error
-//	anything, Terminal(err)                     with the next news  forgotten     once    terminal_error
+//	the Func returns                             next reconcile     failures   logged  outcome
+//	Result{}, nil                                on the next event  forgotten  no      success
+//	Result{RequeueAfter: d}, nil                 after d            forgotten  no      requeue_after
+//	Result{RequeueAfter: d, Requeue: true}, nil  after d            forgotten  no      requeue_after
+//	Result{RequeueAfter: -d}, nil                after the backoff  counted    no      requeue
+//	Result{Requeue: true}, nil                   after the backoff  counted    no      requeue
+//	anything, err                                after the backoff  counted    once    error
+//	anything, Terminal(err)                      on the next event  forgotten  once    terminal_error
 //
-// News end every wait of this table but the backoff, and urgent news end that,
-// too: see package workqueue. (A key in a hot loop waits longer than d: claim 9.) A test runs each row and looks for it here.
+// Any event ends a RequeueAfter delay, but only an urgent event ends a backoff.
 //
-// # What it promises
+// # Guarantees
 //
-//  1. No reconcile begins before every Source is synced. If that is not to be,
-//     Run's error names the source and what it is struggling with.
-//     (TestNoReconcileBeforeEverySourceIsSynced,
-//     TestAWaitInVainNamesTheSourceAndItsLastError)
-//  2. At most Workers reconciles run at once, and never two of one key.
-//     (TestWorkersAreAsManyAsWereAskedFor)
-//  3. The table above. (TestTableOfResultsInTheDocumentation)
-//  4. A panic is an error of its key: logged with its stack, counted, tried
-//     again after a backoff. The other keys are served.
-//     (TestAPanicIsAnErrorOfThatKey)
-//  5. A reconcile's ctx ends after Timeout.
-//     (TestAReconcileThatHangsIsTimedOutAndTriedAgain)
-//  6. After an error of the server's (ServerTrouble) a key backs off for at least
-//     the server's Retry-After, of which five minutes are believed, and at most
-//     TroubleCeiling, and a long outage does not count against it afterwards. After
-//     a conflict, or with Requeue, it backs off for a tenth of a second, twice as long
-//     each time, and five seconds at most; where the
-//     program lacks a right, for a second, twice as long each time, and at most
-//     TroubleCeiling.
-//     (TestServerTroubleIsCappedAndItsRetryAfterObeyed,
-//     TestALongStormOfConflictsIsFollowedByNoLongSleep)
-//  7. When a reconcile shows that the server answers again, keys that back off for
-//     6 do not sit that out: each such reconcile lets two go, ReleaseGap apart,
-//     after their Retry-After. A key that fails again all the same is not let go
-//     before it has sat one out: so trouble that stays, or comes and goes, costs
-//     at most twice the runs, and makes no loop.
-//     (TestAfterAnOutageKeysDoNotSitOutTheirBackoff, TestAReleaseObeysRetryAfter,
-//     TestAKeyWhoseTroubleStaysDoesNotSpin)
-//  8. No reconcile begins before the caches have what the key's last reconcile
-//     wrote. If that takes longer than GateTimeout the worker goes on to other
-//     keys; after the third time in a row the key is InDoubt, and runs. It is so
-//     at once if the server has gone back since that write (it was restored), or
-//     if a cache says that it will never know. (What a cache could not take in,
-//     since it cannot be read or the transform refuses it, it does not have, and
-//     does not hold up the others for: the reflector asks for it again.)
-//     (TestAKeyIsNotReconciledBeforeTheCacheHasItsWrites, TestACacheThatStandsStill,
-//     TestAServerThatHasGoneBackIsAskedAtOnce, TestWhatACacheWillNeverKnowIsDoubt)
-//  9. A key that runs ten times in a row, and more often than once a second, for
-//     nothing but its own wish or its own writes is held back: 100 ms, then twice
-//     as long each time, up to half a minute. News that are urgent pass, and news
-//     from anybody else end the row. One that panics three times in a row stays
-//     away for a minute at the least, then twice as long each time. Alarms names
-//     both. Other keys are served as if nothing were.
-//     (TestAKeyThatAsksForItselfAgainAndAgainIsHeldBack,
-//     TestAKeyThatHearsNothingButItsOwnWritesIsHeldBack,
-//     TestBusyAndPatientKeysAreNotHeldBack,
-//     TestAKeyThatPanicsAgainAndAgainIsSetApart)
-//  10. When Run's ctx ends, no more keys are taken; the reconciles in hand may go
-//     on for DrainTimeout, then their ctx ends; Run returns when the last has
-//     returned. Keys that were ready are left: the next process lists everything.
-//     (TestStopTakesNoMoreKeysAndLetsTheRunningFinish, TestAStopHasAnEnd)
-//  11. An attempt that fails is one line of log, with its key and causes. One that
-//     goes well is none, at verbosity under 2; what caused it is told then.
-//     (TestAPoolIsQuietWhenAllIsWell, TestAFailureIsLoggedWithKeyAndCauses,
-//     TestAtVerbosity2TheLogSaysWhyAKeyWasReconciled)
-//  12. Each OnStart is followed by one OnReconcile of that key, with the causes
-//     that Causes(ctx) gave the Func. (TestCausesReachTheReconcileAndTheTrace)
-//  13. SetCondition moves lastTransitionTime with the status only, and refuses
-//     what is no condition. (TestTheTransitionTimeMovesWithTheStatusOnly,
-//     TestWhatIsNoConditionIsRefused)
-//  14. SetControllerReference gives a child one controller, never a second.
-//     (TestSetControllerReference, TestSetControllerReferenceRefuses)
-//  15. Finalizers of others, and their order, are left alone. (TestFinalizers)
+//  1. No reconcile starts before every Source is synced. If the wait fails, Run's error names
+//     the source and its last error.
+//  2. At most Workers reconciles run at once, and never two for the same key.
+//  3. Results are handled as in the table above.
+//  4. A panic is logged with its stack and retried like an error. Other keys are unaffected.
+//  5. A reconcile's context is cancelled after Timeout.
+//  6. After a server error, a key backs off for at most TroubleCeiling, or for a longer
+//     Retry-After of up to 5 minutes. After a conflict or a Requeue, the backoff grows from
+//     100ms to 5s. After a 401 or 403, it grows from 1s to TroubleCeiling.
+//  7. When the API server responds again, each reconcile that reaches it ends the backoff of
+//     two keys, ReleaseGap apart and not before Retry-After. A released key that fails again
+//     waits out its full backoff, so an unstable server at most doubles the reconciles.
+//  8. No reconcile starts before the caches reflect the key's previous writes. After
+//     GateTimeout, the worker moves on to other keys. The key becomes InDoubt and runs anyway
+//     after three such timeouts, a server rollback, or a write that a cache cannot confirm.
+//     An object that the reflector has quarantined does not block the Gate.
+//  9. A key that triggers itself ten times in a row, faster than once per second, is
+//     throttled by 100ms to 30s. An external event resets the count, and an urgent event skips
+//     the delay. Three panics in a row give a backoff of at least a minute. Alarms lists both.
+//  10. When Run's context ends, workers take no more keys. Reconciles in flight are cancelled
+//     after DrainTimeout, and Run returns when the last of them has returned.
+//  11. A failed reconcile logs one line with its key and causes. A successful one logs only at
+//     verbosity 2.
+//  12. Each OnStart is followed by one OnReconcile with the causes that the Func received.
+//  13. SetCondition changes lastTransitionTime only with the status, and validates its input.
+//  14. SetControllerReference never gives a child a second controller.
+//  15. The finalizer functions preserve other finalizers and their order.
 //
-// It does not promise that a Func which ignores its ctx can be stopped, nor that
-// a write is done only once: a process can die between the server's answer and
-// the next line. Names that can be computed again, and preconditions on UID and
-// resourceVersion, make a write safe to repeat.
+// The pool cannot stop a Func that ignores its context. It also cannot make a write happen
+// exactly once, because the process may crash before it sees the response. Use deterministic
+// names and preconditions on UID and resourceVersion to make writes idempotent.
 //
-// # Goroutines
+// # Concurrency
 //
-// Run starts Workers goroutines and one that waits for them, and returns after
-// all of them. Nothing else here starts any. Func and Trace are called by the
-// workers.
-//
-// # What goes wrong without it
-//
-// A worker that is quicker than the watch reconciles again before the cache has
-// the pod that it has just made, and makes another. That is what the Gate is for;
-// most controllers rely on deterministic names alone, and on the API server's
-// AlreadyExists. An error of the network leaves open whether a write was done:
-// Doubt makes the next reconcile ask the server instead of the cache.
-//
-// controller-runtime takes a negative RequeueAfter for none, so that a deadline
-// that passes during the reconcile is never looked at again; and its wait for the
-// caches says nothing of the RBAC rule that is missing.
+// Run starts Workers goroutines and one more that waits for them, and returns after all have
+// exited. The workers call the Func and the Trace hooks concurrently.
 package reconcile

@@ -6,14 +6,14 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// HasFinalizer tells whether o's deletion waits for name.
+// HasFinalizer reports whether o has the named finalizer.
 func HasFinalizer(o metav1.Object, name string) bool {
 	return slices.Contains(o.GetFinalizers(), name)
 }
 
-// AddFinalizer makes o's deletion wait for name, and tells whether it did not
-// before. It has to be written before whatever it is to clean up is made. The API
-// server refuses new finalizers on an object that is being deleted.
+// AddFinalizer adds the named finalizer to o and reports whether it was missing. Write the
+// finalizer before creating the resources that it cleans up. The API server rejects new finalizers
+// on an object that is being deleted.
 func AddFinalizer(o metav1.Object, name string) (changed bool) {
 	if HasFinalizer(o, name) {
 		return false
@@ -22,8 +22,8 @@ func AddFinalizer(o metav1.Object, name string) (changed bool) {
 	return true
 }
 
-// RemoveFinalizer lets o's deletion go on as far as name is concerned, and tells
-// whether it waited for it. The finalizers of others, and their order, stay.
+// RemoveFinalizer removes the named finalizer from o and reports whether it was present. Other
+// finalizers keep their order.
 func RemoveFinalizer(o metav1.Object, name string) (changed bool) {
 	if !HasFinalizer(o, name) {
 		return false

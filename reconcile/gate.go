@@ -12,171 +12,161 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// Cache is a local copy of a resource; an *indexer.Indexer is one. The gate tells
-// caches apart with ==, so it should be a pointer.
+// Cache is an informer cache, such as an *indexer.Indexer. The Gate compares caches with ==, so
+// implementations should be pointers.
 type Cache interface {
-	// WaitFor returns nil when all that the server had told up to
-	// resourceVersion can be read in the cache, and an error when ctx ends first
-	// or when that will never be or cannot be known: the two cannot be compared,
-	// or the server has gone back.
+	// WaitFor blocks until the cache reflects resourceVersion. It returns an error if ctx ends
+	// first, if the versions are not comparable, or if the server was rolled back.
 	WaitFor(ctx context.Context, resourceVersion string) error
-	// Rewinds is how often the server's resourceVersions have gone back, since
-	// it was restored from a backup. A write from before that may be lost, and
-	// its resourceVersion be given to another.
+	// Rewinds counts how often the server's resourceVersions moved backwards, as after a restore
+	// from backup. An earlier write may then be lost and its resourceVersion reused.
 	Rewinds() int
 }
 
-// maxStaleWaits is after how many waits in vain a write is no longer waited for
-// but asked about. A watch that hangs is found out sooner than that, so it is
-// likely that something is wrong which nobody here has thought of.
+// maxStaleWaits is the number of consecutive timeouts after which the Gate stops waiting and marks
+// the key InDoubt. A hung watch is detected sooner, so the cause is unknown by then.
 const maxStaleWaits = 3
 
-// Gate keeps a key from being reconciled on caches that have not seen yet what
-// its last reconcile wrote (read your own writes: KEP-5647). Without it, a
-// worker that is quicker than the watch makes the same child twice.
+// Gate provides read-your-writes consistency (KEP-5647). It delays a key's reconcile until the
+// caches reflect the writes of its previous reconcile. Without it, a worker that is faster than the
+// watch creates the same child twice.
 //
-// A reconcile says Wrote after each write whose answer it has, and Doubt after
-// one whose answer was lost. The pool calls Wait before each reconcile. A
-// reconcile that finds its key InDoubt must read from the server what it would
-// have read from the caches, and then says Clear.
+// A reconcile calls Wrote after each successful write, and Doubt if a write's outcome is unknown.
+// The pool calls Wait before each reconcile. If a key is InDoubt, the reconcile must read from the
+// API server instead of the caches, and then call Clear.
 //
-// All methods may be called from anywhere. What is known about a key is kept
-// until a Wait has seen it through, or Drop.
+// A Gate is safe for concurrent use.
 type Gate struct {
-	mu     sync.Mutex
-	keys   map[types.NamespacedName]*account
-	echoes echoes
+	mu      sync.Mutex
+	pending map[types.NamespacedName]*pendingWrites
+	recent  recentWrites
 }
 
-// account is what one key has to wait for. There is none for a key that has
-// nothing to wait for and is not in doubt.
-type account struct {
-	writes []write // one for each cache, the latest
-	stale  int     // waits in vain, since all writes were last seen
-	doubt  bool
+// pendingWrites holds the writes of one key that the caches have not shown yet. It is deleted when
+// it has no writes and the key is not InDoubt.
+type pendingWrites struct {
+	writes   []write // the latest write for each cache
+	timeouts int     // consecutive waits that timed out
+	inDoubt  bool
 }
 
 type write struct {
 	cache           Cache
 	resourceVersion string
-	rewinds         int // of the cache, when the write was done
+	rewinds         int // Cache.Rewinds at the time of the write
 }
 
-// NewGate makes a gate that is open for every key.
+// NewGate returns a Gate with no pending writes.
 func NewGate() *Gate {
-	return &Gate{keys: map[types.NamespacedName]*account{}}
+	return &Gate{pending: map[types.NamespacedName]*pendingWrites{}}
 }
 
-// Wrote says that a write for key was answered with resourceVersion, and that
-// cache is where it will be seen. The empty one, of an answer without an
-// object, is nothing to wait for.
+// Wrote records that a write for key returned resourceVersion and will appear in cache. An empty
+// resourceVersion is ignored.
 func (g *Gate) Wrote(key types.NamespacedName, cache Cache, resourceVersion string) {
 	if resourceVersion == "" {
 		return
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.echoes.note(key, resourceVersion)
-	a := g.accountLocked(key)
+	g.recent.record(key, resourceVersion)
+	pending := g.pendingLocked(key)
 	w := write{cache, resourceVersion, cache.Rewinds()}
-	i := slices.IndexFunc(a.writes, func(w write) bool { return w.cache == cache })
+	i := slices.IndexFunc(pending.writes, func(w write) bool { return w.cache == cache })
 	if i < 0 {
-		a.writes = append(a.writes, w)
+		pending.writes = append(pending.writes, w)
 		return
 	}
-	if a.writes[i].rewinds != w.rewinds { // that write may be lost
-		a.doubt = true
+	if pending.writes[i].rewinds != w.rewinds { // The earlier write may be lost.
+		pending.inDoubt = true
 	}
-	if w.follows(a.writes[i]) {
-		a.writes[i] = w
+	if w.newerThan(pending.writes[i]) {
+		pending.writes[i] = w
 	}
 }
 
-// follows tells whether w is the later write of two in one cache. Of two that
-// cannot be compared, the one that was told later is.
-func (w write) follows(other write) bool {
+// newerThan reports whether w is newer than other. If their resourceVersions are not comparable, it
+// returns true, because w was recorded later.
+func (w write) newerThan(other write) bool {
 	order, err := resourceversion.CompareResourceVersion(w.resourceVersion, other.resourceVersion)
 	return err != nil || order > 0 || w.rewinds != other.rewinds
 }
 
-// Doubt says that the answer to a write for key was lost: it may be done, and
-// may be seen at any time, or never.
+// Doubt records that the outcome of a write for key is unknown, because the response was lost. The
+// write may appear in the cache at any time, or never.
 func (g *Gate) Doubt(key types.NamespacedName) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.accountLocked(key).doubt = true
+	g.pendingLocked(key).inDoubt = true
 }
 
-// InDoubt tells whether the caches cannot be trusted about key, even after Wait.
+// InDoubt reports whether the caches are untrusted for key, even after Wait.
 func (g *Gate) InDoubt(key types.NamespacedName) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	a := g.keys[key]
-	return a != nil && a.doubt
+	pending := g.pending[key]
+	return pending != nil && pending.inDoubt
 }
 
-// Clear ends the doubt, after the server was asked.
+// Clear marks the caches as trusted for key again. Call it after reading from the API server.
 func (g *Gate) Clear(key types.NamespacedName) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if a := g.keys[key]; a != nil {
-		a.doubt = false
-		g.closeLocked(key, a)
+	if pending := g.pending[key]; pending != nil {
+		pending.inDoubt = false
+		g.pruneLocked(key, pending)
 	}
 }
 
-// Drop forgets key: its object is gone.
+// Drop removes all state for key. Call it when the object is deleted.
 func (g *Gate) Drop(key types.NamespacedName) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	delete(g.keys, key)
-	g.echoes.take(key)
+	delete(g.pending, key)
+	g.recent.take(key)
 }
 
-// lastWrites is what was written for key since the last call.
-func (g *Gate) lastWrites(key types.NamespacedName) []string {
+// takeRecentWrites returns the resourceVersions written for key since the previous call.
+func (g *Gate) takeRecentWrites(key types.NamespacedName) []string {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return g.echoes.take(key)
+	return g.recent.take(key)
 }
 
-// wrote tells whether anything was written for key since lastWrites.
-func (g *Gate) wrote(key types.NamespacedName) bool {
+func (g *Gate) hasRecentWrites(key types.NamespacedName) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return len(g.echoes.keys[key]) > 0
+	return len(g.recent.versionsByKey[key]) > 0
 }
 
-// Wait returns nil when every cache has seen what was last written for key, at
-// once if there is nothing to wait for. It returns a *StaleError when ctx ends
-// first. After three of those in a row, or at once if the server has gone back
-// since the write or a cache says that it will never know, the key is in doubt
-// instead, and need not wait.
+// Wait blocks until every cache reflects the last write for key. It returns a *StaleError if ctx
+// ends first, and the third such error in a row marks the key InDoubt. If the server was rolled
+// back or a cache cannot confirm the write, Wait marks the key InDoubt and does not block.
 func (g *Gate) Wait(ctx context.Context, key types.NamespacedName) error {
-	for _, w := range g.owed(key) {
+	for _, w := range g.unobservedWrites(key) {
 		if w.cache.Rewinds() != w.rewinds {
-			g.giveUp(key, w)
+			g.abandonWrite(key, w)
 			continue
 		}
 		err := w.cache.WaitFor(ctx, w.resourceVersion)
 		switch {
 		case err == nil:
-			g.paid(key, w)
+			g.removeWrite(key, w)
 		case ctx.Err() == nil:
-			g.giveUp(key, w)
+			g.abandonWrite(key, w)
 		default:
-			g.late(key)
+			g.recordTimeout(key)
 			return &StaleError{Key: key, ResourceVersion: w.resourceVersion, Err: err}
 		}
 	}
 	return nil
 }
 
-// StaleError is a cache that has not come as far as the key's own last write.
+// StaleError means that a cache has not caught up with the key's last write.
 type StaleError struct {
 	Key             types.NamespacedName
-	ResourceVersion string // of the write
-	Err             error  // of Cache.WaitFor
+	ResourceVersion string // the version that the write returned
+	Err             error  // the error from Cache.WaitFor
 }
 
 func (e *StaleError) Error() string {
@@ -185,87 +175,86 @@ func (e *StaleError) Error() string {
 
 func (e *StaleError) Unwrap() error { return e.Err }
 
-func (g *Gate) accountLocked(key types.NamespacedName) *account {
-	a := g.keys[key]
-	if a == nil {
-		a = &account{}
-		g.keys[key] = a
+func (g *Gate) pendingLocked(key types.NamespacedName) *pendingWrites {
+	pending := g.pending[key]
+	if pending == nil {
+		pending = &pendingWrites{}
+		g.pending[key] = pending
 	}
-	return a
+	return pending
 }
 
-// closeLocked ends an account with nothing on it. One with a doubt stays, but
-// owes nothing.
-func (g *Gate) closeLocked(key types.NamespacedName, a *account) {
-	if len(a.writes) > 0 {
+// pruneLocked resets the timeout count once no write is pending. It also deletes the key unless the
+// key is InDoubt.
+func (g *Gate) pruneLocked(key types.NamespacedName, pending *pendingWrites) {
+	if len(pending.writes) > 0 {
 		return
 	}
-	a.stale = 0
-	if !a.doubt {
-		delete(g.keys, key)
+	pending.timeouts = 0
+	if !pending.inDoubt {
+		delete(g.pending, key)
 	}
 }
 
-func (g *Gate) owed(key types.NamespacedName) []write {
+func (g *Gate) unobservedWrites(key types.NamespacedName) []write {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	a := g.keys[key]
-	if a == nil {
+	pending := g.pending[key]
+	if pending == nil {
 		return nil
 	}
-	return slices.Clone(a.writes)
+	return slices.Clone(pending.writes)
 }
 
-// paid takes w off the account, unless a later write has come in its place.
-func (g *Gate) paid(key types.NamespacedName, w write) {
+// removeWrite stops waiting for w. A newer write that has replaced w stays pending.
+func (g *Gate) removeWrite(key types.NamespacedName, w write) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	a := g.keys[key]
-	if a == nil {
+	pending := g.pending[key]
+	if pending == nil {
 		return
 	}
-	a.writes = slices.DeleteFunc(a.writes, func(other write) bool { return other == w })
-	g.closeLocked(key, a)
+	pending.writes = slices.DeleteFunc(pending.writes, func(other write) bool { return other == w })
+	g.pruneLocked(key, pending)
 }
 
-// giveUp takes w off the account, and leaves a doubt in its place.
-func (g *Gate) giveUp(key types.NamespacedName, w write) {
+// abandonWrite stops waiting for w and marks the key InDoubt.
+func (g *Gate) abandonWrite(key types.NamespacedName, w write) {
 	g.Doubt(key)
-	g.paid(key, w)
+	g.removeWrite(key, w)
 }
 
-// late counts a wait in vain.
-func (g *Gate) late(key types.NamespacedName) {
+func (g *Gate) recordTimeout(key types.NamespacedName) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	a := g.keys[key]
-	if a == nil {
+	pending := g.pending[key]
+	if pending == nil {
 		return
 	}
-	a.stale++
-	if a.stale >= maxStaleWaits {
-		*a = account{doubt: true}
+	pending.timeouts++
+	if pending.timeouts >= maxStaleWaits {
+		*pending = pendingWrites{inDoubt: true}
 	}
 }
 
-// pass waits until the caches have seen the key's own writes. If that takes too
-// long, the key backs off, so that it does not keep a worker from others. A stop
-// ends the wait: the reconcile has not begun, and the next process begins it.
-func (p *Pool) pass(taking context.Context, log klog.Logger, key types.NamespacedName) bool {
-	ctx, cancel := context.WithTimeout(taking, p.cfg.GateTimeout)
+// waitForOwnWrites reports whether the caches reflect the key's own writes. After GateTimeout it
+// enqueues the key with a backoff to free the worker. Shutdown ends the wait without a retry,
+// because the next process reconciles the key.
+func (p *Pool) waitForOwnWrites(stopCtx context.Context, log klog.Logger, key types.NamespacedName) bool {
+	ctx, cancel := context.WithTimeout(stopCtx, p.cfg.GateTimeout)
 	defer cancel()
-	begun := time.Now()
+	start := time.Now()
 	err := p.cfg.Gate.Wait(ctx, key)
 	if err == nil {
 		return true
 	}
-	if taking.Err() != nil {
+	if stopCtx.Err() != nil {
 		return false
 	}
 	p.queue.AddRateLimitedWithin(key, 0, p.cfg.TroubleCeiling, p.cause("stale"))
 	log.Info("Reconcile postponed until the cache shows the key's own writes", "err", err)
 	if f := p.cfg.Trace.OnStaleWait; f != nil {
-		f(key, time.Since(begun), err)
+		f(key, time.Since(start), err)
 	}
 	return false
 }

@@ -97,8 +97,9 @@ func within(t *testing.T, d time.Duration) context.Context {
 	return ctx
 }
 
-// Claim 8: the worker that is quicker than the watch.
-func TestAKeyIsNotReconciledBeforeTheCacheHasItsWrites(t *testing.T) {
+// Guarantee 8: a reconcile sees its own writes.
+// The worker that is quicker than the watch.
+func TestReconcileWaitsForOwnWrites(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, gate := newCache(10), reconcile.NewGate()
 		var seen []int
@@ -132,9 +133,10 @@ func TestAKeyIsNotReconciledBeforeTheCacheHasItsWrites(t *testing.T) {
 	})
 }
 
-// Claim 8: a cache that does not come along does not hold the worker for ever,
+// Guarantee 8: a reconcile sees its own writes.
+// A cache that does not come along does not hold the worker for ever,
 // nor the key: after three waits in vain it is to ask the server.
-func TestACacheThatStandsStill(t *testing.T) {
+func TestStalledCacheBecomesUntrusted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, gate := newCache(10), reconcile.NewGate()
 		gate.Wrote(keyA, pods, "12")
@@ -178,7 +180,7 @@ func TestACacheThatStandsStill(t *testing.T) {
 }
 
 // A stop does not wait for a cache.
-func TestAStopEndsTheWaitAtTheGate(t *testing.T) {
+func TestShutdownEndsGateWait(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		gate := reconcile.NewGate()
 		gate.Wrote(keyA, newCache(10), "12")
@@ -229,7 +231,7 @@ func TestGateWaitsForTheLatestWriteOfEachCache(t *testing.T) {
 }
 
 // A write that comes while a wait for the one before ends is not taken as seen.
-func TestAWriteDuringAWaitIsNotLost(t *testing.T) {
+func TestWriteDuringWaitStaysPending(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, gate := newCache(1), reconcile.NewGate()
 		gate.Wrote(keyA, pods, "2")
@@ -250,7 +252,7 @@ func TestAWriteDuringAWaitIsNotLost(t *testing.T) {
 // A server that was restored from a backup counts from an older resourceVersion.
 // The cache may need days to come where it was, and it may be another write that
 // has the number then: only the server can tell, and it is asked at once.
-func TestAServerThatHasGoneBackIsAskedAtOnce(t *testing.T) {
+func TestServerRollbackMakesCacheUntrusted(t *testing.T) {
 	for _, when := range []string{"before the wait", "during the wait"} {
 		synctest.Test(t, func(t *testing.T) {
 			pods, gate := newCache(10), reconcile.NewGate()
@@ -287,7 +289,7 @@ func TestAServerThatHasGoneBackIsAskedAtOnce(t *testing.T) {
 
 // What is written after a server has gone back takes the place of what was
 // written before, though its number is smaller; the write before is in doubt.
-func TestAWriteAfterTheServerHasGoneBack(t *testing.T) {
+func TestWriteAfterRollbackReplacesEarlierWrite(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, gate := newCache(10), reconcile.NewGate()
 		gate.Wrote(keyA, pods, "12")
@@ -308,7 +310,7 @@ func TestAWriteAfterTheServerHasGoneBack(t *testing.T) {
 }
 
 // A resourceVersion that cannot be compared.
-func TestWhatACacheWillNeverKnowIsDoubt(t *testing.T) {
+func TestIncomparableVersionMakesCacheUntrusted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, gate := newCache(1), reconcile.NewGate()
 		pods.err = errors.New("not a number")
@@ -323,7 +325,7 @@ func TestWhatACacheWillNeverKnowIsDoubt(t *testing.T) {
 }
 
 // The waits in vain have to be in a row.
-func TestACacheThatComesAlongIsTrustedAgain(t *testing.T) {
+func TestCacheCatchingUpResetsTimeoutCount(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, gate := newCache(1), reconcile.NewGate()
 		for i := 2; i < 20; i += 2 {
@@ -346,7 +348,7 @@ func TestACacheThatComesAlongIsTrustedAgain(t *testing.T) {
 
 // So do those of a key that another write has left in doubt: its account stays
 // open, and what it has been late with before is settled all the same.
-func TestWaitsInVainAreForgottenThoughADoubtIsNot(t *testing.T) {
+func TestTimeoutCountResetsWhileKeyIsInDoubt(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, gate := newCache(1), reconcile.NewGate()
 		for i := 2; i < 20; i += 2 {
@@ -368,7 +370,7 @@ func TestWaitsInVainAreForgottenThoughADoubtIsNot(t *testing.T) {
 	})
 }
 
-func TestDoubtStaysUntilItIsCleared(t *testing.T) {
+func TestKeyStaysInDoubtUntilCleared(t *testing.T) {
 	pods, gate := newCache(5), reconcile.NewGate()
 	gate.Doubt(keyA)
 	gate.Wrote(keyA, pods, "4")

@@ -21,8 +21,9 @@ func gaps(times []time.Time) (all []time.Duration) {
 	return all
 }
 
-// Claim 9: it asks for itself each millisecond, and is given less and less.
-func TestAKeyThatAsksForItselfAgainAndAgainIsHeldBack(t *testing.T) {
+// Guarantee 9: hot loops and repeated panics are throttled.
+// It asks for itself each millisecond, and is given less and less.
+func TestRequeueAfterHotLoopIsThrottled(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var runs []time.Time
 		others := 0
@@ -67,8 +68,9 @@ type stubCache struct{}
 func (stubCache) WaitFor(context.Context, string) error { return nil }
 func (stubCache) Rewinds() int                          { return 0 }
 
-// Claim 9: each run writes its own object, and hears of that.
-func TestAKeyThatHearsNothingButItsOwnWritesIsHeldBack(t *testing.T) {
+// Guarantee 9: hot loops and repeated panics are throttled.
+// Each run writes its own object, and hears of that.
+func TestOwnWriteHotLoopIsThrottled(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		gate, runs := reconcile.NewGate(), 0
 		var r *rig
@@ -105,7 +107,7 @@ func TestAKeyThatHearsNothingButItsOwnWritesIsHeldBack(t *testing.T) {
 }
 
 // Who is told of others, or waits a while, is in no loop, however often he runs.
-func TestBusyAndPatientKeysAreNotHeldBack(t *testing.T) {
+func TestExternalEventsAndSlowRequeuesAreNotThrottled(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		runs := map[key]int{}
 		gate := reconcile.NewGate()
@@ -131,8 +133,8 @@ func TestBusyAndPatientKeysAreNotHeldBack(t *testing.T) {
 	})
 }
 
-// Claim 9.
-func TestAKeyThatPanicsAgainAndAgainIsSetApart(t *testing.T) {
+// Guarantee 9: hot loops and repeated panics are throttled.
+func TestRepeatedPanicsGetLongBackoff(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var runs []time.Time
 		poisoned := true

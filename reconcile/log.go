@@ -9,19 +9,19 @@ import (
 	"millrace/workqueue"
 )
 
-// report logs one line for each attempt, and none at the usual level if all is
-// well. A conflict is well: somebody else was quicker, and his news are coming.
-func (p *Pool) report(log klog.Logger, done Reconciled) {
+// logResult logs one line per reconcile. Successes and conflicts are routine, so they are logged
+// only at verbosity 2.
+func (p *Pool) logResult(log klog.Logger, done Reconciled) {
 	if done.Err == nil && !log.V(2).Enabled() {
 		return
 	}
-	details := []any{"took", done.Took, "causes", lines(done.Causes)}
-	var panicked *PanicError
+	details := []any{"took", done.Took, "causes", formatCauses(done.Causes)}
+	var panicErr *PanicError
 	switch {
 	case done.Err == nil:
 		log.V(2).Info("Reconciled", append(details, "outcome", done.Outcome, "result", done.Result)...)
-	case errors.As(done.Err, &panicked):
-		log.Error(done.Err, "Reconcile panicked; retrying", append(details, "stack", string(panicked.Stack))...)
+	case errors.As(done.Err, &panicErr):
+		log.Error(done.Err, "Reconcile panicked; retrying", append(details, "stack", string(panicErr.Stack))...)
 	case done.Outcome == FailedForGood:
 		log.Error(done.Err, "Reconcile failed; not retrying", details...)
 	case apierrors.IsConflict(done.Err):
@@ -31,8 +31,7 @@ func (p *Pool) report(log klog.Logger, done Reconciled) {
 	}
 }
 
-// lines writes each cause as people read it; its fields would be half a page.
-func lines(causes []workqueue.Cause) []string {
+func formatCauses(causes []workqueue.Cause) []string {
 	out := make([]string, 0, len(causes))
 	for _, c := range causes {
 		out = append(out, c.String())

@@ -17,8 +17,8 @@ func at(second int) metav1.Time {
 	return metav1.NewTime(time.Date(2026, 1, 1, 0, 0, second, 0, time.UTC))
 }
 
-// Claim 13.
-func TestTheTransitionTimeMovesWithTheStatusOnly(t *testing.T) {
+// Guarantee 13: SetCondition validates and keeps transition times.
+func TestTransitionTimeChangesOnlyWithStatus(t *testing.T) {
 	conditions := []metav1.Condition{{Type: "Other", Status: "True", Reason: "Fine", LastTransitionTime: at(1)}}
 	steps := []struct {
 		set     metav1.Condition
@@ -50,7 +50,7 @@ func TestTheTransitionTimeMovesWithTheStatusOnly(t *testing.T) {
 	}
 }
 
-func TestAConditionWithoutATimeIsOfNow(t *testing.T) {
+func TestTransitionTimeDefaultsToNow(t *testing.T) {
 	var conditions []metav1.Condition
 	before := time.Now().Truncate(time.Second)
 	if _, err := reconcile.SetCondition(&conditions, metav1.Condition{Type: "Ready", Status: "True", Reason: "Done"}); err != nil {
@@ -62,7 +62,7 @@ func TestAConditionWithoutATimeIsOfNow(t *testing.T) {
 	}
 }
 
-func TestAConditionThatNeverHadATimeGetsOne(t *testing.T) {
+func TestMissingTransitionTimeIsFilledIn(t *testing.T) {
 	conditions := []metav1.Condition{{Type: "Ready", Status: "True", Reason: "Done"}}
 	changed, err := reconcile.SetCondition(&conditions, metav1.Condition{Type: "Ready", Status: "True", Reason: "Done", LastTransitionTime: at(3)})
 	if err != nil || !changed || !conditions[0].LastTransitionTime.Equal(&metav1.Time{Time: at(3).Time}) {
@@ -70,8 +70,9 @@ func TestAConditionThatNeverHadATimeGetsOne(t *testing.T) {
 	}
 }
 
-// Claim 13: tools match on reasons.
-func TestWhatIsNoConditionIsRefused(t *testing.T) {
+// Guarantee 13: SetCondition validates and keeps transition times.
+// Tools match on reasons.
+func TestInvalidConditionIsRejected(t *testing.T) {
 	for _, c := range []metav1.Condition{
 		{Type: "", Status: "True", Reason: "Done"},
 		{Type: "Ready", Status: "", Reason: "Done"},
@@ -91,7 +92,7 @@ func TestWhatIsNoConditionIsRefused(t *testing.T) {
 
 var fooKind = schema.GroupVersionKind{Group: "examples.millrace.dev", Version: "v1", Kind: "Foo"}
 
-// Claim 14.
+// Guarantee 14: a child has one controller.
 func TestSetControllerReference(t *testing.T) {
 	foo := &metav1.ObjectMeta{Namespace: "ci", Name: "foo", UID: "1"}
 	yes := true
@@ -114,8 +115,8 @@ func TestSetControllerReference(t *testing.T) {
 	}
 }
 
-// Claim 14.
-func TestSetControllerReferenceRefuses(t *testing.T) {
+// Guarantee 14: a child has one controller.
+func TestSetControllerReferenceRejectsInvalidOwner(t *testing.T) {
 	yes := true
 	taken := []metav1.OwnerReference{{APIVersion: "apps/v1", Kind: "ReplicaSet", Name: "rs", UID: "9", Controller: &yes}}
 	for name, c := range map[string]struct {
@@ -149,14 +150,14 @@ func TestSetControllerReferenceRefuses(t *testing.T) {
 }
 
 // An owner without a namespace may own in any.
-func TestAClusterScopedOwner(t *testing.T) {
+func TestClusterScopedOwnerIsAccepted(t *testing.T) {
 	pod := &metav1.ObjectMeta{Namespace: "ci", Name: "p"}
 	if err := reconcile.SetControllerReference(&metav1.ObjectMeta{Name: "foo", UID: "1"}, fooKind, pod); err != nil {
 		t.Error(err)
 	}
 }
 
-// Claim 15.
+// Guarantee 15: other finalizers are preserved.
 func TestFinalizers(t *testing.T) {
 	const ours = "examples.millrace.dev/cleanup"
 	shared := []string{"a", "b"}

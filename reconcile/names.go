@@ -6,30 +6,28 @@ import (
 	"strings"
 )
 
-// MaxName is how long the value of a label can be, and so a name that becomes one.
+// MaxName is the maximum length of a label value, and so of a name that is used as one.
 const MaxName = 63
 
-// ChildName is parent+suffix when that is a legal label, else a shorter name that no
-// other parent and suffix have. It is Tekton's rule to the letter (MD5 included, as a
-// checksum and not for secrecy): children must keep their names when a cluster moves
-// from one controller to the other. The same arguments give the same name, so that
-// making a child twice is making it once.
+// ChildName returns parent+suffix, shortened with a hash if it exceeds MaxName. The result is
+// deterministic, which makes creating a child idempotent. It matches Tekton's algorithm, including
+// MD5 as a checksum, so children keep their names when a cluster switches controllers.
 func ChildName(parent, suffix string) string {
-	const room = MaxName - 2*md5.Size // beside the sum
+	const maxUnhashed = MaxName - 2*md5.Size // characters left beside the hash
 	switch {
 	case len(parent)+len(suffix) <= MaxName:
 		return parent + suffix
-	case len(suffix) < room:
-		return parent[:room-len(suffix)] + sum(parent) + suffix
+	case len(suffix) < maxUnhashed:
+		return parent[:maxUnhashed-len(suffix)] + md5Hex(parent) + suffix
 	}
-	name := parent[:min(len(parent), room)] + sum(parent+suffix)
-	if left := MaxName - len(name); left > 0 {
-		name += suffix[:left]
+	name := parent[:min(len(parent), maxUnhashed)] + md5Hex(parent+suffix)
+	if remaining := MaxName - len(name); remaining > 0 {
+		name += suffix[:remaining]
 	}
 	return strings.TrimRight(name, "-._")
 }
 
-func sum(text string) string {
-	digest := md5.Sum([]byte(text)) //nolint:gosec // see ChildName
+func md5Hex(text string) string {
+	digest := md5.Sum([]byte(text)) //nolint:gosec // MD5 is only a checksum here.
 	return hex.EncodeToString(digest[:])
 }

@@ -7,10 +7,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// ControllerReference is what a child carries to name owner as its controller:
-// the garbage collector deletes the child after the owner, and the child's events
-// find the owner's key. The kind has to be given, because an object decoded from
-// a list does not say its own.
+// ControllerReference returns an owner reference that marks owner as a child's controller. The
+// caller passes the kind because objects decoded from a list have no TypeMeta.
 func ControllerReference(owner metav1.Object, kind schema.GroupVersionKind) metav1.OwnerReference {
 	yes := true
 	return metav1.OwnerReference{
@@ -23,11 +21,9 @@ func ControllerReference(owner metav1.Object, kind schema.GroupVersionKind) meta
 	}
 }
 
-// SetControllerReference puts owner's ControllerReference on child, in place of
-// an older one of the same owner. It refuses, and changes nothing, if the owner
-// has no UID (it was never created), if the two are in different namespaces (the
-// garbage collector would delete the child as an orphan), or if the child has
-// another controller.
+// SetControllerReference makes owner the controller of child, replacing any older reference to
+// owner. It returns an error and changes nothing if owner has no UID, if child has another
+// controller, or if the namespaces differ (the garbage collector would delete the child).
 func SetControllerReference(owner metav1.Object, kind schema.GroupVersionKind, child metav1.Object) error {
 	switch namespace := owner.GetNamespace(); {
 	case owner.GetUID() == "":
@@ -36,7 +32,7 @@ func SetControllerReference(owner metav1.Object, kind schema.GroupVersionKind, c
 		return fmt.Errorf("%s %q of namespace %q cannot own %q of namespace %q",
 			kind.Kind, owner.GetName(), namespace, child.GetName(), child.GetNamespace())
 	}
-	kept := make([]metav1.OwnerReference, 0, len(child.GetOwnerReferences())+1)
+	otherRefs := make([]metav1.OwnerReference, 0, len(child.GetOwnerReferences())+1)
 	for _, ref := range child.GetOwnerReferences() {
 		switch {
 		case ref.UID == owner.GetUID():
@@ -45,8 +41,8 @@ func SetControllerReference(owner metav1.Object, kind schema.GroupVersionKind, c
 			return fmt.Errorf("%q is controlled by %s %q, not by %s %q",
 				child.GetName(), ref.Kind, ref.Name, kind.Kind, owner.GetName())
 		}
-		kept = append(kept, ref)
+		otherRefs = append(otherRefs, ref)
 	}
-	child.SetOwnerReferences(append(kept, ControllerReference(owner, kind)))
+	child.SetOwnerReferences(append(otherRefs, ControllerReference(owner, kind)))
 	return nil
 }

@@ -6,54 +6,51 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// echoes is what reconciles have written of late: the resourceVersions, by key,
-// until the key runs again. So a run whose only causes are those writes is known
-// for one that nobody else has asked for. It is bounded, since who never hears of
-// its own writes never asks: after manyEchoes keys, the half that wrote first
-// is forgotten, and at worst a hot loop is found out some runs later.
-type echoes struct {
-	keys  map[types.NamespacedName][]string
-	order []types.NamespacedName // as they came; some are gone, or have come again
+// recentWrites holds the resourceVersions that each key's last reconcile wrote, so that the pool
+// can recognize a reconcile triggered only by those writes. At maxRecentKeys keys it drops the
+// older half, which at worst delays the detection of a hot loop.
+type recentWrites struct {
+	versionsByKey map[types.NamespacedName][]string
+	order         []types.NamespacedName // insertion order; may contain removed or repeated keys
 }
 
 const (
-	manyEchoes = 1024
-	// keptEchoes is how many writes of one run are remembered: the latest.
-	keptEchoes = 8
+	maxRecentKeys = 1024
+	// maxWritesPerKey is how many of a reconcile's latest writes are kept.
+	maxWritesPerKey = 8
 )
 
-func (e *echoes) note(key types.NamespacedName, resourceVersion string) {
-	if e.keys == nil {
-		e.keys = map[types.NamespacedName][]string{}
+func (e *recentWrites) record(key types.NamespacedName, resourceVersion string) {
+	if e.versionsByKey == nil {
+		e.versionsByKey = map[types.NamespacedName][]string{}
 	}
-	versions, known := e.keys[key]
+	versions, known := e.versionsByKey[key]
 	if slices.Contains(versions, resourceVersion) {
 		return
 	}
 	if !known {
-		e.makeRoom()
+		e.evictIfFull()
 		e.order = append(e.order, key)
 	}
-	if len(versions) == keptEchoes {
+	if len(versions) == maxWritesPerKey {
 		versions = slices.Delete(versions, 0, 1)
 	}
-	e.keys[key] = append(versions, resourceVersion)
+	e.versionsByKey[key] = append(versions, resourceVersion)
 }
 
-// makeRoom forgets those who wrote first, if there are many.
-func (e *echoes) makeRoom() {
-	if len(e.order) < manyEchoes {
+func (e *recentWrites) evictIfFull() {
+	if len(e.order) < maxRecentKeys {
 		return
 	}
-	for _, key := range e.order[:manyEchoes/2] {
-		delete(e.keys, key)
+	for _, key := range e.order[:maxRecentKeys/2] {
+		delete(e.versionsByKey, key)
 	}
-	e.order = slices.Delete(e.order, 0, manyEchoes/2)
+	e.order = slices.Delete(e.order, 0, maxRecentKeys/2)
 }
 
-// take is what a key wrote when it ran last, and forgets it.
-func (e *echoes) take(key types.NamespacedName) []string {
-	versions := e.keys[key]
-	delete(e.keys, key)
+// take returns and removes the writes of key.
+func (e *recentWrites) take(key types.NamespacedName) []string {
+	versions := e.versionsByKey[key]
+	delete(e.versionsByKey, key)
 	return versions
 }

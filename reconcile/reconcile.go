@@ -12,89 +12,87 @@ import (
 	"millrace/workqueue"
 )
 
-// Pool is the workers of one queue.
+// Pool runs the workers that reconcile the keys of one queue.
 type Pool struct {
-	name  string
-	queue *workqueue.Queue[types.NamespacedName]
-	fn    Func
-	cfg   PoolConfig
-	loops loops
+	name         string
+	queue        *workqueue.Queue[types.NamespacedName]
+	fn           Func
+	cfg          PoolConfig
+	loopDetector loopDetector
 }
 
-// NewPool makes a pool, and starts nothing. Its name is in logs ("controller")
-// and errors. Nobody else should take keys from the queue.
+// NewPool returns a pool without starting it. The name appears in logs and errors. The pool must be
+// the queue's only consumer.
 func NewPool(name string, q *workqueue.Queue[types.NamespacedName], fn Func, cfg PoolConfig) *Pool {
 	return &Pool{name: name, queue: q, fn: fn, cfg: cfg.withDefaults()}
 }
 
-// Workers is how many keys are reconciled at once.
+// Workers returns the maximum number of concurrent reconciles.
 func (p *Pool) Workers() int { return p.cfg.Workers }
 
-// Run waits for the sources and then reconciles what comes, until ctx ends or
-// the queue is shut down. Then it takes no more keys, waits for the reconciles
-// in hand, and returns when the last has returned. It shuts the queue down. Call
-// it once.
+// Run waits for the sources to sync and then reconciles keys until ctx is done or the queue is shut
+// down. It then waits for the reconciles in flight and shuts the queue down. Call it once.
 //
-// It returns nil when all in hand could end by themselves. It returns an error
-// when ctx ended before the sources were synced (naming the source, and the
-// source's last error), and when the DrainTimeout was not enough.
+// Run returns an error if ctx ends before the sources have synced, or if it had to interrupt
+// reconciles after DrainTimeout.
 func (p *Pool) Run(ctx context.Context) error {
 	defer p.queue.ShutDown()
 	log := klog.FromContext(ctx).WithValues("controller", p.name)
 	ctx = klog.NewContext(ctx, log)
 	for _, s := range p.cfg.Sources {
-		if err := s.wait(ctx); err != nil {
+		if err := s.waitForSync(ctx); err != nil {
 			return fmt.Errorf("pool %s: %w", p.name, err)
 		}
 	}
 	log.V(1).Info("Workers start", "workers", p.cfg.Workers)
 
-	work, interrupt := context.WithCancelCause(context.WithoutCancel(ctx))
+	workCtx, interrupt := context.WithCancelCause(context.WithoutCancel(ctx))
 	defer interrupt(nil)
 	var workers sync.WaitGroup
 	for range p.cfg.Workers {
-		workers.Go(func() { p.work(ctx, work) })
+		workers.Go(func() { p.runWorker(ctx, workCtx) })
 	}
 	return p.waitForWorkers(ctx, &workers, interrupt)
 }
 
-func (p *Pool) work(taking, working context.Context) {
+func (p *Pool) runWorker(stopCtx, workCtx context.Context) {
 	for {
-		key, causes, err := p.queue.Get(taking)
+		key, causes, err := p.queue.Get(stopCtx)
 		if err != nil {
 			return
 		}
-		p.serve(taking, working, key, causes)
+		p.processKey(stopCtx, workCtx, key, causes)
 	}
 }
 
-// serve takes one key from Get to Done.
-func (p *Pool) serve(taking, working context.Context, key types.NamespacedName, causes []workqueue.Cause) {
+// processKey handles one key from Get to Done. stopCtx ends when shutdown starts, and workCtx ends
+// DrainTimeout later.
+func (p *Pool) processKey(stopCtx, workCtx context.Context, key types.NamespacedName, causes []workqueue.Cause) {
 	defer p.queue.Done(key)
-	log := klog.FromContext(working).WithValues("key", key)
-	if !p.pass(taking, log, key) {
+	log := klog.FromContext(workCtx).WithValues("key", key)
+	if !p.waitForOwnWrites(stopCtx, log, key) {
 		return
 	}
 	p.cfg.Trace.started(key)
-	ctx := klog.NewContext(context.WithValue(working, causesKey{}, causes), log)
-	alone := p.alone(causes, p.cfg.Gate.lastWrites(key))
+	ctx := klog.NewContext(context.WithValue(workCtx, causesKey{}, causes), log)
+	selfTriggered := p.isSelfTriggered(causes, p.cfg.Gate.takeRecentWrites(key))
 
-	begun := time.Now()
-	result, err := p.call(ctx, key)
+	start := time.Now()
+	result, err := p.callFunc(ctx, key)
 	done := Reconciled{
-		Key: key, Outcome: outcome(result, err), Result: result, Err: err,
-		Took: time.Since(begun), Causes: causes,
+		Key: key, Outcome: classifyOutcome(result, err), Result: result, Err: err,
+		Took: time.Since(start), Causes: causes,
 	}
 
-	if !p.damp(log, done, alone) {
-		p.settle(done)
+	if !p.throttleHotLoop(log, done, selfTriggered) {
+		p.requeue(done)
 	}
-	p.report(log, done)
+	p.logResult(log, done)
 	p.cfg.Trace.finished(done)
 }
 
-// settle tells the queue what becomes of the key at Done.
-func (p *Pool) settle(done Reconciled) {
+// requeue schedules the key's next reconcile according to the outcome.
+func (p *Pool) requeue(done Reconciled) {
 	switch done.Outcome {
 	case Succeeded, FailedForGood:
 		p.queue.Forget(done.Key)
@@ -102,7 +100,7 @@ func (p *Pool) settle(done Reconciled) {
 		p.queue.Forget(done.Key)
 		p.queue.AddAfter(done.Key, done.Result.RequeueAfter, p.cause(eventRequeueAfter))
 	case Requeued:
-		p.retrySoon(done.Key, "requeue")
+		p.retryWithShortBackoff(done.Key, "requeue")
 	case Failed:
 		p.retryAfterError(done.Key, done.Err)
 		return

@@ -104,7 +104,8 @@ func (r *rig) wantLog(want ...string) {
 	}
 }
 
-// Claim 3: the table in doc.go is what a pool does. Each row is made by a pool
+// Guarantee 3: results are handled as documented.
+// The table in doc.go is what a pool does. Each row is made by a pool
 // and looked for in the documentation.
 func TestTableOfResultsInTheDocumentation(t *testing.T) {
 	doc, err := os.ReadFile("doc.go")
@@ -154,7 +155,7 @@ func TestTableOfResultsInTheDocumentation(t *testing.T) {
 			failures, lines := r.q.NumRequeues(keyA), len(r.log())-2
 			time.Sleep(time.Hour)
 			synctest.Wait()
-			again := "with the next news"
+			again := "on the next event"
 			if len(runs) > 3 {
 				again = map[time.Duration]string{
 					5 * time.Minute: "after d",
@@ -185,7 +186,7 @@ func columns(line string) []string {
 	return out
 }
 
-// Claim 1.
+// Guarantee 1: sources sync before the first reconcile.
 func TestNoReconcileBeforeEverySourceIsSynced(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pods, runs := make(chan struct{}), make(chan struct{})
@@ -218,8 +219,9 @@ func TestNoReconcileBeforeEverySourceIsSynced(t *testing.T) {
 	})
 }
 
-// Claim 1. controller-runtime's sync wait hangs without a word (issue 1653).
-func TestAWaitInVainNamesTheSourceAndItsLastError(t *testing.T) {
+// Guarantee 1: sources sync before the first reconcile.
+// controller-runtime's sync wait hangs without a word (issue 1653).
+func TestSyncErrorNamesSourceAndLastError(t *testing.T) {
 	forbidden := apierrors.NewForbidden(podA, "", errors.New("no RBAC rule"))
 	for _, c := range []struct {
 		last func() error
@@ -243,8 +245,8 @@ func TestAWaitInVainNamesTheSourceAndItsLastError(t *testing.T) {
 	}
 }
 
-// Claim 2.
-func TestWorkersAreAsManyAsWereAskedFor(t *testing.T) {
+// Guarantee 2: concurrency is limited to Workers.
+func TestConcurrencyMatchesWorkerCount(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var busy, most atomic.Int32
 		fn := func(context.Context, key) (reconcile.Result, error) {
@@ -271,8 +273,8 @@ func TestWorkersAreAsManyAsWereAskedFor(t *testing.T) {
 	})
 }
 
-// Claim 4.
-func TestAPanicIsAnErrorOfThatKey(t *testing.T) {
+// Guarantee 4: a panic fails only its key.
+func TestPanicFailsOnlyItsKey(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var outcomes []string
 		panics := 0
@@ -285,7 +287,7 @@ func TestAPanicIsAnErrorOfThatKey(t *testing.T) {
 		r := start(t, fn, reconcile.PoolConfig{Trace: reconcile.Trace{
 			OnPanic: func(_ key, p *reconcile.PanicError) {
 				panics++
-				if !strings.Contains(string(p.Stack), "TestAPanicIsAnErrorOfThatKey") {
+				if !strings.Contains(string(p.Stack), "TestPanicFailsOnlyItsKey") {
 					t.Errorf("the stack does not show where it was:\n%s", p.Stack)
 				}
 			},
@@ -317,7 +319,7 @@ func TestAPanicIsAnErrorOfThatKey(t *testing.T) {
 }
 
 // A panic with a Terminal error is a panic: whoever threw it did not choose.
-func TestAPanicIsNeverTerminal(t *testing.T) {
+func TestPanicIsNeverTerminal(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		runs := 0
 		fn := func(context.Context, key) (reconcile.Result, error) {
@@ -339,8 +341,8 @@ func TestAPanicIsNeverTerminal(t *testing.T) {
 	})
 }
 
-// Claim 5.
-func TestAReconcileThatHangsIsTimedOutAndTriedAgain(t *testing.T) {
+// Guarantee 5: a reconcile times out.
+func TestHungReconcileTimesOutAndIsRetried(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var errs []error
 		runs := 0
@@ -367,8 +369,8 @@ func TestAReconcileThatHangsIsTimedOutAndTriedAgain(t *testing.T) {
 	})
 }
 
-// Claim 6.
-func TestServerTroubleIsCappedAndItsRetryAfterObeyed(t *testing.T) {
+// Guarantee 6: the backoff depends on the error.
+func TestServerErrorBackoffIsCappedAndRespectsRetryAfter(t *testing.T) {
 	unavailable := apierrors.NewServiceUnavailable("etcd has no leader")
 	busy := apierrors.NewTooManyRequests("later", 7)
 	for name, c := range map[string]struct {
@@ -403,7 +405,7 @@ func TestServerTroubleIsCappedAndItsRetryAfterObeyed(t *testing.T) {
 	}
 }
 
-func TestServerTroubleKnowsItsErrors(t *testing.T) {
+func TestServerTroubleClassifiesErrors(t *testing.T) {
 	refused := &url.Error{Op: "Get", URL: "https://10.0.0.1", Err: &net.OpError{Op: "dial", Err: syscall.ECONNREFUSED}}
 	for _, c := range []struct {
 		err     error
@@ -433,8 +435,8 @@ func TestServerTroubleKnowsItsErrors(t *testing.T) {
 	}
 }
 
-// Claim 6.
-func TestALongStormOfConflictsIsFollowedByNoLongSleep(t *testing.T) {
+// Guarantee 6: the backoff depends on the error.
+func TestConflictBackoffIsCapped(t *testing.T) {
 	conflict := fmt.Errorf("patch status: %w", apierrors.NewConflict(podA, "a", errors.New("changed")))
 	for name, met := range map[string]func() (reconcile.Result, error){
 		"as an error":             func() (reconcile.Result, error) { return reconcile.Result{}, conflict },
@@ -469,8 +471,8 @@ func TestALongStormOfConflictsIsFollowedByNoLongSleep(t *testing.T) {
 	}
 }
 
-// Claim 6.
-func TestAMissingRightIsNotAskedForAgainAndAgain(t *testing.T) {
+// Guarantee 6: the backoff depends on the error.
+func TestForbiddenErrorBacksOffFromOneSecond(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		given := time.Now().Add(10 * time.Minute)
 		var runs []time.Time
@@ -498,8 +500,8 @@ func TestAMissingRightIsNotAskedForAgainAndAgain(t *testing.T) {
 	})
 }
 
-// Claim 10.
-func TestStopTakesNoMoreKeysAndLetsTheRunningFinish(t *testing.T) {
+// Guarantee 10: shutdown drains reconciles in flight.
+func TestShutdownFinishesOnlyReconcilesInFlight(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var finished []string
 		fn := func(ctx context.Context, k key) (reconcile.Result, error) {
@@ -530,8 +532,8 @@ func TestStopTakesNoMoreKeysAndLetsTheRunningFinish(t *testing.T) {
 	})
 }
 
-// Claim 10.
-func TestAStopHasAnEnd(t *testing.T) {
+// Guarantee 10: shutdown drains reconciles in flight.
+func TestDrainTimeoutInterruptsReconciles(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var cause, err error
 		fn := func(ctx context.Context, _ key) (reconcile.Result, error) {
@@ -561,7 +563,8 @@ func TestAStopHasAnEnd(t *testing.T) {
 	})
 }
 
-// Claim 10: somebody else may shut the queue down; then it is worked off.
+// Guarantee 10: shutdown drains reconciles in flight.
+// Somebody else may shut the queue down; then it is worked off.
 func TestRunEndsWhenTheQueueIsShutDown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		runs := 0
@@ -580,8 +583,8 @@ func TestRunEndsWhenTheQueueIsShutDown(t *testing.T) {
 	})
 }
 
-// Claim 11.
-func TestAPoolIsQuietWhenAllIsWell(t *testing.T) {
+// Guarantee 11: one log line per failure.
+func TestSuccessIsNotLoggedByDefault(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		runs := 0
 		fn := func(context.Context, key) (reconcile.Result, error) {
@@ -604,8 +607,9 @@ func TestAPoolIsQuietWhenAllIsWell(t *testing.T) {
 	})
 }
 
-// Claim 11: the line has what one needs to know.
-func TestAFailureIsLoggedWithKeyAndCauses(t *testing.T) {
+// Guarantee 11: one log line per failure.
+// The line has what one needs to know.
+func TestFailureIsLoggedWithKeyAndCauses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		fn := func(context.Context, key) (reconcile.Result, error) {
 			return reconcile.Result{}, errors.New("no")
@@ -625,7 +629,7 @@ func TestAFailureIsLoggedWithKeyAndCauses(t *testing.T) {
 	})
 }
 
-// Claim 12.
+// Guarantee 12: hooks receive the causes.
 func TestCausesReachTheReconcileAndTheTrace(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var told, traced []string
@@ -659,7 +663,7 @@ func TestCausesReachTheReconcileAndTheTrace(t *testing.T) {
 	})
 }
 
-func TestCausesOfNoReconcile(t *testing.T) {
+func TestCausesIsEmptyOutsideReconcile(t *testing.T) {
 	if got := reconcile.Causes(context.Background()); got != nil {
 		t.Errorf("Causes = %v", got)
 	}
@@ -676,8 +680,9 @@ func TestTerminal(t *testing.T) {
 	}
 }
 
-// Claim 11: at verbosity 2 the log answers why each key was reconciled.
-func TestAtVerbosity2TheLogSaysWhyAKeyWasReconciled(t *testing.T) {
+// Guarantee 11: one log line per failure.
+// At verbosity 2 the log answers why each key was reconciled.
+func TestVerbosity2LogsCauses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		logger := ktesting.NewLogger(t, ktesting.NewConfig(ktesting.BufferLogs(true), ktesting.Verbosity(2)))
 		ctx, stop := context.WithCancel(klog.NewContext(t.Context(), logger))

@@ -10,31 +10,26 @@ import (
 	"millrace/workqueue"
 )
 
-// Func brings one object a step nearer to what it should be. It is given a key
-// and not an object, so that it reads the object now and not as it was when the
-// news came. It must be safe to repeat: it is called again after a failure,
-// after a crash, and for no reason at all.
+// Func moves one object toward its desired state. It receives a key so that it reads the object's
+// current state. It must be idempotent, because it also runs after failures, restarts and resyncs.
 //
-// ctx ends when the pool's Timeout is over (cause: ErrTimeout) or a shutdown has
-// lasted longer than the pool's DrainTimeout. Its logger has the key.
+// ctx is cancelled after the pool's Timeout, with cause ErrTimeout, or when a shutdown exceeds
+// DrainTimeout. Its logger includes the key.
 type Func func(ctx context.Context, key types.NamespacedName) (Result, error)
 
-// Result says when the key should run again, if the error is nil; with an error
-// it is ignored. The zero Result: when there is news.
+// Result specifies when to reconcile the key again. It is ignored if the Func returns an error. The
+// zero value waits for the next event.
 type Result struct {
-	// Requeue asks for another run soon: after a tenth of a second, twice as long each
-	// time in a row, and five seconds at most.
+	// Requeue retries with an exponential backoff from 100ms to 5s.
 	Requeue bool
-	// RequeueAfter asks for another run after this time, unless one comes
-	// earlier. A negative one is a moment that has passed before the reconcile
-	// returned, and is taken as Requeue: forgetting it would lose the run, and
-	// obeying it would spin. It goes before Requeue.
+	// RequeueAfter reconciles the key again after this duration, unless an event comes first. It
+	// takes precedence over Requeue. A negative value is a deadline that has already passed. It
+	// acts like Requeue, which neither loses the reconcile nor hot-loops.
 	RequeueAfter time.Duration
 }
 
-// Terminal marks an error that trying again will not mend: the spec is wrong,
-// not the moment. The key runs again only when there is news. Terminal(nil) is
-// nil.
+// Terminal marks an error that a retry cannot fix, such as an invalid spec. The key is reconciled
+// again only on the next event. Terminal(nil) returns nil.
 func Terminal(err error) error {
 	if err == nil {
 		return nil
@@ -42,7 +37,7 @@ func Terminal(err error) error {
 	return &terminalError{err}
 }
 
-// IsTerminal tells whether err, or an error that it wraps, came from Terminal.
+// IsTerminal reports whether err, or an error that it wraps, came from Terminal.
 func IsTerminal(err error) bool {
 	var t *terminalError
 	return errors.As(err, &t)
@@ -53,32 +48,24 @@ type terminalError struct{ err error }
 func (e *terminalError) Error() string { return e.err.Error() }
 func (e *terminalError) Unwrap() error { return e.err }
 
-// Outcome is what came of one reconcile, and with it what becomes of the key.
+// Outcome classifies a completed reconcile.
 type Outcome string
 
-// The outcomes. As values of a metric's label they are controller-runtime's,
-// and Failed for good beside them.
+// The outcomes. They are metric label values, and all but FailedForGood match controller-runtime's.
 const (
-	// Succeeded: Result{}, nil. The failures are forgotten.
+	// Succeeded means a zero Result and no error.
 	Succeeded Outcome = "success"
-	// RequeuedAfter: Result{RequeueAfter: d}, nil. The failures are forgotten,
-	// and the key runs after d.
+	// RequeuedAfter means a positive Result.RequeueAfter and no error.
 	RequeuedAfter Outcome = "requeue_after"
-	// Requeued: Result{Requeue: true}, nil. The key runs after a delay that grows from
-	// a tenth of a second to five seconds, until a run that asks for nothing.
+	// Requeued means Result.Requeue or a negative Result.RequeueAfter, and no error.
 	Requeued Outcome = "requeue"
-	// Failed: an error, a panic, or a timeout. Logged; the key runs after a delay that
-	// grows with its failures, as the queue's limiter has it. After a conflict it is
-	// Requeued's; after an error of the server's, or for want of a right, it is
-	// PoolConfig.TroubleCeiling at most; a key that panics and panics waits longer.
+	// Failed means an error, a panic or a timeout. The key is retried with a backoff.
 	Failed Outcome = "error"
-	// FailedForGood: a Terminal error. Logged; the failures are forgotten and
-	// the key is not tried again by itself.
+	// FailedForGood means a Terminal error. The key is not retried.
 	FailedForGood Outcome = "terminal_error"
 )
 
-// outcome is the table of Result semantics.
-func outcome(result Result, err error) Outcome {
+func classifyOutcome(result Result, err error) Outcome {
 	switch {
 	case IsTerminal(err):
 		return FailedForGood
@@ -93,8 +80,8 @@ func outcome(result Result, err error) Outcome {
 	}
 }
 
-// Causes says why the reconcile that has this ctx was called. The slice is the
-// queue's: read it before the reconcile returns, or copy it.
+// Causes returns the reasons why the current reconcile was enqueued. The slice is valid only until
+// the reconcile returns.
 func Causes(ctx context.Context) []workqueue.Cause {
 	causes, _ := ctx.Value(causesKey{}).([]workqueue.Cause)
 	return causes

@@ -64,10 +64,11 @@ func most(times []time.Duration, window time.Duration) int {
 	return most
 }
 
-// Claim 7: five hundred keys fail for ten minutes, and each waits up to half a
+// Guarantee 7: backoffs end early after an outage.
+// Five hundred keys fail for ten minutes, and each waits up to half a
 // minute. When the server is back, the first of them to find out tells the
 // others.
-func TestAfterAnOutageKeysDoNotSitOutTheirBackoff(t *testing.T) {
+func TestBackoffsEndEarlyAfterOutage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const keys = 500
 		server := &outage{}
@@ -109,8 +110,9 @@ func (r *rig) hearNews(k key, each, during time.Duration) {
 	synctest.Wait()
 }
 
-// Claim 7: a pause that the server asked for is kept, whoever else is served.
-func TestAReleaseObeysRetryAfter(t *testing.T) {
+// Guarantee 7: backoffs end early after an outage.
+// A pause that the server asked for is kept, whoever else is served.
+func TestReleaseRespectsRetryAfter(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var runs []time.Duration
 		begun := time.Now()
@@ -142,9 +144,10 @@ func TestAReleaseObeysRetryAfter(t *testing.T) {
 	})
 }
 
-// Claim 7: trouble that only one key has. The others' successes do not make it
+// Guarantee 7: backoffs end early after an outage.
+// Trouble that only one key has. The others' successes do not make it
 // spin: between two of them it sits out a backoff.
-func TestAKeyWhoseTroubleStaysDoesNotSpin(t *testing.T) {
+func TestPersistentServerErrorDoesNotHotLoop(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		runs, others := 0, 0
 		fn := func(_ context.Context, k key) (reconcile.Result, error) {
@@ -170,7 +173,7 @@ func TestAKeyWhoseTroubleStaysDoesNotSpin(t *testing.T) {
 }
 
 // An answer that says no is an answer, and one that says nothing is none.
-func TestWhatShowsAServerThatIsWell(t *testing.T) {
+func TestOnlyServerResponsesReleaseKeys(t *testing.T) {
 	for _, c := range []struct {
 		err      error
 		released bool

@@ -6,65 +6,60 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// Settled are keys for which nothing is left to do: the run has ended, and so has
-// what it made. Each is known by the resource version at which that was seen, so
-// that neither a resync nor the news that a child is gone costs more than looking it
-// up. It is a convenience: without it each would be decoded to find the same.
-//
-// Its zero value is empty, and all methods may be called from anywhere.
+// Settled remembers the runs that need no more work because they and their children have completed.
+// It lets a reconcile skip decoding a run whose resourceVersion is unchanged, for example on a
+// resync. The zero value is empty and safe for concurrent use.
 type Settled struct {
-	mu sync.Mutex
-	at map[types.NamespacedName]settled
+	mu    sync.Mutex
+	byKey map[types.NamespacedName]settledRun
 }
 
-type settled struct {
-	version string
-	without string
-	but     types.UID
+type settledRun struct {
+	resourceVersion string
+	absentChild     string
+	ignoredUID      types.UID
 }
 
-// Is tells whether the key was settled in that version. It forgets keys that are
-// there no more (the version is empty), or in another version.
+// Is reports whether key was marked settled at resourceVersion. It removes the key if the version
+// differs. Pass an empty version for a deleted object.
 func (s *Settled) Is(key types.NamespacedName, resourceVersion string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	known, ok := s.at[key]
-	if ok && known.version != resourceVersion {
-		delete(s.at, key)
+	run, ok := s.byKey[key]
+	if ok && run.resourceVersion != resourceVersion {
+		delete(s.byKey, key)
 	}
-	return ok && known.version == resourceVersion
+	return ok && run.resourceVersion == resourceVersion
 }
 
-// Without is the name of what the key was settled without: it is settled for as long as
-// there is nothing of that name, or what has that UID. Empty where that is nothing, or the
-// key is not settled.
-func (s *Settled) Without(key types.NamespacedName) (name string, but types.UID) {
+// Without returns the child name and UID that were passed to AddWithout for key, or empty values if
+// there are none.
+func (s *Settled) Without(key types.NamespacedName) (name string, ignoredUID types.UID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	known := s.at[key]
-	return known.without, known.but
+	run := s.byKey[key]
+	return run.absentChild, run.ignoredUID
 }
 
-// Add says that the key is settled in that version.
+// Add marks key as settled at resourceVersion.
 func (s *Settled) Add(key types.NamespacedName, resourceVersion string) {
 	s.AddWithout(key, resourceVersion, "", "")
 }
 
-// AddWithout says that the key is settled in that version, unless something of that name
-// comes: a cache that is behind may not have come to it. What has the name now and does not
-// matter is of the UID but; empty if nothing has.
-func (s *Settled) AddWithout(key types.NamespacedName, resourceVersion, without string, but types.UID) {
+// AddWithout marks key as settled at resourceVersion for as long as no child with the given name
+// appears, which a lagging cache may still deliver. A child with ignoredUID does not count.
+func (s *Settled) AddWithout(key types.NamespacedName, resourceVersion, absentChild string, ignoredUID types.UID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.at == nil {
-		s.at = map[types.NamespacedName]settled{}
+	if s.byKey == nil {
+		s.byKey = map[types.NamespacedName]settledRun{}
 	}
-	s.at[key] = settled{resourceVersion, without, but}
+	s.byKey[key] = settledRun{resourceVersion, absentChild, ignoredUID}
 }
 
-// Len is how many keys are settled.
+// Len returns the number of settled keys.
 func (s *Settled) Len() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return len(s.at)
+	return len(s.byKey)
 }

@@ -10,7 +10,7 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// errDraining is the cause of the ctx of a reconcile that a shutdown interrupts.
+// errDraining is the context cause of a reconcile that shutdown interrupts.
 var errDraining = errors.New("the drain timeout expired during shutdown")
 
 // waitForWorkers returns when all workers have exited. It interrupts the reconciles that are

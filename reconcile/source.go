@@ -8,42 +8,39 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// Source is something that has to be complete before the first reconcile: with
-// half of the pods in the cache, the other half look deleted.
+// Source is a cache that must be synced before the first reconcile. Otherwise objects that are not
+// listed yet would look deleted.
 type Source struct {
-	// Name is what errors call it: "pods".
+	// Name identifies the source in errors, for example "pods".
 	Name string
-	// Synced is closed when the initial list is in the cache, and its keys are
-	// in the queue.
+	// Synced is closed when the initial list is cached and its keys are enqueued.
 	Synced <-chan struct{}
-	// LastError says what the source is struggling with, nil if with nothing.
-	// It may be nil. A wait that ends in vain ends with this error: a missing
-	// RBAC rule should not look like a slow server.
+	// LastError optionally returns the source's current error. A failed wait includes it, so that a
+	// missing RBAC permission does not look like a slow server.
 	LastError func() error
 }
 
-// syncReminder is how often a wait that does not end says so: rarely enough
-// to be read.
-const syncReminder = 30 * time.Second
+// syncLogInterval is how often the pool logs that it is still waiting for a source.
+const syncLogInterval = 30 * time.Second
 
-func (s Source) wait(ctx context.Context) error {
-	remind := time.NewTicker(syncReminder)
-	defer remind.Stop()
+func (s Source) waitForSync(ctx context.Context) error {
+	ticker := time.NewTicker(syncLogInterval)
+	defer ticker.Stop()
 	for {
 		select {
 		case <-s.Synced:
 			return nil
 		case <-ctx.Done():
-			return s.inVain(context.Cause(ctx))
-		case <-remind.C:
+			return s.syncError(context.Cause(ctx))
+		case <-ticker.C:
 			klog.FromContext(ctx).Info("Still waiting for the first list", "source", s.Name, "err", s.lastError())
 		}
 	}
 }
 
-func (s Source) inVain(cause error) error {
-	if last := s.lastError(); last != nil {
-		return fmt.Errorf("wait for the first list of %s: %w (its last error: %w)", s.Name, cause, last)
+func (s Source) syncError(cause error) error {
+	if lastErr := s.lastError(); lastErr != nil {
+		return fmt.Errorf("wait for the first list of %s: %w (its last error: %w)", s.Name, cause, lastErr)
 	}
 	return fmt.Errorf("wait for the first list of %s: %w", s.Name, cause)
 }

@@ -5,20 +5,17 @@ import (
 	"time"
 )
 
-// stuckMargin is what a Func may take to return after its ctx has ended.
+// stuckMargin is how long a Func may take to return after its context is cancelled.
 const stuckMargin = time.Minute
 
-// Stuck says that a worker has been busy with one key for longer than Timeout and
-// GateTimeout allow, with a minute to spare: the Func does not look at its ctx, and
-// that worker may never come back. Nobody but a new process can mend it. It is nil
-// otherwise, and without a Timeout. It may be called from anywhere.
-//
-// A server that does not answer is no reason: the Func's calls end with its ctx.
+// Stuck returns an error if a worker has held one key for a minute longer than Timeout and
+// GateTimeout allow. That means that the Func ignores its context, and only a restart frees the
+// worker. Stuck returns nil if Timeout is disabled. It is safe for concurrent use.
 func (p *Pool) Stuck() error {
-	allowed := p.cfg.Timeout + p.cfg.GateTimeout + stuckMargin
+	limit := p.cfg.Timeout + p.cfg.GateTimeout + stuckMargin
 	longest := p.queue.Stats().LongestRunning
-	if p.cfg.Timeout <= 0 || longest <= allowed {
+	if p.cfg.Timeout <= 0 || longest <= limit {
 		return nil
 	}
-	return fmt.Errorf("a worker of %s has been busy with one key for %v (limit %v)", p.name, longest.Round(time.Second), allowed)
+	return fmt.Errorf("a worker of %s has been busy with one key for %v (limit %v)", p.name, longest.Round(time.Second), limit)
 }

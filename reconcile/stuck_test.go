@@ -10,7 +10,7 @@ import (
 )
 
 // A reconcile that ends with its ctx is slow; one that does not look at it is stuck.
-func TestAWorkerThatDoesNotComeBackIsStuck(t *testing.T) {
+func TestWorkerIgnoringContextIsStuck(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		mended := make(chan struct{})
 		r := start(t, func(ctx context.Context, k key) (reconcile.Result, error) {

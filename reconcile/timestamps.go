@@ -6,28 +6,27 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// MaxSkew is by how much the server's clock may be ahead of this machine's before
-// what it says is no time to go by.
+// MaxSkew is how far the API server's clock may be ahead of the local clock before its timestamps
+// are ignored.
 const MaxSkew = time.Minute
 
-// StartTime is when a run starts that is begun now: in whole seconds, and not before
-// its creation, as people expect, if this machine's clock is a little behind the
-// server's. If it is an hour behind, the run would be timed out an hour late: the end
-// of its time is told by this clock.
+// StartTime returns the start time for a run, in whole seconds. It is not earlier than created,
+// unless the clocks differ by more than MaxSkew. Timeouts use the local clock, so a start time far
+// in the future would delay them.
 func StartTime(now time.Time, created metav1.Time) *metav1.Time {
-	at := metav1.NewTime(now.Truncate(time.Second))
-	if at.Time.Before(created.Time) && created.Sub(at.Time) <= MaxSkew {
-		at = created
+	timestamp := metav1.NewTime(now.Truncate(time.Second))
+	if timestamp.Time.Before(created.Time) && created.Sub(timestamp.Time) <= MaxSkew {
+		timestamp = created
 	}
-	return &at
+	return &timestamp
 }
 
-// CompletionTime is when a run ends that ends now: in whole seconds, and not before it
+// CompletionTime returns the completion time for a run, in whole seconds and not earlier than
 // started.
 func CompletionTime(now time.Time, started metav1.Time) *metav1.Time {
-	at := metav1.NewTime(now.Truncate(time.Second))
-	if at.Time.Before(started.Time) {
-		at = started
+	timestamp := metav1.NewTime(now.Truncate(time.Second))
+	if timestamp.Time.Before(started.Time) {
+		timestamp = started
 	}
-	return &at
+	return &timestamp
 }

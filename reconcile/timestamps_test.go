@@ -7,7 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-func TestARunStartsByThisMachinesClock(t *testing.T) {
+func TestStartTimeUsesLocalClock(t *testing.T) {
 	now := time.Date(2026, 1, 1, 12, 0, 0, 700_000_000, time.UTC)
 	for ahead, want := range map[time.Duration]time.Duration{
 		-time.Hour:                     -700 * time.Millisecond,
@@ -30,7 +30,7 @@ func TestARunStartsByThisMachinesClock(t *testing.T) {
 }
 
 // A run whose start is that of a server that is ahead ends then, and not before.
-func TestARunDoesNotEndBeforeItStarted(t *testing.T) {
+func TestCompletionTimeIsNotBeforeStartTime(t *testing.T) {
 	now := time.Date(2026, 1, 1, 12, 0, 0, 700_000_000, time.UTC)
 	for started, want := range map[time.Duration]time.Duration{
 		-time.Minute:            -700 * time.Millisecond,

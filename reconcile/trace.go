@@ -9,24 +9,21 @@ import (
 	"millrace/workqueue"
 )
 
-// Trace is what a pool tells whoever watches it. Every field may be nil. The
-// funcs are called by the worker that has the key, many at a time, and hold it
-// up.
+// Trace holds optional hooks that observe a pool. Workers call them concurrently and wait for them
+// to return.
 type Trace struct {
-	// OnStart: a worker is about to call the Func. OnReconcile follows, always.
+	// OnStart is called before the Func. OnReconcile always follows.
 	OnStart func(key types.NamespacedName)
-	// OnReconcile: the Func has returned, and what becomes of the key has been
-	// decided.
+	// OnReconcile is called after the Func has returned and the key has been requeued.
 	OnReconcile func(Reconciled)
-	// OnPanic: the Func has panicked. OnReconcile follows, with a *PanicError.
+	// OnPanic is called when the Func panics. OnReconcile follows with a *PanicError.
 	OnPanic func(key types.NamespacedName, p *PanicError)
-	// OnStaleWait: the caches have not shown the key's own last writes in time,
-	// so that it was not reconciled, and is tried later.
+	// OnStaleWait is called when a reconcile is postponed because the wait at the Gate timed out.
 	OnStaleWait func(key types.NamespacedName, waited time.Duration, err error)
 }
 
-// Then is the Trace of both: each hook of t is called, then that of other. A hook that
-// neither has stays nil.
+// Then returns a Trace that calls the hooks of t and then those of other. A hook that is nil in
+// both stays nil.
 func (t Trace) Then(other Trace) Trace {
 	return Trace{
 		OnStart:     hook.One(t.OnStart, other.OnStart),
@@ -36,18 +33,17 @@ func (t Trace) Then(other Trace) Trace {
 	}
 }
 
-// Reconciled is one reconcile that has ended.
+// Reconciled describes a completed reconcile.
 type Reconciled struct {
 	Key     types.NamespacedName
 	Outcome Outcome
 	Result  Result
-	// Err is nil unless Outcome is Failed or FailedForGood. errors.Is with
-	// ErrTimeout and errors.As with *PanicError tell the two kinds apart that
-	// the pool makes itself.
+	// Err is nil unless Outcome is Failed or FailedForGood. It wraps ErrTimeout after a timeout and
+	// is a *PanicError after a panic.
 	Err error
-	// Took is the time in the Func, without what was waited for before.
+	// Took is the time spent in the Func, excluding the queue and the Gate.
 	Took time.Duration
-	// Causes are those of Causes(ctx), and valid as long.
+	// Causes is the slice that Causes(ctx) returned. It is valid only during the hook.
 	Causes []workqueue.Cause
 }
 
