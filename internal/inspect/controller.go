@@ -106,12 +106,8 @@ func (d Dropped) AddLow(key types.NamespacedName, cause workqueue.Cause) { d.Add
 func (Dropped) Reset(types.NamespacedName) {}
 
 func (c *Controller) ask(key types.NamespacedName, asked workqueue.Asked) {
-	now := time.Now()
-	a := askOf(asked.Cause, now)
-	a.from, a.to, a.urgent, a.low = asked.From, asked.To, asked.Urgent, asked.Low
-	if !asked.Due.IsZero() {
-		a.due = asked.Due.UnixNano()
-	}
+	a := askOf(asked.Cause, time.Now())
+	a.from, a.to, a.urgent, a.low, a.due = asked.From, asked.To, asked.Urgent, asked.Low, unixNano(asked.Due)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.counts.asked[a.source] += uint64(a.count)
@@ -132,17 +128,6 @@ func (c *Controller) drop(key types.NamespacedName, by string, cause workqueue.C
 	h := c.historyLocked(key)
 	h.note(a)
 	c.weighLocked(h)
-}
-
-func askOf(cause workqueue.Cause, now time.Time) ask {
-	a := ask{
-		source: cause.Source, event: cause.Event, name: cause.Name, count: int64(max(cause.Count, 1)),
-		old: versionOf(cause.OldRV), new: versionOf(cause.NewRV), first: now.UnixNano(), last: now.UnixNano(),
-	}
-	if !cause.First.IsZero() {
-		a.received = cause.First.UnixNano()
-	}
-	return a
 }
 
 func (c *Controller) take(key types.NamespacedName, waited time.Duration) {

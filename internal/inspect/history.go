@@ -50,6 +50,22 @@ type ask struct {
 	urgent, low         bool
 }
 
+func askOf(cause workqueue.Cause, now time.Time) ask {
+	return ask{
+		source: cause.Source, event: cause.Event, name: cause.Name, count: int64(max(cause.Count, 1)),
+		old: versionOf(cause.OldRV), new: versionOf(cause.NewRV),
+		received: unixNano(cause.First), first: now.UnixNano(), last: now.UnixNano(),
+	}
+}
+
+// unixNano is like time.Time.UnixNano but returns 0 for the zero time.
+func unixNano(t time.Time) int64 {
+	if t.IsZero() {
+		return 0
+	}
+	return t.UnixNano()
+}
+
 // same tells whether a later ask is one more of the kind of a.
 func (a *ask) same(b *ask) bool {
 	return a.source == b.source && a.event == b.event && a.name == b.name && a.by == b.by &&
@@ -145,10 +161,9 @@ func (h *history) end(now int64) *run {
 func (h *history) because(causes []workqueue.Cause) {
 	h.causes = h.causes[:0]
 	for _, c := range causes {
-		h.causes = append(h.causes, ask{
-			source: c.Source, event: c.Event, name: h.known(c.Name), count: int64(c.Count),
-			old: versionOf(c.OldRV), new: versionOf(c.NewRV), first: c.First.UnixNano(), last: c.Last.UnixNano(),
-		})
+		a := askOf(c, c.First)
+		a.name, a.last = h.known(c.Name), c.Last.UnixNano()
+		h.causes = append(h.causes, a)
 	}
 }
 

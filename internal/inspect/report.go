@@ -87,17 +87,12 @@ type Cause struct {
 	Last   time.Time `json:"last"`
 }
 
-func (c Cause) String() string {
-	return workqueue.Cause{Source: c.Source, Event: c.Event, Name: c.Name, OldRV: c.OldRV, NewRV: c.NewRV, Count: c.Count}.String()
-}
-
-func causeOf(c workqueue.Cause) Cause {
-	return Cause{c.Source, c.Event, c.Name, c.OldRV, c.NewRV, c.Count, c.First.UTC(), c.Last.UTC()}
-}
+func (c Cause) String() string { return workqueue.Cause(c).String() }
 
 func causesOf(list []workqueue.Cause) (causes []Cause) {
 	for _, c := range list {
-		causes = append(causes, causeOf(c))
+		c.First, c.Last = c.First.UTC(), c.Last.UTC()
+		causes = append(causes, Cause(c))
 	}
 	return causes
 }

@@ -1,6 +1,7 @@
 package tracing
 
 import (
+	"cmp"
 	"context"
 	"strings"
 	"sync"
@@ -17,10 +18,10 @@ import (
 // PipelineRun. It is one span all the same, in the trace of the first of them, and both
 // have links to it.
 type arrival struct {
-	cause           workqueue.Cause // with strings of its own
-	namespace       string
-	object          string    // its name
-	received, asked time.Time // off the wire; into the first queue
+	// cause is the queue's description of the event. Name is always set, First is when the
+	// event was received, and Last is when it first reached a queue.
+	cause     workqueue.Cause
+	namespace string
 
 	mu   sync.Mutex
 	span trace.SpanContext // once it was told
@@ -29,9 +30,9 @@ type arrival struct {
 // is tells whether a cause is of the same event. Handlers are called with one event after
 // the other of a resource, so nothing else can have been received at that very moment, at
 // that version.
-func (a *arrival) is(c workqueue.Cause, namespace, object string) bool {
-	return a != nil && a.received.Equal(c.First) && a.cause.NewRV == c.NewRV && a.cause.OldRV == c.OldRV &&
-		a.cause.Event == c.Event && a.namespace == namespace && a.object == object
+func (a *arrival) is(c workqueue.Cause, namespace string) bool {
+	return a != nil && a.cause.First.Equal(c.First) && a.cause.NewRV == c.NewRV && a.cause.OldRV == c.OldRV &&
+		a.cause.Event == c.Event && a.cause.Name == c.Name && a.namespace == namespace
 }
 
 // arrivals is the event of each resource that was asked for last: all that wakes a second
@@ -46,17 +47,15 @@ func (s *arrivals) of(c workqueue.Cause, namespace, key string, now time.Time) *
 	if c.First.IsZero() {
 		return nil
 	}
-	object := c.Name
-	if object == "" {
-		object = key
-	}
+	c.Name, c.Last = cmp.Or(c.Name, key), now
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if a := s.last[c.Source]; a.is(c, namespace, object) {
+	if a := s.last[c.Source]; a.is(c, namespace) {
 		return a
 	}
-	a := &arrival{cause: c, namespace: strings.Clone(namespace), object: strings.Clone(object), received: c.First, asked: now}
-	a.cause.OldRV, a.cause.NewRV, a.cause.Name = strings.Clone(c.OldRV), strings.Clone(c.NewRV), ""
+	// Clone the strings so that they do not keep the object in memory.
+	c.Name, c.OldRV, c.NewRV = strings.Clone(c.Name), strings.Clone(c.OldRV), strings.Clone(c.NewRV)
+	a := &arrival{cause: c, namespace: strings.Clone(namespace)}
 	if s.last == nil {
 		s.last = map[string]*arrival{}
 	}
@@ -72,20 +71,20 @@ func (t *Tracer) arrived(ctx context.Context, a *arrival) trace.SpanContext {
 	if a.span.IsValid() {
 		return a.span
 	}
-	options := []trace.SpanStartOption{trace.WithTimestamp(a.received), trace.WithAttributes(
+	options := []trace.SpanStartOption{trace.WithTimestamp(a.cause.First), trace.WithAttributes(
 		attribute.String("millrace.resource", a.cause.Source),
 		attribute.String("millrace.event", a.cause.Event),
 		attribute.String("k8s.namespace.name", a.namespace),
-		attribute.String("millrace.object", a.object),
+		attribute.String("millrace.object", a.cause.Name),
 		attribute.String("millrace.version.old", a.cause.OldRV),
 		attribute.String("millrace.version.new", a.cause.NewRV),
 		attribute.Int("millrace.merged", max(a.cause.Count, 1)-1),
 	)}
-	if list := t.listAt(a.cause.Source, a.received); list.IsValid() {
+	if list := t.listAt(a.cause.Source, a.cause.First); list.IsValid() {
 		options = append(options, trace.WithLinks(trace.Link{SpanContext: list}))
 	}
 	_, span := t.spans.Start(ctx, "deltafifo "+a.cause.Source, options...)
-	span.End(trace.WithTimestamp(a.asked))
+	span.End(trace.WithTimestamp(a.cause.Last))
 	a.span = span.SpanContext()
 	return a.span
 }

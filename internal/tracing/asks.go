@@ -23,7 +23,6 @@ type ask struct {
 	source, event string
 	arrival       *arrival          // the event that brought it; nil if none did
 	after         trace.SpanContext // the reconcile that asked to be called again
-	due           time.Time         // when it wants the run; zero for now
 }
 
 // asks is why a key runs next.
@@ -86,7 +85,7 @@ func (c *Controller) asked(key types.NamespacedName, a workqueue.Asked) {
 		c.tracer.told.dropped(Forgotten, 1)
 		return
 	}
-	k := ask{source: a.Cause.Source, event: a.Cause.Event, arrival: from, due: a.Due}
+	k := ask{source: a.Cause.Source, event: a.Cause.Event, arrival: from}
 	if w := c.working[key]; w != nil && w.span != nil && k.source == c.name {
 		k.after = w.span.SpanContext()
 	}
