@@ -24,7 +24,7 @@ func BenchmarkAKey(b *testing.B) {
 			q := workqueue.New(workqueue.Config[key]{Trace: ctl.Queue(workqueue.Trace[key]{})})
 			fn := ctl.Func(func(ctx context.Context, _ key) (result, error) {
 				if tracer != nil {
-					_, span := tracer.spans.Start(ctx, "PATCH taskruns/status")
+					_, span := tracer.otelTracer.Start(ctx, "PATCH taskruns/status")
 					span.End()
 				}
 				return result{}, nil

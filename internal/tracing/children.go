@@ -10,48 +10,44 @@ import (
 	"millrace/reconcile/pipelinerun"
 )
 
-type runKey struct{}
+type runSpanKey struct{}
 
-// withRun puts the span of a run into the ctx of its reconcile.
-func withRun(ctx context.Context, span trace.SpanContext) context.Context {
-	return context.WithValue(ctx, runKey{}, span)
+func withRunSpan(ctx context.Context, span trace.SpanContext) context.Context {
+	return context.WithValue(ctx, runSpanKey{}, span)
 }
 
-// Children is a client that gives the runs that a PipelineRun makes its own trace, by the
-// annotation that Tekton has for it, so that they are in it whoever reconciles them. That
-// of a nil Tracer is the client itself.
-//
-// An annotation is made of a run that is not sampled, too: it says that its children are
-// not either.
+// Children wraps client so that child runs join their PipelineRun's trace, through Tekton's span
+// context annotation. Unsampled runs pass on the annotation too, so that their children are not
+// sampled either.
 func (t *Tracer) Children(client pipelinerun.Client) pipelinerun.Client {
 	if t == nil {
 		return client
 	}
-	return children{client}
+	return annotatingClient{client}
 }
 
-type children struct{ pipelinerun.Client }
+type annotatingClient struct{ pipelinerun.Client }
 
-// CreateTaskRun is the client's.
-func (c children) CreateTaskRun(ctx context.Context, run *crds.TaskRun) (string, error) {
-	bequeath(ctx, &run.ObjectMeta, "taskrun")
+// CreateTaskRun annotates the TaskRun and creates it.
+func (c annotatingClient) CreateTaskRun(ctx context.Context, run *crds.TaskRun) (string, error) {
+	annotateChild(ctx, &run.ObjectMeta, "taskrun")
 	return c.Client.CreateTaskRun(ctx, run)
 }
 
-// CreatePipelineRun is the client's.
-func (c children) CreatePipelineRun(ctx context.Context, run *crds.PipelineRun) (string, error) {
-	bequeath(ctx, &run.ObjectMeta, "pipelinerun")
+// CreatePipelineRun annotates the PipelineRun and creates it.
+func (c annotatingClient) CreatePipelineRun(ctx context.Context, run *crds.PipelineRun) (string, error) {
+	annotateChild(ctx, &run.ObjectMeta, "pipelinerun")
 	return c.Client.CreatePipelineRun(ctx, run)
 }
 
-func bequeath(ctx context.Context, child *metav1.ObjectMeta, kind string) {
-	span, _ := ctx.Value(runKey{}).(trace.SpanContext)
-	text, ok := annotation(span)
+func annotateChild(ctx context.Context, child *metav1.ObjectMeta, kind string) {
+	span, _ := ctx.Value(runSpanKey{}).(trace.SpanContext)
+	text, ok := formatAnnotation(span)
 	if !ok {
 		return
 	}
 	if child.Annotations == nil {
 		child.Annotations = map[string]string{}
 	}
-	child.Annotations[annotationOf(kind)] = text
+	child.Annotations[spanContextAnnotation(kind)] = text
 }

@@ -25,32 +25,29 @@ import (
 )
 
 const (
-	// answerWithin is how long a request may take: OTLP's default.
-	answerWithin = 10 * time.Second
-	// attempts are made for a batch, with pauses that double from firstPause. So a
-	// collector that restarts loses nothing, and one that is dead costs its batches
-	// after a minute at most.
-	attempts     = 4
-	firstPause   = time.Second
-	longestPause = 10 * time.Second
-	mostOfAnswer = 64 << 10
+	// requestTimeout is OTLP's default export timeout.
+	requestTimeout = 10 * time.Second
+	// maxAttempts, with a doubling delay, outlasts a collector restart and gives up on a batch
+	// after about a minute.
+	maxAttempts      = 4
+	baseRetryDelay   = time.Second
+	maxRetryDelay    = 10 * time.Second
+	maxResponseBytes = 64 << 10
 )
 
-// collector is where spans go: OTLP over HTTP, protobuf, compressed.
-//
-// It is not OpenTelemetry's otlptracehttp, which brings gRPC along for one message type:
-// 111 more packages, and 5 MB in the binary and in each node's image cache. That message,
-// ExportTraceServiceRequest, has the one field that TracesData has, with the same number.
+// collector is an OTLP/HTTP client that sends gzipped protobuf. It replaces otlptracehttp, which
+// imports gRPC for one message type and adds 5 MB to the binary. That message,
+// ExportTraceServiceRequest, has the same wire format as TracesData.
 type collector struct {
-	url     string
-	headers http.Header
-	from    *resourcepb.Resource // who has made the spans
-	client  *http.Client
-	told    Trace
+	url      string
+	headers  http.Header
+	resource *resourcepb.Resource // identifies this process
+	client   *http.Client
+	hooks    Trace
 }
 
 func newCollector(cfg Config) (*collector, error) {
-	to, err := cfg.url()
+	endpoint, err := cfg.url()
 	if err != nil {
 		return nil, err
 	}
@@ -58,39 +55,38 @@ func newCollector(cfg Config) (*collector, error) {
 	if err != nil {
 		return nil, err
 	}
-	from, err := cfg.resource()
+	resource, err := cfg.resource()
 	if err != nil {
 		return nil, err
 	}
 	headers.Set("Content-Type", "application/x-protobuf")
 	headers.Set("Content-Encoding", "gzip")
 	headers.Set("User-Agent", "millrace/"+cfg.Version)
-	over := cfg.Transport
-	if over == nil {
-		if over, err = overTCP(cfg.CertificateFile); err != nil {
+	transport := cfg.Transport
+	if transport == nil {
+		if transport, err = newHTTPTransport(cfg.CertificateFile); err != nil {
 			return nil, err
 		}
 	}
-	client := &http.Client{Transport: over, Timeout: answerWithin, CheckRedirect: stay}
-	return &collector{to, headers, from, client, cfg.Trace}, nil
+	client := &http.Client{Transport: transport, Timeout: requestTimeout, CheckRedirect: rejectRedirect}
+	return &collector{endpoint, headers, resource, client, cfg.Trace}, nil
 }
 
-// url is where spans are sent to.
 func (c Config) url() (string, error) {
 	text := cmp.Or(c.TracesEndpoint, c.Endpoint)
-	to, err := url.Parse(text)
-	if err != nil || to.Host == "" || to.Scheme != "http" && to.Scheme != "https" {
+	endpoint, err := url.Parse(text)
+	if err != nil || endpoint.Host == "" || endpoint.Scheme != "http" && endpoint.Scheme != "https" {
 		return "", fmt.Errorf("endpoint %q: want http://host:port or https://host:port", text)
 	}
-	if c.TracesEndpoint == "" && !strings.HasSuffix(to.Path, "/v1/traces") {
-		to = to.JoinPath("v1/traces")
+	if c.TracesEndpoint == "" && !strings.HasSuffix(endpoint.Path, "/v1/traces") {
+		endpoint = endpoint.JoinPath("v1/traces")
 	}
-	return to.String(), nil
+	return endpoint.String(), nil
 }
 
-// headers are those that people have given.
+// headers merges Headers and HeadersFile.
 func (c Config) headers() (http.Header, error) {
-	headers, err := headersOf(c.Headers)
+	headers, err := parseHeaders(c.Headers)
 	if err != nil {
 		return nil, fmt.Errorf("headers for the collector: %w", err)
 	}
@@ -101,7 +97,7 @@ func (c Config) headers() (http.Header, error) {
 	if err != nil {
 		return nil, fmt.Errorf("headers for the collector: %w", err)
 	}
-	fromFile, err := headersOf(string(text))
+	fromFile, err := parseHeaders(string(text))
 	if err != nil {
 		return nil, fmt.Errorf("headers for the collector: %s: %w", c.HeadersFile, err)
 	}
@@ -109,37 +105,37 @@ func (c Config) headers() (http.Header, error) {
 	return headers, nil
 }
 
-func headersOf(text string) (http.Header, error) {
-	all, err := pairs(text, func(p pair) bool { return isFieldName(p.name) && p.value != "" })
+func parseHeaders(text string) (http.Header, error) {
+	pairs, err := parsePairs(text, func(p pair) bool { return isHeaderName(p.name) && p.value != "" })
 	headers := http.Header{}
-	for _, p := range all {
+	for _, p := range pairs {
 		headers.Add(p.name, p.value)
 	}
 	return headers, err
 }
 
-// stay has the answer 302 be the answer. Who follows it asks some other host for a page, by
-// GET, with our headers, and takes its 200 for that of a collector.
-func stay(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
+// rejectRedirect stops the client from following redirects. Following one would leak the headers to
+// another host and mistake its 200 for a successful export.
+func rejectRedirect(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 
-func overTCP(certificates string) (http.RoundTripper, error) {
-	trust, err := trusted(certificates)
+func newHTTPTransport(caFile string) (http.RoundTripper, error) {
+	tlsConfig, err := newTLSConfig(caFile)
 	if err != nil {
 		return nil, err
 	}
 	return &http.Transport{
 		Proxy:               http.ProxyFromEnvironment,
-		TLSClientConfig:     trust,
-		TLSHandshakeTimeout: answerWithin,
+		TLSClientConfig:     tlsConfig,
+		TLSHandshakeTimeout: requestTimeout,
 		MaxConnsPerHost:     1,
 		IdleConnTimeout:     time.Minute,
 		ForceAttemptHTTP2:   true,
 	}, nil
 }
 
-// isFieldName tells whether a header can have that name: a token of RFC 9110, 5.6.2. net/http
-// would find out with the first request, and put the name into its error.
-func isFieldName(name string) bool {
+// isHeaderName reports whether name is a valid token (RFC 9110, 5.6.2). net/http would also reject
+// it, but would put the name, which may be a secret, into the error.
+func isHeaderName(name string) bool {
 	return name != "" && !strings.ContainsFunc(name, func(r rune) bool {
 		letter := 'a' <= r|0x20 && r|0x20 <= 'z'
 		digit := '0' <= r && r <= '9'
@@ -147,7 +143,7 @@ func isFieldName(name string) bool {
 	})
 }
 
-func trusted(file string) (*tls.Config, error) {
+func newTLSConfig(file string) (*tls.Config, error) {
 	if file == "" {
 		return &tls.Config{MinVersion: tls.VersionTLS12}, nil
 	}
@@ -162,40 +158,40 @@ func trusted(file string) (*tls.Config, error) {
 	return &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: roots}, nil
 }
 
-// Start does nothing: there is no connection to be made beforehand.
+// Start does nothing, because the client connects on demand.
 func (*collector) Start(context.Context) error { return nil }
 
-// Stop lets go of the connection.
+// Stop closes idle connections.
 func (c *collector) Stop(context.Context) error {
 	c.client.CloseIdleConnections()
 	return nil
 }
 
-// UploadTraces sends spans, and tries again what may go better then.
+// UploadTraces sends spans and retries transient failures.
 func (c *collector) UploadTraces(ctx context.Context, spans []*tracepb.ResourceSpans) error {
-	for _, of := range spans {
-		of.Resource = c.from
+	for _, resourceSpans := range spans {
+		resourceSpans.Resource = c.resource
 	}
-	body, err := packed(spans)
+	body, err := encodeSpans(spans)
 	if err != nil {
 		return err
 	}
-	pause := firstPause
+	pause := baseRetryDelay
 	for n := 1; ; n++ {
 		wait, err := c.post(ctx, body)
-		if err == nil || wait < 0 || n == attempts {
+		if err == nil || wait < 0 || n == maxAttempts {
 			return err
 		}
 		select {
 		case <-ctx.Done():
 			return err
-		case <-time.After(min(max(wait, pause), longestPause)):
+		case <-time.After(min(max(wait, pause), maxRetryDelay)):
 			pause *= 2
 		}
 	}
 }
 
-func packed(spans []*tracepb.ResourceSpans) ([]byte, error) {
+func encodeSpans(spans []*tracepb.ResourceSpans) ([]byte, error) {
 	raw, err := proto.Marshal(&tracepb.TracesData{ResourceSpans: spans})
 	if err != nil {
 		return nil, fmt.Errorf("encode spans: %w", err)
@@ -209,8 +205,8 @@ func packed(spans []*tracepb.ResourceSpans) ([]byte, error) {
 	return b.Bytes(), nil
 }
 
-// post makes one attempt. With an error, wait is how long the collector wants to be left
-// alone before the next; below 0 if trying again is of no use (OTLP 1.9, "Failures").
+// post makes one export attempt. On error, wait is the collector's Retry-After, or negative if the
+// error is not retryable (OTLP 1.9, "Failures").
 func (c *collector) post(ctx context.Context, body []byte) (wait time.Duration, err error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, c.url, bytes.NewReader(body))
 	if err != nil {
@@ -221,12 +217,12 @@ func (c *collector) post(ctx context.Context, body []byte) (wait time.Duration, 
 	if err != nil {
 		return 0, err
 	}
-	defer resp.Body.Close() // what is left in it does not matter
-	answer, err := io.ReadAll(io.LimitReader(resp.Body, mostOfAnswer))
+	defer resp.Body.Close()
+	response, err := io.ReadAll(io.LimitReader(resp.Body, maxResponseBytes))
 	switch code := resp.StatusCode; {
 	case code < http.StatusMultipleChoices:
-		c.told.dropped(Rejected, rejected(answer))
-		return 0, nil // an answer that is cut does not take back that it was taken
+		c.hooks.reportDropped(Rejected, rejectedSpans(response))
+		return 0, nil // The spans were accepted even if the response is truncated.
 	case err != nil:
 		return 0, err
 	case code == http.StatusTooManyRequests, code == http.StatusBadGateway,
@@ -238,23 +234,24 @@ func (c *collector) post(ctx context.Context, body []byte) (wait time.Duration, 
 	}
 }
 
-// rejected is how many spans an ExportTraceServiceResponse says were not taken:
-// rejected_spans (1) of partial_success (1). An answer that is something else says none.
-func rejected(answer []byte) int {
-	partial := field(answer, 1, protowire.BytesType)
+// rejectedSpans returns partial_success.rejected_spans from an ExportTraceServiceResponse, or 0 if
+// the response cannot be parsed.
+func rejectedSpans(response []byte) int {
+	partial := seekField(response, 1, protowire.BytesType)
 	inner, n := protowire.ConsumeBytes(partial)
 	if n < 0 {
 		return 0
 	}
-	count, n := protowire.ConsumeVarint(field(inner, 1, protowire.VarintType))
+	count, n := protowire.ConsumeVarint(seekField(inner, 1, protowire.VarintType))
 	if n < 0 {
 		return 0
 	}
-	return int(min(count, mostAtOnce))
+	return int(min(count, maxBatchSize))
 }
 
-// field is a message from where the value of a field begins; nil if it is not there.
-func field(message []byte, number protowire.Number, kind protowire.Type) []byte {
+// seekField returns message from the start of the given field's value, or nil if the field is
+// absent.
+func seekField(message []byte, number protowire.Number, kind protowire.Type) []byte {
 	for len(message) > 0 {
 		num, typ, n := protowire.ConsumeTag(message)
 		if n < 0 {

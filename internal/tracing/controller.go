@@ -21,214 +21,211 @@ import (
 	"millrace/workqueue"
 )
 
-// Controller makes the spans of a queue and its pool. Make it with Tracer.Controller;
-// that of a nil Tracer does nothing.
+// Controller emits the spans of one queue and its worker pool. A nil Controller does nothing.
 type Controller struct {
 	tracer *Tracer
 	name   string
-	find   func(types.NamespacedName) (indexer.Glance, bool)
-	// Where a run may have a span context of its own.
-	annotated, written wire.Facet
+	getRun func(types.NamespacedName) (indexer.Glance, bool)
+	// These facets extract a run's parent span context from its annotation and its status.
+	annotationFacet, statusFacet wire.Facet
 
-	mu      sync.Mutex
-	pending map[types.NamespacedName]*asks
-	asks    int // of all that is pending
-	working map[types.NamespacedName]*work
+	mu           sync.Mutex
+	pending      map[types.NamespacedName]*pendingLinks
+	pendingCount int // total number of pending links
+	inFlight     map[types.NamespacedName]*inFlight
 }
 
-// Controller is that of a queue and a pool with the name of a kind of run in lower case:
-// taskrun, pipelinerun. It is Tekton's name for the annotation of such runs, too.
+// Controller returns a Controller for one kind of run, named in lower case: taskrun or pipelinerun.
+// The name also selects Tekton's span context annotation.
 func (t *Tracer) Controller(name string) *Controller {
 	if t == nil {
 		return nil
 	}
 	return &Controller{
-		tracer:    t,
-		name:      name,
-		find:      func(types.NamespacedName) (indexer.Glance, bool) { return indexer.Glance{}, false },
-		annotated: wire.NewFacet(`metadata.annotations["` + annotationOf(name) + `"]`),
-		written:   wire.NewFacet("status.spanContext.traceparent"),
-		pending:   map[types.NamespacedName]*asks{},
-		working:   map[types.NamespacedName]*work{},
+		tracer:          t,
+		name:            name,
+		getRun:          func(types.NamespacedName) (indexer.Glance, bool) { return indexer.Glance{}, false },
+		annotationFacet: wire.NewFacet(`metadata.annotations["` + spanContextAnnotation(name) + `"]`),
+		statusFacet:     wire.NewFacet("status.spanContext.traceparent"),
+		pending:         map[types.NamespacedName]*pendingLinks{},
+		inFlight:        map[types.NamespacedName]*inFlight{},
 	}
 }
 
-// annotationOf is Tekton's annotation for the span context that a run is given.
-func annotationOf(kind string) string { return "tekton.dev/" + kind + "SpanContext" }
+func spanContextAnnotation(kind string) string { return "tekton.dev/" + kind + "SpanContext" }
 
-// Facets are what the source of the runs has to be asked for beside others; none if
-// tracing is off.
+// Facets returns the fields that the runs' informer must extract for tracing.
 func (c *Controller) Facets() []wire.Facet {
 	if c == nil {
 		return nil
 	}
-	return []wire.Facet{c.annotated, c.written}
+	return []wire.Facet{c.annotationFacet, c.statusFacet}
 }
 
-// Attach says where the runs are found, before the pool runs.
+// Attach sets the cache of runs. Call it before the pool starts.
 func (c *Controller) Attach(runs *indexer.Indexer) {
 	if c != nil {
-		c.find = runs.Glance
+		c.getRun = runs.Glance
 	}
 }
 
-// Queue adds the controller's hooks to those of a queue.
-func (c *Controller) Queue(told workqueue.Trace[types.NamespacedName]) workqueue.Trace[types.NamespacedName] {
+// Queue adds the controller's hooks to a queue's hooks.
+func (c *Controller) Queue(hooks workqueue.Trace[types.NamespacedName]) workqueue.Trace[types.NamespacedName] {
 	if c == nil {
-		return told
+		return hooks
 	}
-	return told.Then(workqueue.Trace[types.NamespacedName]{OnAsk: c.asked, OnGet: c.got})
+	return hooks.Then(workqueue.Trace[types.NamespacedName]{OnAsk: c.onEnqueue, OnGet: c.onGet})
 }
 
-// Pool adds the controller's hooks to those of the pool whose Func is Func's.
-func (c *Controller) Pool(told reconcile.Trace) reconcile.Trace {
+// Pool adds the controller's hooks to a pool's hooks. The pool must run a function wrapped by Func.
+func (c *Controller) Pool(hooks reconcile.Trace) reconcile.Trace {
 	if c == nil {
-		return told
+		return hooks
 	}
-	return told.Then(reconcile.Trace{OnReconcile: c.end, OnStaleWait: c.stale})
+	return hooks.Then(reconcile.Trace{OnReconcile: c.onReconcile, OnStaleWait: c.onStaleWait})
 }
 
-// Func is fn with a ctx that has the span of the reconcile, under which are those of
-// its requests: see Tracer.Transport.
+// Func wraps fn so that its context carries the reconcile span. Tracer.Transport adds request spans
+// below that span.
 func (c *Controller) Func(fn reconcile.Func) reconcile.Func {
 	if c == nil {
 		return fn
 	}
 	return func(ctx context.Context, key types.NamespacedName) (reconcile.Result, error) {
-		return fn(c.begin(ctx, key), key)
+		return fn(c.beginReconcile(ctx, key), key)
 	}
 }
 
-// TaskRuns adds the end of a run to the hooks of a reconciler.
-func (c *Controller) TaskRuns(told taskrun.Trace) taskrun.Trace {
+// TaskRuns adds a hook that records the completion of a TaskRun.
+func (c *Controller) TaskRuns(hooks taskrun.Trace) taskrun.Trace {
 	if c == nil {
-		return told
+		return hooks
 	}
-	told.Done = hook.One(told.Done, func(d taskrun.Done) {
-		c.ended(d.Key, ended{d.Task, d.Status, d.Reason, d.Duration})
+	hooks.Done = hook.One(hooks.Done, func(d taskrun.Done) {
+		c.recordCompletion(d.Key, completion{d.Task, d.Status, d.Reason, d.Duration})
 	})
-	return told
+	return hooks
 }
 
-// PipelineRuns is TaskRuns, of PipelineRuns.
-func (c *Controller) PipelineRuns(told pipelinerun.Trace) pipelinerun.Trace {
+// PipelineRuns adds a hook that records the completion of a PipelineRun.
+func (c *Controller) PipelineRuns(hooks pipelinerun.Trace) pipelinerun.Trace {
 	if c == nil {
-		return told
+		return hooks
 	}
-	told.Done = hook.One(told.Done, func(d pipelinerun.Done) {
-		c.ended(d.Key, ended{d.Pipeline, d.Status, d.Reason, d.Duration})
+	hooks.Done = hook.One(hooks.Done, func(d pipelinerun.Done) {
+		c.recordCompletion(d.Key, completion{d.Pipeline, d.Status, d.Reason, d.Duration})
 	})
-	return told
+	return hooks
 }
 
-// ended is what became of a run.
-type ended struct {
-	of       string // the Task or Pipeline; empty if it is embedded
-	status   corev1.ConditionStatus
-	reason   string
-	duration time.Duration
+// completion describes how a run completed.
+type completion struct {
+	definition string // name of the Task or Pipeline; empty if embedded
+	status     corev1.ConditionStatus
+	reason     string
+	duration   time.Duration
 }
 
-func (c *Controller) ended(key types.NamespacedName, e ended) {
+func (c *Controller) recordCompletion(key types.NamespacedName, e completion) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if w := c.working[key]; w != nil {
-		w.over = &e
+	if w := c.inFlight[key]; w != nil {
+		w.completion = &e
 	}
 }
 
-// run is the trace of a key's run; false if there is no such run in the cache.
-func (c *Controller) run(key types.NamespacedName) (run, bool) {
-	found, ok := c.find(key)
+// lookupTrace returns the trace of the key's run, or false if the run is not cached.
+func (c *Controller) lookupTrace(key types.NamespacedName) (runTrace, bool) {
+	cached, ok := c.getRun(key)
 	if !ok {
-		return run{}, false
+		return runTrace{}, false
 	}
 	parent := trace.SpanContext{}
-	if text, ok := found.Facet(c.written); ok { // Tekton has begun with it
-		parent = written(text)
+	if text, ok := cached.Facet(c.statusFacet); ok { // Tekton's controller started this run.
+		parent = parseTraceparent(text)
 	}
-	if text, ok := found.Facet(c.annotated); ok && !parent.IsValid() {
-		parent = given(text)
+	if text, ok := cached.Facet(c.annotationFacet); ok && !parent.IsValid() {
+		parent = parseAnnotation(text)
 	}
-	return c.tracer.runOf(found.UID(), parent), true
+	return c.tracer.traceForRun(cached.UID(), parent), true
 }
 
-// begin makes the spans of the way to a reconcile, and begins its own.
-func (c *Controller) begin(ctx context.Context, key types.NamespacedName) context.Context {
-	r, ok := c.run(key)
+// beginReconcile adds the run's trace to ctx and, if the run is sampled, starts the reconcile span.
+func (c *Controller) beginReconcile(ctx context.Context, key types.NamespacedName) context.Context {
+	r, ok := c.lookupTrace(key)
 	if !ok {
 		return ctx
 	}
-	ctx = withRun(ctx, r.span)
+	ctx = withRunSpan(ctx, r.span)
 	c.mu.Lock()
-	w := c.working[key]
+	w := c.inFlight[key]
 	c.mu.Unlock()
 	if !r.span.IsSampled() || w == nil {
 		return ctx
 	}
-	ctx, span := c.start(ctx, key, r, w)
+	ctx, span := c.startSpans(ctx, key, r, w)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	w.run, w.span = r, span
+	w.runTrace, w.span = r, span
 	return ctx
 }
 
-// start makes the spans of what led to a reconcile, and starts its own. The caller ends
-// that.
-func (c *Controller) start(ctx context.Context, key types.NamespacedName, r run, w *work) (context.Context, trace.Span) {
+// startSpans emits the event and queue spans and starts the reconcile span, which the caller must
+// end.
+func (c *Controller) startSpans(ctx context.Context, key types.NamespacedName, r runTrace, w *inFlight) (context.Context, trace.Span) {
 	causes := reconcile.Causes(ctx)
-	links, first := c.links(r, w.asks.told(causes))
-	who := trace.WithAttributes(
+	links, parent := c.spanLinks(r, w.links.matching(causes))
+	attributes := trace.WithAttributes(
 		attribute.String("millrace.controller", c.name),
 		attribute.String("k8s.namespace.name", key.Namespace),
 		attribute.String("millrace.key", key.String()),
-		attribute.StringSlice("millrace.causes", lines(causes)),
+		attribute.StringSlice("millrace.causes", formatCauses(causes)),
 	)
-	_, queue := c.tracer.spans.Start(trace.ContextWithRemoteSpanContext(context.Background(), first), "queue "+c.name,
-		who, trace.WithTimestamp(w.got.Add(-w.waited)))
-	if a := w.asks; a != nil {
-		queue.SetAttributes(attribute.Int("millrace.causes.forgotten", a.missed), attribute.Int("millrace.queue.stale", a.stale))
+	_, queue := c.tracer.otelTracer.Start(trace.ContextWithRemoteSpanContext(context.Background(), parent), "queue "+c.name,
+		attributes, trace.WithTimestamp(w.dequeuedAt.Add(-w.waited)))
+	if pending := w.links; pending != nil {
+		queue.SetAttributes(attribute.Int("millrace.causes.forgotten", pending.discarded), attribute.Int("millrace.queue.stale", pending.staleWaits))
 	}
-	queue.End(trace.WithTimestamp(w.got))
-	//nolint:spancheck // end ends it: the pool tells when.
-	return c.tracer.spans.Start(trace.ContextWithSpanContext(ctx, queue.SpanContext()), "reconcile "+c.name, who, trace.WithLinks(links...))
+	queue.End(trace.WithTimestamp(w.dequeuedAt))
+	//nolint:spancheck // onReconcile ends the span.
+	return c.tracer.otelTracer.Start(trace.ContextWithSpanContext(ctx, queue.SpanContext()), "reconcile "+c.name, attributes, trace.WithLinks(links...))
 }
 
-// links are those to the causes of a reconcile; first is the event that came first of
-// those in the run's own trace, or the run itself if there is none.
-func (c *Controller) links(r run, causes []ask) (links []trace.Link, first trace.SpanContext) {
-	inRun := trace.ContextWithRemoteSpanContext(context.Background(), r.span)
-	first = r.span
-	for _, k := range causes {
-		to := k.after
-		if k.arrival != nil {
-			to = c.tracer.arrived(inRun, k.arrival)
-			if first.Equal(r.span) && to.TraceID() == r.span.TraceID() {
-				first = to
+// spanLinks returns the links of a reconcile span and the parent of its queue span. The parent is
+// the first event in the run's own trace, or else the run.
+func (c *Controller) spanLinks(r runTrace, pending []pendingLink) (links []trace.Link, parent trace.SpanContext) {
+	runCtx := trace.ContextWithRemoteSpanContext(context.Background(), r.span)
+	parent = r.span
+	for _, link := range pending {
+		target := link.requeuedBy
+		if link.watchEvent != nil {
+			target = c.tracer.eventSpan(runCtx, link.watchEvent)
+			if parent.Equal(r.span) && target.TraceID() == r.span.TraceID() {
+				parent = target
 			}
 		}
-		if to.IsSampled() {
-			links = append(links, trace.Link{SpanContext: to, Attributes: []attribute.KeyValue{
-				attribute.String("millrace.cause", strings.TrimSpace(k.source+" "+k.event)),
+		if target.IsSampled() {
+			links = append(links, trace.Link{SpanContext: target, Attributes: []attribute.KeyValue{
+				attribute.String("millrace.cause", strings.TrimSpace(link.source+" "+link.event)),
 			}})
 		}
 	}
-	return links, first
+	return links, parent
 }
 
-func lines(causes []workqueue.Cause) []string {
-	all := make([]string, len(causes))
+func formatCauses(causes []workqueue.Cause) []string {
+	lines := make([]string, len(causes))
 	for i, c := range causes {
-		all[i] = c.String()
+		lines[i] = c.String()
 	}
-	return all
+	return lines
 }
 
-// end ends the span of a reconcile, and that of the run if the run is over.
-func (c *Controller) end(done reconcile.Reconciled) {
+// onReconcile ends the reconcile span. If the run has completed, it also emits the run's span.
+func (c *Controller) onReconcile(done reconcile.Reconciled) {
 	c.mu.Lock()
-	w := c.working[done.Key]
-	delete(c.working, done.Key)
+	w := c.inFlight[done.Key]
+	delete(c.inFlight, done.Key)
 	c.mu.Unlock()
 	if w == nil || w.span == nil {
 		return
@@ -237,37 +234,36 @@ func (c *Controller) end(done reconcile.Reconciled) {
 	if done.Outcome == reconcile.RequeuedAfter {
 		w.span.SetAttributes(attribute.Float64("millrace.requeue_after", done.Result.RequeueAfter.Seconds()))
 	}
-	end(w.span, done.Err)
-	if w.over != nil {
-		c.over(done.Key, w)
+	endSpan(w.span, done.Err)
+	if w.completion != nil {
+		c.emitRunSpan(done.Key, w)
 	}
 }
 
-// over makes the span of a run that has ended.
-func (c *Controller) over(key types.NamespacedName, w *work) {
+func (c *Controller) emitRunSpan(key types.NamespacedName, w *inFlight) {
 	ctx := context.Background()
-	if w.run.parent.IsValid() {
-		ctx = trace.ContextWithRemoteSpanContext(ctx, w.run.parent)
+	if w.runTrace.parent.IsValid() {
+		ctx = trace.ContextWithRemoteSpanContext(ctx, w.runTrace.parent)
 	}
 	now := time.Now()
-	_, span := c.tracer.spans.Start(wanting(ctx, w.run.span), c.name, trace.WithTimestamp(now.Add(-w.over.duration)), trace.WithAttributes(
+	_, span := c.tracer.otelTracer.Start(withFixedIDs(ctx, w.runTrace.span), c.name, trace.WithTimestamp(now.Add(-w.completion.duration)), trace.WithAttributes(
 		attribute.String("k8s.namespace.name", key.Namespace),
 		attribute.String("millrace.key", key.String()),
-		attribute.String("millrace.of", w.over.of),
-		attribute.String("millrace.reason", w.over.reason),
+		attribute.String("millrace.of", w.completion.definition),
+		attribute.String("millrace.reason", w.completion.reason),
 	))
-	if w.over.status == corev1.ConditionFalse {
-		span.SetStatus(codes.Error, w.over.reason)
+	if w.completion.status == corev1.ConditionFalse {
+		span.SetStatus(codes.Error, w.completion.reason)
 	}
 	span.End(trace.WithTimestamp(now))
 }
 
-// mostOfError of an error's text is told.
-const mostOfError = 1024
+// maxErrorBytes limits the error text in a span status.
+const maxErrorBytes = 1024
 
-func cut(text string) string {
-	if len(text) <= mostOfError {
+func truncateError(text string) string {
+	if len(text) <= maxErrorBytes {
 		return text
 	}
-	return strings.ToValidUTF8(text[:mostOfError], "") + "…"
+	return strings.ToValidUTF8(text[:maxErrorBytes], "") + "…"
 }

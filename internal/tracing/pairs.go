@@ -6,22 +6,20 @@ import (
 	"strings"
 )
 
-// pair is one of a list that OpenTelemetry's variables have.
 type pair struct{ name, value string }
 
-// pairs reads name=value, the value URL-encoded, with commas or line ends between, as
-// OTEL_EXPORTER_OTLP_HEADERS and OTEL_RESOURCE_ATTRIBUTES have it (W3C Baggage without
-// properties). An error says which pair it is and no part of it: headers are secrets, and of
-// a bare token there is no name to be told.
-func pairs(text string, wanted func(pair) bool) (all []pair, err error) {
-	for each := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == ',' || r == '\n' }) {
-		name, value, is := strings.Cut(each, "=")
+// parsePairs parses URL-encoded name=value pairs separated by commas or newlines, as in
+// OTEL_EXPORTER_OTLP_HEADERS. An error gives only the position of the bad pair, because its text
+// may be a secret.
+func parsePairs(text string, isValid func(pair) bool) (pairs []pair, err error) {
+	for item := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == ',' || r == '\n' }) {
+		name, value, found := strings.Cut(item, "=")
 		value, err := url.PathUnescape(strings.TrimSpace(value))
 		p := pair{strings.TrimSpace(name), value}
-		if !is || p.name == "" || err != nil || !wanted(p) {
-			return nil, fmt.Errorf("pair %d: want name=value, the value URL-encoded", len(all)+1)
+		if !found || p.name == "" || err != nil || !isValid(p) {
+			return nil, fmt.Errorf("pair %d: want name=value, the value URL-encoded", len(pairs)+1)
 		}
-		all = append(all, p)
+		pairs = append(pairs, p)
 	}
-	return all, nil
+	return pairs, nil
 }

@@ -58,7 +58,7 @@ func newRig(t *testing.T, change ...func(*Config)) *rig {
 	r := &rig{t: t, collector: tracetest.New(), losses: map[Loss]int{}, ran: make(chan reconcile.Reconciled, 100), version: 10}
 	t.Cleanup(r.collector.Close)
 	cfg := Config{Endpoint: r.collector.URL, Transport: r.collector, SamplingRatePerMillion: 1e6, Version: "v1", Pod: "millrace-0", Trace: Trace{
-		Dropped: func(why Loss, n int) { r.mu.Lock(); r.losses[why] += n; r.mu.Unlock() },
+		Dropped: func(reason Loss, n int) { r.mu.Lock(); r.losses[reason] += n; r.mu.Unlock() },
 	}}
 	for _, f := range change {
 		f(&cfg)

@@ -10,101 +10,89 @@ import (
 	"go.opentelemetry.io/otel/trace"
 )
 
-// Config of a Tracer. Its zero value is tracing that is off.
+// Config configures a Tracer. The zero value disables tracing.
 type Config struct {
-	// Endpoint is the base URL of a collector that takes OTLP over HTTP, such as
-	// http://collector:4318; /v1/traces is added, as OTEL_EXPORTER_OTLP_ENDPOINT has
-	// it. Default: none.
+	// Endpoint is the base URL of an OTLP/HTTP collector, such as http://collector:4318. As with
+	// OTEL_EXPORTER_OTLP_ENDPOINT, /v1/traces is appended.
 	Endpoint string
-	// TracesEndpoint is the URL that spans are sent to, as it stands: nothing is added, as
-	// OTEL_EXPORTER_OTLP_TRACES_ENDPOINT has it. It beats Endpoint. Default: none, and
-	// without either nothing is traced.
+	// TracesEndpoint is the full URL for spans, like OTEL_EXPORTER_OTLP_TRACES_ENDPOINT. It
+	// overrides Endpoint.
 	TracesEndpoint string
-	// Headers go with each request to the collector, such as a token: name=value, the value
-	// URL-encoded, with commas or line ends between, which is the form of
-	// OTEL_EXPORTER_OTLP_HEADERS. Default: none.
+	// Headers are sent with each export request. The format is that of OTEL_EXPORTER_OTLP_HEADERS:
+	// URL-encoded name=value pairs, separated by commas or newlines.
 	Headers string
-	// HeadersFile holds such headers, too; one of a name that is in both is the file's. It
-	// is read once, by New. Default: none.
+	// HeadersFile names a file of headers that override those in Headers. New reads it once.
 	HeadersFile string
-	// CertificateFile holds the authorities, in PEM, that an https Endpoint is trusted
-	// by. Default: the system's.
+	// CertificateFile names a PEM file of CA certificates. Default: the system's CAs.
 	CertificateFile string
-	// SamplingRatePerMillion is how many of a million runs are traced that have no
-	// span context of their own; those that have one are as it says. Default: 0.
+	// SamplingRatePerMillion is the sampling rate for runs without a parent span context. Other
+	// runs follow their parent's sampling decision.
 	SamplingRatePerMillion int
-	// Version, Namespace and Pod name this process on its spans. Default: empty, and
-	// not told.
+	// Version, Namespace and Pod identify this process in spans. Empty values are omitted.
 	Version, Namespace, Pod string
-	// ServiceName is the spans' service.name. Default: that of ResourceAttributes; without
-	// one, millrace.
+	// ServiceName sets service.name. Default: the value in ResourceAttributes, or millrace.
 	ServiceName string
-	// ResourceAttributes are said of all spans: name=value, the value URL-encoded, with
-	// commas between, which is the form of OTEL_RESOURCE_ATTRIBUTES. They beat Version,
-	// Namespace and Pod; one without a value is not said. Default: none.
+	// ResourceAttributes has the format of OTEL_RESOURCE_ATTRIBUTES and overrides Version,
+	// Namespace and Pod. Attributes with an empty value are omitted.
 	ResourceAttributes string
-	// Trace is told what became of the spans. Default: nobody is.
+	// Trace holds optional hooks that count exported and dropped spans.
 	Trace Trace
-	// Transport is how the Endpoint is reached. Default: by TCP, with the proxy that the
-	// environment names; then CertificateFile counts.
+	// Transport replaces the default HTTP transport, which uses CertificateFile and the proxy from
+	// the environment.
 	Transport http.RoundTripper
 }
 
-// Trace is what a Tracer tells whoever watches it. Every field may be nil. The funcs
-// may be called from any goroutine, also with the Tracer's locks held.
+// Trace holds optional hooks that observe a Tracer. They may be called from any goroutine,
+// including while the Tracer's locks are held.
 type Trace struct {
-	// Delivered: the collector has taken so many spans.
+	// Delivered is called with the number of spans that the collector acknowledged.
 	Delivered func(spans int)
-	// Dropped: so many spans are lost.
-	Dropped func(why Loss, spans int)
+	// Dropped is called with the number of spans that were lost and the reason.
+	Dropped func(reason Loss, spans int)
 }
 
-// Loss is why a span was dropped.
+// Loss is the reason why a span was dropped.
 type Loss string
 
-// The losses.
+// The reasons for dropping spans.
 const (
-	// Full: spans were made faster than the collector takes them.
+	// Full means that the export queue was full.
 	Full Loss = "full"
-	// Undelivered: the collector did not take them, tried again and again; or the
-	// program ended before it could.
+	// Undelivered means that all export attempts failed or that the process exited first.
 	Undelivered Loss = "undelivered"
-	// Rejected: the collector has answered that it does not want them. They are among
-	// those delivered.
+	// Rejected means that the collector rejected the spans. They also count as delivered.
 	Rejected Loss = "rejected"
-	// Forgotten: a cause waited with so many others that it could not be remembered.
+	// Forgotten means that a link was discarded because too many were pending.
 	Forgotten Loss = "forgotten"
 )
 
-func (t Trace) delivered(n int) {
+func (t Trace) reportDelivered(n int) {
 	if t.Delivered != nil && n > 0 {
 		t.Delivered(n)
 	}
 }
 
-func (t Trace) dropped(why Loss, n int) {
+func (t Trace) reportDropped(reason Loss, n int) {
 	if t.Dropped != nil && n > 0 {
-		t.Dropped(why, n)
+		t.Dropped(reason, n)
 	}
 }
 
-// Tracer makes the spans of one run of the program. Make it with New. The nil Tracer
-// is tracing that is off: all that it gives out does nothing, and every hook that it is
-// asked to add to is returned as it was.
+// Tracer creates and exports spans. A nil Tracer means that tracing is disabled: its methods do
+// nothing and return hooks unchanged.
 type Tracer struct {
-	spans    trace.Tracer
-	sampler  sdktrace.Sampler
-	sink     *sink
-	told     Trace
-	arrivals arrivals
-	lists    lists
+	otelTracer   trace.Tracer
+	sampler      sdktrace.Sampler
+	processor    *batchProcessor
+	hooks        Trace
+	latestEvents latestEvents
+	resources    resourceRegistry
 }
 
-// Off tells whether the Config names no collector.
+// Off reports whether tracing is disabled because no endpoint is set.
 func (c Config) Off() bool { return c.Endpoint == "" && c.TracesEndpoint == "" }
 
-// Check says what New cannot read of the Config, as far as that can be told without the
-// files that it names. The error has no part of the headers.
+// Check validates the Config without reading any files. Errors never include header contents.
 func (c Config) Check() error {
 	c.HeadersFile = ""
 	if _, err := c.headers(); err != nil {
@@ -117,64 +105,62 @@ func (c Config) Check() error {
 	return err
 }
 
-// New makes a Tracer: nil if the Config is Off. It starts nothing, and asks
-// nobody: see Run. The error says what cannot be read of the Config.
+// New returns a Tracer, or nil if cfg is Off. It opens no connection; Run exports the spans.
 func New(cfg Config) (*Tracer, error) {
 	if cfg.Off() {
-		return nil, nil //nolint:nilnil // A nil Tracer is one that is off, as it says.
+		return nil, nil //nolint:nilnil // A nil Tracer means that tracing is disabled.
 	}
-	to, err := newCollector(cfg)
+	client, err := newCollector(cfg)
 	if err != nil {
 		return nil, err
 	}
 	t := &Tracer{
-		sampler: sdktrace.TraceIDRatioBased(float64(cfg.SamplingRatePerMillion) / 1e6),
-		told:    cfg.Trace,
-		sink:    newSink(otlptrace.NewUnstarted(to), cfg.Trace),
+		sampler:   sdktrace.TraceIDRatioBased(float64(cfg.SamplingRatePerMillion) / 1e6),
+		hooks:     cfg.Trace,
+		processor: newBatchProcessor(otlptrace.NewUnstarted(client), cfg.Trace),
 	}
 	provider := sdktrace.NewTracerProvider(
 		sdktrace.WithSampler(sdktrace.ParentBased(t.sampler)),
-		sdktrace.WithIDGenerator(ids{}),
-		sdktrace.WithResource(resource.Empty()), // the collector has ours
-		sdktrace.WithSpanProcessor(t.sink),
+		sdktrace.WithIDGenerator(idGenerator{}),
+		sdktrace.WithResource(resource.Empty()), // UploadTraces sets the resource.
+		sdktrace.WithSpanProcessor(t.processor),
 	)
-	t.spans = provider.Tracer("millrace", trace.WithInstrumentationVersion(cfg.Version))
+	t.otelTracer = provider.Tracer("millrace", trace.WithInstrumentationVersion(cfg.Version))
 	return t, nil
 }
 
-// Run delivers spans until ctx has ended, and then for two seconds at most what is left.
-// It returns nil. Call it once; that of a nil Tracer returns at once.
+// Run exports spans until ctx is done and then flushes for at most two seconds. It always returns
+// nil. Call it once.
 func (t *Tracer) Run(ctx context.Context) error {
 	if t == nil {
 		return nil
 	}
-	t.sink.run(ctx)
+	t.processor.run(ctx)
 	return nil
 }
 
-// ids makes the ids of spans: chance ones, or those that somebody wants.
-type ids struct{}
+// idGenerator returns random span IDs, unless the context sets them with withFixedIDs.
+type idGenerator struct{}
 
-type wantedKey struct{}
+type fixedIDsKey struct{}
 
-// wanting has the next span that begins with ctx, and has no parent in this process,
-// be the one of that context: see identity.go.
-func wanting(ctx context.Context, span trace.SpanContext) context.Context {
-	return context.WithValue(ctx, wantedKey{}, span)
+// withFixedIDs makes spans that are started with the returned context use the IDs of span.
+func withFixedIDs(ctx context.Context, span trace.SpanContext) context.Context {
+	return context.WithValue(ctx, fixedIDsKey{}, span)
 }
 
-// NewIDs are those of a span without a parent.
-func (ids) NewIDs(ctx context.Context) (trace.TraceID, trace.SpanID) {
-	if span, ok := ctx.Value(wantedKey{}).(trace.SpanContext); ok {
+// NewIDs returns the IDs for a root span.
+func (idGenerator) NewIDs(ctx context.Context) (trace.TraceID, trace.SpanID) {
+	if span, ok := ctx.Value(fixedIDsKey{}).(trace.SpanContext); ok {
 		return span.TraceID(), span.SpanID()
 	}
-	return chanceTrace(), chanceSpan()
+	return randomTraceID(), randomSpanID()
 }
 
-// NewSpanID is that of a span with a parent.
-func (ids) NewSpanID(ctx context.Context, _ trace.TraceID) trace.SpanID {
-	if span, ok := ctx.Value(wantedKey{}).(trace.SpanContext); ok {
+// NewSpanID returns the ID for a child span.
+func (idGenerator) NewSpanID(ctx context.Context, _ trace.TraceID) trace.SpanID {
+	if span, ok := ctx.Value(fixedIDsKey{}).(trace.SpanContext); ok {
 		return span.SpanID()
 	}
-	return chanceSpan()
+	return randomSpanID()
 }

@@ -31,8 +31,9 @@ type (
 	key    = types.NamespacedName
 )
 
+// Guarantee 4: a run is one trace.
 // The way of a run, from the event to the end: what stands below what.
-func TestARunIsOneTrace(t *testing.T) {
+func TestRunIsOneTrace(t *testing.T) {
 	r := newRig(t)
 	r.does(func(ctx context.Context, key key) (result, error) {
 		r.asks(ctx, http.MethodPost, "/api/v1/namespaces/ci/pods")
@@ -79,24 +80,24 @@ func TestARunIsOneTrace(t *testing.T) {
 }
 
 // Two processes agree about the trace of a run without a word between them.
-func TestTheTraceOfARunIsKnownWithoutBeingWrittenDown(t *testing.T) {
+func TestTraceIDIsDerivedFromUID(t *testing.T) {
 	one, other := newRig(t).tracer, newRig(t).tracer
-	none := given("")
-	if a, b := one.runOf("uid", none), other.runOf("uid", none); !a.span.Equal(b.span) || !a.span.IsSampled() {
+	none := parseAnnotation("")
+	if a, b := one.traceForRun("uid", none), other.traceForRun("uid", none); !a.span.Equal(b.span) || !a.span.IsSampled() {
 		t.Errorf("%v and %v", a.span, b.span)
 	}
-	if a, b := one.runOf("uid", none), one.runOf("another", none); a.span.TraceID() == b.span.TraceID() {
+	if a, b := one.traceForRun("uid", none), one.traceForRun("another", none); a.span.TraceID() == b.span.TraceID() {
 		t.Error("two runs share a trace")
 	}
 }
 
 // As many runs are sampled as the rate says; a hash of a UID has no bits that are fixed.
-func TestTheRateIsThatOfRuns(t *testing.T) {
+func TestSamplingRateAppliesToRuns(t *testing.T) {
 	tracer := newRig(t, func(c *Config) { c.SamplingRatePerMillion = 100_000 }).tracer
 	sampled := 0
 	for n := range 20_000 {
 		uid := fmt.Sprintf("%08x-0000-4000-8000-000000000000", n) // the variant's bits, as all have them
-		if tracer.runOf(types.UID(uid), given("")).span.IsSampled() {
+		if tracer.traceForRun(types.UID(uid), parseAnnotation("")).span.IsSampled() {
 			sampled++
 		}
 	}
@@ -105,9 +106,10 @@ func TestTheRateIsThatOfRuns(t *testing.T) {
 	}
 }
 
+// Guarantee 2: a reconcile links to its causes.
 // Changes of four objects wait while a worker has the key, of one of them two; the run that
 // follows has links to the span of each change, and to none twice.
-func TestAReconcileHasLinksToEveryCause(t *testing.T) {
+func TestReconcileLinksToEveryEvent(t *testing.T) {
 	r := newRig(t)
 	begun, goOn := make(chan struct{}), make(chan struct{})
 	r.does(func(context.Context, key) (result, error) {
@@ -170,8 +172,9 @@ func changeOf(s *tracepb.Span) string {
 		" " + of("millrace.version.old") + "→" + of("millrace.version.new")
 }
 
+// Guarantee 2: a reconcile links to its causes.
 // What is asked for while a worker has the key is no cause of the run at work.
-func TestAnAskDuringAReconcileIsForTheNext(t *testing.T) {
+func TestEnqueueDuringReconcileLinksToNextReconcile(t *testing.T) {
 	r := newRig(t)
 	asked := false
 	r.does(func(context.Context, key) (result, error) {
@@ -193,7 +196,7 @@ func TestAnAskDuringAReconcileIsForTheNext(t *testing.T) {
 }
 
 // A reconcile that asks to be called again is what the next one has a link to.
-func TestAReconcileHasALinkToTheOneThatAskedForIt(t *testing.T) {
+func TestRetryLinksToPreviousReconcile(t *testing.T) {
 	r := newRig(t)
 	first := true
 	r.does(func(context.Context, key) (result, error) {
@@ -219,9 +222,10 @@ queue taskrun
 	}
 }
 
+// Guarantee 2: a reconcile links to its causes.
 // A key that is to run in an hour, and hears news before that, was not called because
 // an hour had passed.
-func TestADelayThatWasSupersededIsNoCause(t *testing.T) {
+func TestSupersededDelayIsNotLinked(t *testing.T) {
 	r := newRig(t)
 	r.does(func(context.Context, key) (result, error) { return result{RequeueAfter: time.Hour}, nil })
 	r.while(func() {
@@ -239,20 +243,21 @@ func TestADelayThatWasSupersededIsNoCause(t *testing.T) {
 
 // A worker that found the cache behind the key's own writes gave the key back: what it
 // was to run for, the next run is for.
-func TestWhatAWorkerGaveBackIsACauseOfTheNextRun(t *testing.T) {
+func TestPostponedReconcileKeepsPendingLinks(t *testing.T) {
 	r := newRig(t)
-	r.ctl.asked(build, workqueue.Asked{Cause: workqueue.Cause{Source: "pods", Event: "update", First: time.Now()}})
-	r.ctl.got(build, time.Second)
-	r.ctl.asked(build, workqueue.Asked{Cause: workqueue.Cause{Source: "pods", Event: "delete", First: time.Now()}})
-	r.ctl.stale(build, 0, nil)
-	r.ctl.got(build, time.Second)
-	if w := r.ctl.working[build]; len(w.asks.list) != 2 || w.asks.stale != 1 || r.ctl.asks != 0 {
-		t.Errorf("the next run is for %+v, and %d asks are counted", w.asks, r.ctl.asks)
+	r.ctl.onEnqueue(build, workqueue.Asked{Cause: workqueue.Cause{Source: "pods", Event: "update", First: time.Now()}})
+	r.ctl.onGet(build, time.Second)
+	r.ctl.onEnqueue(build, workqueue.Asked{Cause: workqueue.Cause{Source: "pods", Event: "delete", First: time.Now()}})
+	r.ctl.onStaleWait(build, 0, nil)
+	r.ctl.onGet(build, time.Second)
+	if w := r.ctl.inFlight[build]; len(w.links.links) != 2 || w.links.staleWaits != 1 || r.ctl.pendingCount != 0 {
+		t.Errorf("the next run is for %+v, and %d asks are counted", w.links, r.ctl.pendingCount)
 	}
 }
 
+// Guarantee 3: an event is one span.
 // A TaskRun that ends wakes its own key and its PipelineRun's.
-func TestAnEventThatWakesTwoKeysIsOneSpan(t *testing.T) {
+func TestEventThatEnqueuesTwoKeysIsOneSpan(t *testing.T) {
 	r := newRig(t)
 	r.while(func() {
 		r.does(func(context.Context, key) (result, error) { return result{}, nil })
@@ -285,8 +290,9 @@ const (
 	theirSpan  = "73d5909e31793992"
 )
 
+// Guarantee 4: a run is one trace.
 // The rate is zero: what is sampled is what its maker, or Tekton, has said so of.
-func TestAGivenSpanContextIsTheParent(t *testing.T) {
+func TestSuppliedSpanContextIsParent(t *testing.T) {
 	const theirs = "00-" + theirTrace + "-" + theirSpan
 	annotation := func(name, traceparent string) string {
 		return `"annotations":{"tekton.dev/` + name + `":"{\"traceparent\":\"` + traceparent + `\"}"}`
@@ -328,16 +334,16 @@ func TestAGivenSpanContextIsTheParent(t *testing.T) {
 	}
 }
 
-func FuzzGiven(f *testing.F) {
+func FuzzParseAnnotation(f *testing.F) {
 	f.Add(`{"traceparent":"00-` + theirTrace + `-` + theirSpan + `-01"}`)
 	f.Add(`{"traceparent":"00-0-0-01","tracestate":"a=b"}`)
 	f.Add(`[]`)
 	f.Fuzz(func(t *testing.T, text string) {
-		span := given(text)
+		span := parseAnnotation(text)
 		if !span.IsValid() {
 			return
 		}
-		if again, ok := annotation(span); !ok || !given(again).Equal(span) {
+		if again, ok := formatAnnotation(span); !ok || !parseAnnotation(again).Equal(span) {
 			t.Errorf("%q is %v, and is written as %q", text, span, again)
 		}
 	})
@@ -360,8 +366,9 @@ func (h *heir) CreatePipelineRun(_ context.Context, run *crds.PipelineRun) (stri
 	return "1", nil
 }
 
+// Guarantee 5: children inherit the trace.
 // Also of a run that is not sampled: its children are not to be either.
-func TestChildrenAreGivenTheTrace(t *testing.T) {
+func TestChildRunsInheritTrace(t *testing.T) {
 	for _, rate := range []int{0, 1e6} {
 		r := newRig(t, func(c *Config) { c.SamplingRatePerMillion = rate })
 		made := &heir{}
@@ -375,19 +382,20 @@ func TestChildrenAreGivenTheTrace(t *testing.T) {
 			r.run(build, "")
 			r.next()
 		})
-		want := r.tracer.runOf("uid-of-build", given("")).span
+		want := r.tracer.traceForRun("uid-of-build", parseAnnotation("")).span
 		for _, got := range []string{
 			made.taskRun.Annotations["tekton.dev/taskrunSpanContext"],
 			made.pipelineRun.Annotations["tekton.dev/pipelinerunSpanContext"],
 		} {
-			if g := given(got); g.TraceID() != want.TraceID() || g.SpanID() != want.SpanID() || g.IsSampled() != (rate > 0) {
+			if g := parseAnnotation(got); g.TraceID() != want.TraceID() || g.SpanID() != want.SpanID() || g.IsSampled() != (rate > 0) {
 				t.Errorf("at a rate of %d the child is given %q, want %v", rate, got, want)
 			}
 		}
 	}
 }
 
-func TestTheServerIsGivenTheTrace(t *testing.T) {
+// Guarantee 6: requests carry traceparent.
+func TestRequestsCarryTraceparent(t *testing.T) {
 	r := newRig(t)
 	r.does(func(ctx context.Context, _ key) (result, error) {
 		r.asks(ctx, http.MethodPost, "/api/v1/namespaces/ci/pods")
@@ -408,7 +416,7 @@ func TestTheServerIsGivenTheTrace(t *testing.T) {
 }
 
 // What came with a list has a link to it, and what the list says stands on it.
-func TestAListIsATrace(t *testing.T) {
+func TestListHasItsOwnTrace(t *testing.T) {
 	r := newRig(t)
 	source := r.tracer.Resource("taskruns").Source(reflector.Trace{})
 	r.while(func() {
@@ -435,7 +443,7 @@ func TestAListIsATrace(t *testing.T) {
 	}
 }
 
-func TestResourcesOfRequests(t *testing.T) {
+func TestResourceFromPath(t *testing.T) {
 	for path, want := range map[string]string{
 		"/api/v1/namespaces/ci/pods":                                  "pods",
 		"/api/v1/namespaces/ci/pods/a":                                "pods",
@@ -447,17 +455,18 @@ func TestResourcesOfRequests(t *testing.T) {
 		"/apis/apiextensions.k8s.io/v1/customresourcedefinitions/a.b": "customresourcedefinitions",
 		"/version": "", "/": "", "": "", "/apis": "", "/api/v1": "",
 	} {
-		if got := resourceOf(path); got != want {
+		if got := resourceFromPath(path); got != want {
 			t.Errorf("%s is a request of %q, want %q", path, got, want)
 		}
 	}
 }
 
+// Guarantee 7: memory is bounded.
 // Of 20000 keys that wait for a worker, 16384 asks are remembered, and 32 of one key.
-func TestAsksAreBounded(t *testing.T) {
+func TestPendingLinksAreBounded(t *testing.T) {
 	r := newRig(t)
 	ask := func(name string) {
-		r.ctl.asked(key{Namespace: "ci", Name: name}, workqueue.Asked{Cause: workqueue.Cause{Source: "s", Event: "e"}})
+		r.ctl.onEnqueue(key{Namespace: "ci", Name: name}, workqueue.Asked{Cause: workqueue.Cause{Source: "s", Event: "e"}})
 	}
 	for range 100 {
 		ask("one")
@@ -465,21 +474,22 @@ func TestAsksAreBounded(t *testing.T) {
 	for n := range 20_000 {
 		ask(fmt.Sprint(n))
 	}
-	if got, want := len(r.ctl.pending), 1+mostAsks-mostOfKey; got != want || r.ctl.asks != mostAsks {
-		t.Errorf("%d keys are remembered with %d asks, want %d with %d", got, r.ctl.asks, want, mostAsks)
+	if got, want := len(r.ctl.pending), 1+maxPendingLinks-maxLinksPerKey; got != want || r.ctl.pendingCount != maxPendingLinks {
+		t.Errorf("%d keys are remembered with %d asks, want %d with %d", got, r.ctl.pendingCount, want, maxPendingLinks)
 	}
-	if got, want := r.losses[Forgotten], 20_100-mostAsks; got != want {
+	if got, want := r.losses[Forgotten], 20_100-maxPendingLinks; got != want {
 		t.Errorf("%d are told to be forgotten, want %d", got, want)
 	}
-	r.ctl.got(key{Namespace: "ci", Name: "one"}, 0)
-	if r.ctl.asks != mostAsks-mostOfKey {
-		t.Errorf("%d asks are counted when one key is gone", r.ctl.asks)
+	r.ctl.onGet(key{Namespace: "ci", Name: "one"}, 0)
+	if r.ctl.pendingCount != maxPendingLinks-maxLinksPerKey {
+		t.Errorf("%d asks are counted when one key is gone", r.ctl.pendingCount)
 	}
 }
 
+// Guarantee 1: disabled tracing costs nothing.
 // Hooks, facets, transport: there are none. What stands in the way of a key is then what
 // stood there without tracing: nothing.
-func TestTracingThatIsOffCostsNothing(t *testing.T) {
+func TestDisabledTracingHasNoOverhead(t *testing.T) {
 	synctest.Test(t, tracingThatIsOff) // which fails if it is left with a goroutine
 }
 
@@ -535,7 +545,7 @@ func tracingThatIsOff(t *testing.T) {
 	}
 }
 
-func TestAConfigThatCannotBeReadIsRefused(t *testing.T) {
+func TestInvalidConfigIsRejected(t *testing.T) {
 	for want, cfg := range map[string]Config{
 		`endpoint "collector:4318": want http://`: {Endpoint: "collector:4318"},
 		`endpoint "ftp://x": want http://`:        {Endpoint: "ftp://x"},
@@ -556,7 +566,7 @@ func TestAConfigThatCannotBeReadIsRefused(t *testing.T) {
 }
 
 // Whoever has put a bare token there shall not find it in a log.
-func TestAnErrorAboutHeadersNamesTheirPlaceAlone(t *testing.T) {
+func TestHeaderErrorDoesNotLeakSecret(t *testing.T) {
 	for text, place := range map[string]string{
 		"s3cret":                               "pair 1",
 		"Bearer s3cret":                        "pair 1",
@@ -573,8 +583,8 @@ func TestAnErrorAboutHeadersNamesTheirPlaceAlone(t *testing.T) {
 			t.Errorf("%q gives %v, want %s of %s", text, err, place, path)
 			continue
 		}
-		if told := strings.ReplaceAll(err.Error(), path, ""); strings.Contains(told, "s3cret") || strings.Contains(told, "Bearer") || strings.Contains(told, "padding") {
-			t.Errorf("%q is told: %s", text, told)
+		if hooks := strings.ReplaceAll(err.Error(), path, ""); strings.Contains(hooks, "s3cret") || strings.Contains(hooks, "Bearer") || strings.Contains(hooks, "padding") {
+			t.Errorf("%q is told: %s", text, hooks)
 		}
 	}
 }

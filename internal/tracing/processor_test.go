@@ -38,14 +38,14 @@ func span() sdktrace.ReadOnlySpan {
 
 // played runs a sink in a bubble with a collector, while tell does what it likes; it is
 // what was told, and how long the end took.
-func played(t *testing.T, collector exporter, tell func(s *sink)) (losses map[Loss]int, delivered int, end time.Duration) {
+func played(t *testing.T, collector exporter, tell func(s *batchProcessor)) (losses map[Loss]int, delivered int, end time.Duration) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		losses = map[Loss]int{}
 		var mu sync.Mutex
-		s := newSink(collector, Trace{
+		s := newBatchProcessor(collector, Trace{
 			Delivered: func(n int) { mu.Lock(); delivered += n; mu.Unlock() },
-			Dropped:   func(why Loss, n int) { mu.Lock(); losses[why] += n; mu.Unlock() },
+			Dropped:   func(reason Loss, n int) { mu.Lock(); losses[reason] += n; mu.Unlock() },
 		})
 		ctx, cancel := context.WithCancel(t.Context())
 		ended := make(chan struct{})
@@ -59,14 +59,15 @@ func played(t *testing.T, collector exporter, tell func(s *sink)) (losses map[Lo
 	return losses, delivered, end
 }
 
+// Guarantee 8: the collector blocks nothing.
 // It never answers. Ten thousand spans are made without a pause, and the program ends
 // after two seconds. What was not delivered is counted to the last one.
-func TestADeadCollectorHoldsNobodyUp(t *testing.T) {
+func TestDeadCollectorBlocksNothing(t *testing.T) {
 	const made = 10_000
 	losses, delivered, end := played(t, func(ctx context.Context, _ []sdktrace.ReadOnlySpan) error {
 		<-ctx.Done()
 		return ctx.Err()
-	}, func(s *sink) {
+	}, func(s *batchProcessor) {
 		begun := time.Now()
 		for range made {
 			s.OnEnd(span())
@@ -76,61 +77,62 @@ func TestADeadCollectorHoldsNobodyUp(t *testing.T) {
 		}
 		synctest.Wait()
 	})
-	if end != lastWord {
-		t.Errorf("the end took %v, want %v", end, lastWord)
+	if end != flushTimeout {
+		t.Errorf("the end took %v, want %v", end, flushTimeout)
 	}
-	if losses[Full]+losses[Undelivered] != made || delivered != 0 || losses[Full] < made-mostWaiting-mostAtOnce-1 {
+	if losses[Full]+losses[Undelivered] != made || delivered != 0 || losses[Full] < made-maxQueuedSpans-maxBatchSize-1 {
 		t.Errorf("%d delivered, lost: %v, of %d", delivered, losses, made)
 	}
 }
 
+// Guarantee 7: memory is bounded.
 func TestSpansAreBounded(t *testing.T) {
-	s := newSink(exporter(nil), Trace{})
-	for range mostWaiting + 100 {
+	s := newBatchProcessor(exporter(nil), Trace{})
+	for range maxQueuedSpans + 100 {
 		s.OnEnd(span())
 	}
-	if len(s.waiting) != mostWaiting {
-		t.Errorf("%d spans wait", len(s.waiting))
+	if len(s.queue) != maxQueuedSpans {
+		t.Errorf("%d spans wait", len(s.queue))
 	}
 }
 
 // Few spans wait for company for two seconds, many do not; the last ones are sent when
 // the program ends.
-func TestSpansAreSentTogether(t *testing.T) {
+func TestSpansAreBatched(t *testing.T) {
 	var sent []int
 	losses, delivered, _ := played(t, func(_ context.Context, spans []sdktrace.ReadOnlySpan) error {
 		sent = append(sent, len(spans))
 		return nil
-	}, func(s *sink) {
-		for range mostAtOnce + 3 {
+	}, func(s *batchProcessor) {
+		for range maxBatchSize + 3 {
 			s.OnEnd(span())
 		}
-		time.Sleep(oftenest)
+		time.Sleep(batchInterval)
 		synctest.Wait()
-		for range 2 * mostAtOnce {
+		for range 2 * maxBatchSize {
 			s.OnEnd(span())
 		}
 		s.OnEnd(span())
 	})
-	if want := []int{mostAtOnce, 3, mostAtOnce, mostAtOnce, 1}; !slices.Equal(sent, want) {
+	if want := []int{maxBatchSize, 3, maxBatchSize, maxBatchSize, 1}; !slices.Equal(sent, want) {
 		t.Errorf("sent %v, want %v", sent, want)
 	}
-	if delivered != 3*mostAtOnce+4 || len(losses) != 0 {
+	if delivered != 3*maxBatchSize+4 || len(losses) != 0 {
 		t.Errorf("%d delivered, lost: %v", delivered, losses)
 	}
 }
 
 // A batch that the collector does not take is lost, and the next one is sent.
-func TestABatchThatIsRefusedIsCounted(t *testing.T) {
+func TestFailedBatchIsCounted(t *testing.T) {
 	n := 0
 	losses, delivered, _ := played(t, func(context.Context, []sdktrace.ReadOnlySpan) error {
 		if n++; n == 1 {
 			return errors.New("400")
 		}
 		return nil
-	}, func(s *sink) {
+	}, func(s *batchProcessor) {
 		s.OnEnd(span())
-		time.Sleep(oftenest)
+		time.Sleep(batchInterval)
 		synctest.Wait()
 		s.OnEnd(span())
 		s.OnEnd(span())
@@ -163,7 +165,7 @@ func code(n int) func(http.ResponseWriter) {
 	return func(w http.ResponseWriter) { w.WriteHeader(n) }
 }
 
-func TestACollectorThatIsBusyIsAskedAgain(t *testing.T) {
+func TestBusyCollectorIsRetried(t *testing.T) {
 	if asked, err := answers(t, Config{}, code(http.StatusServiceUnavailable), code(http.StatusOK)); asked != 2 || err != nil {
 		t.Errorf("asked %d times: %v", asked, err)
 	}
@@ -174,7 +176,7 @@ func TestACollectorThatIsBusyIsAskedAgain(t *testing.T) {
 
 // A login page that answers 200 is not where spans are delivered, nor a host that may have
 // the headers.
-func TestACollectorThatLeadsElsewhereHasNotTakenThem(t *testing.T) {
+func TestRedirectIsNotFollowed(t *testing.T) {
 	elsewhere := 0
 	other := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { elsewhere++ }))
 	defer other.Close()
@@ -191,10 +193,10 @@ func TestACollectorThatLeadsElsewhereHasNotTakenThem(t *testing.T) {
 
 // The answer 200 may say that some were not taken: 08 03 is rejected_spans: 3, and 0a 02
 // the partial_success around it.
-func TestWhatTheCollectorRejectsIsCounted(t *testing.T) {
+func TestRejectedSpansAreCounted(t *testing.T) {
 	lost := 0
-	cfg := Config{Trace: Trace{Dropped: func(why Loss, n int) {
-		if why == Rejected {
+	cfg := Config{Trace: Trace{Dropped: func(reason Loss, n int) {
+		if reason == Rejected {
 			lost += n
 		}
 	}}}
@@ -213,7 +215,7 @@ func TestWhatTheCollectorRejectsIsCounted(t *testing.T) {
 
 // Where spans are sent to, as OTLP 1.9 has it: a base has a path added, and the URL for
 // traces none, not even where it has none of its own.
-func TestWhereSpansAreSentTo(t *testing.T) {
+func TestExportURL(t *testing.T) {
 	for want, cfg := range map[string]Config{
 		"http://c:4318/v1/traces":       {Endpoint: "http://c:4318"},
 		"http://c:4319/v1/traces":       {Endpoint: "http://c:4319/"},
@@ -232,7 +234,7 @@ func TestWhereSpansAreSentTo(t *testing.T) {
 }
 
 // Headers of the variable are sent beside those of the file, which beat them by name.
-func TestHeadersAreThoseOfTheVariableAndOfTheFile(t *testing.T) {
+func TestHeadersFileOverridesHeaders(t *testing.T) {
 	cfg := Config{Headers: "authorization=Bearer%20old, X-Tenant=ci", HeadersFile: fileWith(t, "Authorization=Bearer%20new\n")}
 	got, err := cfg.headers()
 	if err != nil || len(got) != 2 || got.Get("Authorization") != "Bearer new" || len(got.Values("Authorization")) != 1 || got.Get("X-Tenant") != "ci" {
@@ -242,7 +244,7 @@ func TestHeadersAreThoseOfTheVariableAndOfTheFile(t *testing.T) {
 
 // What people say of a process beats what it knows of itself; OTEL_SERVICE_NAME beats the
 // attribute; and the SDK, which reads the variables too, adds nothing behind our back.
-func TestWhoHasMadeTheSpansIsAsPeopleSay(t *testing.T) {
+func TestResourceAttributePrecedence(t *testing.T) {
 	t.Setenv("OTEL_RESOURCE_ATTRIBUTES", "nobody=asked,service.name=sdk")
 	t.Setenv("OTEL_SERVICE_NAME", "sdk")
 	for name, c := range map[string]struct {
@@ -261,7 +263,7 @@ func TestWhoHasMadeTheSpansIsAsPeopleSay(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		_, span := tracer.spans.Start(t.Context(), "span")
+		_, span := tracer.otelTracer.Start(t.Context(), "span")
 		span.End()
 		ended, end := context.WithCancel(t.Context())
 		end()
@@ -275,7 +277,7 @@ func TestWhoHasMadeTheSpansIsAsPeopleSay(t *testing.T) {
 }
 
 // Over TLS, trusted by a file of its own, with a header that is a secret.
-func TestACollectorBehindTLS(t *testing.T) {
+func TestExportOverTLS(t *testing.T) {
 	behind := tracetest.New()
 	defer behind.Close()
 	server := httptest.NewTLSServer(behind)

@@ -14,22 +14,19 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// run is the trace of a run (a TaskRun, a PipelineRun): the span that covers all of it,
-// and who asked for it.
+// runTrace identifies the span that covers a whole TaskRun or PipelineRun.
 //
-// The span's ids are a hash of the run's UID, so that every reconcile of the run finds
-// the same trace, in another process too, and nothing has to be written down for it:
-// Tekton writes the ids to status.spanContext, which costs a write. A UID as it is would
-// not do for a trace id: its bits are not all chance, and the sampler looks at those.
-type run struct {
+// The IDs are a hash of the run's UID, so every replica computes the same trace without the status
+// write that Tekton needs. The UID is hashed because the sampler needs uniformly random bits.
+type runTrace struct {
 	span trace.SpanContext
-	// parent is what the run was given by whoever made it; not valid if nothing was.
+	// parent is the span context that the run's creator supplied, if any.
 	parent trace.SpanContext
 }
 
-// runOf is the trace of the run of a UID, which was given a parent or none. The parent
-// says whether it is sampled; without one the rate does, and says the same every time.
-func (t *Tracer) runOf(uid types.UID, parent trace.SpanContext) run {
+// traceForRun returns the trace of the run with the given UID. A valid parent decides whether it is
+// sampled. Otherwise the sampling rate decides, deterministically.
+func (t *Tracer) traceForRun(uid types.UID, parent trace.SpanContext) runTrace {
 	sum := sha256.Sum256([]byte(uid))
 	c := trace.SpanContextConfig{TraceID: trace.TraceID(sum[:16]), SpanID: trace.SpanID(sum[16:24])}
 	if parent.IsValid() {
@@ -37,13 +34,12 @@ func (t *Tracer) runOf(uid types.UID, parent trace.SpanContext) run {
 	} else if t.sampler.ShouldSample(sdktrace.SamplingParameters{TraceID: c.TraceID}).Decision == sdktrace.RecordAndSample {
 		c.TraceFlags = trace.FlagsSampled
 	}
-	return run{trace.NewSpanContext(c), parent}
+	return runTrace{trace.NewSpanContext(c), parent}
 }
 
-// given is the span context in an annotation of a run, as Tekton has it: a JSON object
-// with the W3C headers, {"traceparent":"00-…"}. What cannot be read is none: it is not
-// valid.
-func given(annotation string) trace.SpanContext {
+// parseAnnotation parses Tekton's span context annotation, a JSON object of W3C headers such as
+// {"traceparent":"00-…"}. Malformed input gives an invalid span context.
+func parseAnnotation(annotation string) trace.SpanContext {
 	headers := propagation.MapCarrier{}
 	if json.Unmarshal([]byte(annotation), &headers) != nil {
 		return trace.SpanContext{}
@@ -51,21 +47,20 @@ func given(annotation string) trace.SpanContext {
 	return trace.SpanContextFromContext(propagation.TraceContext{}.Extract(context.Background(), headers))
 }
 
-// annotation is the reverse of given.
-func annotation(span trace.SpanContext) (string, bool) {
+// formatAnnotation is the inverse of parseAnnotation.
+func formatAnnotation(span trace.SpanContext) (string, bool) {
 	headers := propagation.MapCarrier{}
 	propagation.TraceContext{}.Inject(trace.ContextWithSpanContext(context.Background(), span), headers)
 	text, err := json.Marshal(headers)
 	return string(text), err == nil && span.IsValid()
 }
 
-// written is a traceparent that Tekton's controller has put into a run's status.
-func written(traceparent string) trace.SpanContext {
+func parseTraceparent(traceparent string) trace.SpanContext {
 	headers := propagation.MapCarrier{"traceparent": traceparent}
 	return trace.SpanContextFromContext(propagation.TraceContext{}.Extract(context.Background(), headers))
 }
 
-func chanceTrace() (id trace.TraceID) {
+func randomTraceID() (id trace.TraceID) {
 	for !id.IsValid() {
 		binary.BigEndian.PutUint64(id[:8], rand.Uint64())
 		binary.BigEndian.PutUint64(id[8:], rand.Uint64())
@@ -73,7 +68,7 @@ func chanceTrace() (id trace.TraceID) {
 	return id
 }
 
-func chanceSpan() (id trace.SpanID) {
+func randomSpanID() (id trace.SpanID) {
 	for !id.IsValid() {
 		binary.BigEndian.PutUint64(id[:], rand.Uint64())
 	}
