@@ -1,19 +1,9 @@
-// Package hook puts the hooks of two who watch a stage into one: the Traces of stages are
-// made of optional funcs, and each has a Then that is made of these.
-//
-//	stage ──Trace.OnGet──▶ Two(f, g) ──▶ f, of whoever was there first
-//	                           └───────▶ g
-//
-// What it promises (TestTwoWatchAndNothingIsInBetweenForOne):
-//
-//  1. f is called before g, with the same arguments, by whoever calls.
-//  2. Where only one is there, it is what comes back: nothing is in between. Where none
-//     is, nil comes back, so that a stage that asks whether anybody watches hears no.
-//
-// It has no goroutine of its own.
+// Package hook combines two optional callbacks into one, for the Then methods of the stages'
+// Trace types. The result calls f and then g. If one is nil, the other is returned as is, so
+// a stage can still skip work when a hook is nil.
 package hook
 
-// Zero is for hooks without arguments.
+// Zero combines two hooks that take no arguments.
 func Zero(f, g func()) func() {
 	if f == nil {
 		return g
@@ -24,7 +14,7 @@ func Zero(f, g func()) func() {
 	return func() { f(); g() }
 }
 
-// One is for hooks with one argument.
+// One combines two hooks that take one argument.
 func One[A any](f, g func(A)) func(A) {
 	if f == nil {
 		return g
@@ -35,7 +25,7 @@ func One[A any](f, g func(A)) func(A) {
 	return func(a A) { f(a); g(a) }
 }
 
-// Two is for hooks with two.
+// Two combines two hooks that take two arguments.
 func Two[A, B any](f, g func(A, B)) func(A, B) {
 	if f == nil {
 		return g
@@ -46,7 +36,7 @@ func Two[A, B any](f, g func(A, B)) func(A, B) {
 	return func(a A, b B) { f(a, b); g(a, b) }
 }
 
-// Three is for hooks with three.
+// Three combines two hooks that take three arguments.
 func Three[A, B, C any](f, g func(A, B, C)) func(A, B, C) {
 	if f == nil {
 		return g

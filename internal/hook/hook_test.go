@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestTwoWatchAndNothingIsInBetweenForOne(t *testing.T) {
+func TestHooksRunInOrderAndNilIsSkipped(t *testing.T) {
 	var told []string
 	tell := func(who string, of ...any) { told = append(told, who+fmt.Sprint(of...)) }
 	f0, g0 := func() { tell("f") }, func() { tell("g") }

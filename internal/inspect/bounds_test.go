@@ -26,7 +26,8 @@ func life(c *Controller, key types.NamespacedName, times int) {
 	}
 }
 
-// Claim 4: whatever happens, the histories of a controller cost no more than its
+// Guarantee 4: memory is bounded.
+// Whatever happens, the histories of a controller cost no more than its
 // budget, and that is what the heap says, too.
 func TestHistoriesStayWithinTheirBudget(t *testing.T) {
 	c := newController("taskrun", "taskruns")
@@ -39,47 +40,48 @@ func TestHistoriesStayWithinTheirBudget(t *testing.T) {
 	runtime.GC()
 	runtime.ReadMemStats(&after)
 	heap := int(after.HeapAlloc) - int(before.HeapAlloc)
-	t.Logf("%d keys in %d bytes, of which the heap says %d", len(c.histories), c.bytes, heap)
-	if c.bytes > c.budget || len(c.histories) < 300 {
-		t.Errorf("%d keys in %d bytes of %d", len(c.histories), c.bytes, c.budget)
+	t.Logf("%d keys in %d bytes, of which the heap says %d", len(c.histories), c.totalBytes, heap)
+	if c.totalBytes > c.budget || len(c.histories) < 300 {
+		t.Errorf("%d keys in %d bytes of %d", len(c.histories), c.totalBytes, c.budget)
 	}
 	if heap > c.budget*5/4 {
-		t.Errorf("they take %d bytes of heap, and are counted as %d", heap, c.bytes)
+		t.Errorf("they take %d bytes of heap, and are counted as %d", heap, c.totalBytes)
 	}
 	if _, newest := c.histories[types.NamespacedName{Namespace: "ci", Name: "build-3999"}]; !newest {
 		t.Error("the newest key is forgotten")
 	}
 	n := 0
-	for h := c.freshest; h != nil; h = h.longerAgo {
+	for h := c.newest; h != nil; h = h.older {
 		n++
 	}
-	if n != len(c.histories) || c.forgotten != uint64(4_000-n) {
-		t.Errorf("%d in the list, %d in the map, %d forgotten", n, len(c.histories), c.forgotten)
+	if n != len(c.histories) || c.evictions != uint64(4_000-n) {
+		t.Errorf("%d in the list, %d in the map, %d forgotten", n, len(c.histories), c.evictions)
 	}
 	runtime.KeepAlive(c)
 }
 
-// Claim 4: one key in a hot loop costs what one key may cost, and no others their
+// Guarantee 4: memory is bounded.
+// One key in a hot loop costs what one key may cost, and no others their
 // history.
-func TestOneKeyCannotCostMoreThanItsShare(t *testing.T) {
+func TestHistoryOfOneKeyIsBounded(t *testing.T) {
 	c := newController("taskrun", "taskruns")
 	quiet, hot := types.NamespacedName{Namespace: "ci", Name: "quiet"}, types.NamespacedName{Namespace: "ci", Name: "hot"}
 	life(c, quiet, 1)
 	life(c, hot, 10_000)
 	h := c.histories[hot]
-	if h.bytes > 16<<10 || h.asks.n != keptAsks || h.runs.n != keptRuns || h.total != 10_000 {
-		t.Errorf("%d bytes, %d asks, %d runs of %d", h.bytes, h.asks.n, h.runs.n, h.total)
+	if h.bytes > 16<<10 || h.enqueues.size != maxEnqueues || h.reconciles.size != maxReconciles || h.reconcileCount != 10_000 {
+		t.Errorf("%d bytes, %d asks, %d runs of %d", h.bytes, h.enqueues.size, h.reconciles.size, h.reconcileCount)
 	}
 	if c.histories[quiet] == nil {
 		t.Error("the quiet key is forgotten")
 	}
-	if got := h.runs.last().err; len(got) > keptError+len("…") {
+	if got := h.reconciles.last().err; len(got) > maxErrorBytes+len("…") {
 		t.Errorf("an error of %d bytes is kept", len(got))
 	}
 }
 
 // What is asked for again and again before a run is one line with a count.
-func TestAsksOfOneKindAreOneLine(t *testing.T) {
+func TestIdenticalEnqueuesAreMerged(t *testing.T) {
 	c := newController("taskrun", "taskruns")
 	queue := c.Queue(workqueue.Trace[types.NamespacedName]{})
 	key := types.NamespacedName{Namespace: "ci", Name: "build"}
@@ -87,8 +89,8 @@ func TestAsksOfOneKindAreOneLine(t *testing.T) {
 		queue.OnAsk(key, workqueue.Asked{Cause: workqueue.Cause{Source: "pods", Event: "update", Name: "p", NewRV: fmt.Sprint(i), Count: 2}, From: workqueue.Ready, To: workqueue.Ready})
 	}
 	h := c.histories[key]
-	if h.asks.n != 1 || h.asks.last().count != 2000 || h.asks.last().new.String() != "999" {
-		t.Errorf("%d lines, the last: %+v", h.asks.n, h.asks.last())
+	if h.enqueues.size != 1 || h.enqueues.last().count != 2000 || h.enqueues.last().newRV.String() != "999" {
+		t.Errorf("%d lines, the last: %+v", h.enqueues.size, h.enqueues.last())
 	}
 }
 

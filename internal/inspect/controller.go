@@ -13,16 +13,15 @@ import (
 	"millrace/workqueue"
 )
 
-// DefaultBudget is how many bytes the histories of one controller's keys may take.
-// It is enough for the last 610 keys that have gone through all that is remembered
-// of one, or for the last 4,400 that were asked for and ran once.
+// DefaultBudget is the memory limit, in bytes, for one controller's histories. It holds about 610
+// full histories, or 4,400 keys that were reconciled once.
 const DefaultBudget = 4 << 20
 
-// Controller remembers what happened to the keys of one queue and its pool. Make
-// it with Inspector.Controller. All methods may be called from anywhere.
+// Controller records the history of the keys in one queue and its worker pool. It is safe for
+// concurrent use.
 type Controller struct {
 	name     string
-	resource string // that the keys are of
+	resource string // resource that the keys refer to
 	budget   int
 
 	queue *workqueue.Queue[types.NamespacedName]
@@ -30,156 +29,157 @@ type Controller struct {
 
 	mu        sync.Mutex
 	histories map[types.NamespacedName]*history
-	// freshest and oldest are the ends of the list of all histories, by when
-	// something was last added to each: what is over the budget goes at the old end.
-	freshest, oldest *history
-	bytes            int // of all histories
-	forgotten        uint64
+	// newest and oldest are the ends of an LRU list of all histories.
+	newest, oldest *history
+	totalBytes     int // total size of all histories
+	evictions      uint64
 
-	counts counts
+	counters counters
 }
 
-// counts are totals since the start.
-type counts struct {
-	asked   map[string]uint64 // asks for a run, by source
-	shared  uint64            // of those, the ones that changed nothing
-	dropped map[string]uint64 // by predicate
+// counters holds the totals since the process started.
+type counters struct {
+	enqueues map[string]uint64 // enqueues by Cause.Source
+	merged   uint64            // enqueues that did not change the key's state
+	dropped  map[string]uint64 // filtered events by predicate
 
-	runs, failed, panicked, stale uint64
-	waited                        time.Duration // of the key that was taken last
+	reconciles, failed, panicked, staleWaits uint64
+	lastWait                                 time.Duration // queue latency of the most recent Get
 }
 
 func newController(name, resource string) *Controller {
 	return &Controller{
 		name: name, resource: resource, budget: DefaultBudget,
 		histories: map[types.NamespacedName]*history{},
-		counts:    counts{asked: map[string]uint64{}, dropped: map[string]uint64{}},
+		counters:  counters{enqueues: map[string]uint64{}, dropped: map[string]uint64{}},
 	}
 }
 
-// Name is the controller's.
+// Name returns the controller's name.
 func (c *Controller) Name() string { return c.name }
 
-// Attach says whose queue and pool the hooks are those of.
+// Attach sets the queue and pool whose current state appears in reports.
 func (c *Controller) Attach(queue *workqueue.Queue[types.NamespacedName], pool *reconcile.Pool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.queue, c.pool = queue, pool
 }
 
-func (c *Controller) parts() (*workqueue.Queue[types.NamespacedName], *reconcile.Pool) {
+func (c *Controller) queueAndPool() (*workqueue.Queue[types.NamespacedName], *reconcile.Pool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.queue, c.pool
 }
 
-// Queue adds the controller's hooks to those of a queue.
+// Queue adds the controller's hooks to a queue's hooks.
 func (c *Controller) Queue(trace workqueue.Trace[types.NamespacedName]) workqueue.Trace[types.NamespacedName] {
-	return trace.Then(workqueue.Trace[types.NamespacedName]{OnAsk: c.ask, OnGet: c.take})
+	return trace.Then(workqueue.Trace[types.NamespacedName]{OnAsk: c.onEnqueue, OnGet: c.onGet})
 }
 
-// Pool adds the controller's hooks to those of a pool.
+// Pool adds the controller's hooks to a pool's hooks.
 func (c *Controller) Pool(trace reconcile.Trace) reconcile.Trace {
-	return trace.Then(reconcile.Trace{OnReconcile: c.reconciled, OnStaleWait: c.stale})
+	return trace.Then(reconcile.Trace{OnReconcile: c.onReconcile, OnStaleWait: c.onStaleWait})
 }
 
-// Dropped is a queue for handler.WhenElse: it takes the keys of changes that a
-// predicate of this name has dropped, and only writes down that it was so.
-func (c *Controller) Dropped(by string) Dropped { return Dropped{c, by} }
+// Dropped returns a queue for handler.WhenElse that records the events that the named predicate
+// filters out.
+func (c *Controller) Dropped(predicate string) Dropped { return Dropped{c, predicate} }
 
-// Dropped is what a predicate keeps from a queue.
+// Dropped is a handler queue that records filtered events instead of enqueuing them.
 type Dropped struct {
-	of *Controller
-	by string
+	controller *Controller
+	predicate  string
 }
 
-// Add writes down that a change was dropped.
-func (d Dropped) Add(key types.NamespacedName, cause workqueue.Cause) { d.of.drop(key, d.by, cause) }
+// Add records that an event was filtered out.
+func (d Dropped) Add(key types.NamespacedName, cause workqueue.Cause) {
+	d.controller.onFiltered(key, d.predicate, cause)
+}
 
-// AddUrgent is Add.
+// AddUrgent is the same as Add.
 func (d Dropped) AddUrgent(key types.NamespacedName, cause workqueue.Cause) { d.Add(key, cause) }
 
-// AddLow is Add.
+// AddLow is the same as Add.
 func (d Dropped) AddLow(key types.NamespacedName, cause workqueue.Cause) { d.Add(key, cause) }
 
-// Reset does nothing: there is nothing to forget.
+// Reset does nothing.
 func (Dropped) Reset(types.NamespacedName) {}
 
-func (c *Controller) ask(key types.NamespacedName, asked workqueue.Asked) {
-	a := askOf(asked.Cause, time.Now())
-	a.from, a.to, a.urgent, a.low, a.due = asked.From, asked.To, asked.Urgent, asked.Low, unixNano(asked.Due)
+func (c *Controller) onEnqueue(key types.NamespacedName, asked workqueue.Asked) {
+	record := newEnqueueRecord(asked.Cause, time.Now())
+	record.fromState, record.toState, record.urgent, record.lowPriority, record.due = asked.From, asked.To, asked.Urgent, asked.Low, unixNano(asked.Due)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.counts.asked[a.source] += uint64(a.count)
-	if a.from == a.to {
-		c.counts.shared += uint64(a.count)
+	c.counters.enqueues[record.source] += uint64(record.count)
+	if record.fromState == record.toState {
+		c.counters.merged += uint64(record.count)
 	}
 	h := c.historyLocked(key)
-	h.note(a)
-	c.weighLocked(h)
+	h.addEnqueue(record)
+	c.enforceBudgetLocked(h)
 }
 
-func (c *Controller) drop(key types.NamespacedName, by string, cause workqueue.Cause) {
-	a := askOf(cause, time.Now())
-	a.by = by
+func (c *Controller) onFiltered(key types.NamespacedName, predicate string, cause workqueue.Cause) {
+	record := newEnqueueRecord(cause, time.Now())
+	record.droppedBy = predicate
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.counts.dropped[by] += uint64(a.count)
+	c.counters.dropped[predicate] += uint64(record.count)
 	h := c.historyLocked(key)
-	h.note(a)
-	c.weighLocked(h)
+	h.addEnqueue(record)
+	c.enforceBudgetLocked(h)
 }
 
-func (c *Controller) take(key types.NamespacedName, waited time.Duration) {
+func (c *Controller) onGet(key types.NamespacedName, waited time.Duration) {
 	now := time.Now().UnixNano()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.counts.waited = waited
+	c.counters.lastWait = waited
 	h := c.historyLocked(key)
-	h.begin(now, waited)
-	c.weighLocked(h)
+	h.startReconcile(now, waited)
+	c.enforceBudgetLocked(h)
 }
 
-func (c *Controller) reconciled(done reconcile.Reconciled) {
+func (c *Controller) onReconcile(done reconcile.Reconciled) {
 	now := time.Now().UnixNano()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.counts.runs++
+	c.counters.reconciles++
 	h := c.historyLocked(done.Key)
-	r := h.end(now)
-	r.took, r.outcome, r.after = done.Took, done.Outcome, done.Result.RequeueAfter
+	r := h.completeReconcile(now)
+	r.duration, r.outcome, r.requeueAfter = done.Took, done.Outcome, done.Result.RequeueAfter
 	if done.Err != nil {
-		c.counts.failed++
-		r.after, r.err = 0, cut(done.Err.Error())
-		if panicked := (*reconcile.PanicError)(nil); errors.As(done.Err, &panicked) {
-			c.counts.panicked++
+		c.counters.failed++
+		r.requeueAfter, r.err = 0, truncateError(done.Err.Error())
+		if panicErr := (*reconcile.PanicError)(nil); errors.As(done.Err, &panicErr) {
+			c.counters.panicked++
 			r.panicked = true
 		}
 	}
-	h.because(done.Causes)
-	c.weighLocked(h)
+	h.setLastCauses(done.Causes)
+	c.enforceBudgetLocked(h)
 }
 
-func (c *Controller) stale(key types.NamespacedName, _ time.Duration, err error) {
+func (c *Controller) onStaleWait(key types.NamespacedName, _ time.Duration, err error) {
 	now := time.Now().UnixNano()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.counts.stale++
+	c.counters.staleWaits++
 	h := c.historyLocked(key)
-	r := h.end(now)
-	r.stale, r.err = true, cut(err.Error())
-	c.weighLocked(h)
+	r := h.completeReconcile(now)
+	r.stale, r.err = true, truncateError(err.Error())
+	c.enforceBudgetLocked(h)
 }
 
-func cut(text string) string {
-	if len(text) <= keptError {
+func truncateError(text string) string {
+	if len(text) <= maxErrorBytes {
 		return text
 	}
-	return strings.ToValidUTF8(text[:keptError], "") + "…"
+	return strings.ToValidUTF8(text[:maxErrorBytes], "") + "…"
 }
 
-// historyLocked finds the history of a key, or begins one, and makes it the
-// freshest.
+// historyLocked returns the history of key, creating it if needed, and marks it as most recently
+// used.
 func (c *Controller) historyLocked(key types.NamespacedName) *history {
 	h := c.histories[key]
 	if h == nil {
@@ -189,47 +189,46 @@ func (c *Controller) historyLocked(key types.NamespacedName) *history {
 	} else {
 		c.unlinkLocked(h)
 	}
-	h.longerAgo, h.fresher = c.freshest, nil
-	if c.freshest != nil {
-		c.freshest.fresher = h
+	h.older, h.newer = c.newest, nil
+	if c.newest != nil {
+		c.newest.newer = h
 	} else {
 		c.oldest = h
 	}
-	c.freshest = h
+	c.newest = h
 	return h
 }
 
 func (c *Controller) unlinkLocked(h *history) {
-	if h.fresher != nil {
-		h.fresher.longerAgo = h.longerAgo
+	if h.newer != nil {
+		h.newer.older = h.older
 	} else {
-		c.freshest = h.longerAgo
+		c.newest = h.older
 	}
-	if h.longerAgo != nil {
-		h.longerAgo.fresher = h.fresher
+	if h.older != nil {
+		h.older.newer = h.newer
 	} else {
-		c.oldest = h.fresher
+		c.oldest = h.newer
 	}
-	h.fresher, h.longerAgo = nil, nil
+	h.newer, h.older = nil, nil
 }
 
-// weighLocked counts what a history costs now, and forgets the oldest while all
-// together cost too much.
-func (c *Controller) weighLocked(h *history) {
+// enforceBudgetLocked updates the size of h and evicts the oldest histories until the total fits
+// the budget.
+func (c *Controller) enforceBudgetLocked(h *history) {
 	size := h.size()
-	c.bytes += size - h.bytes
+	c.totalBytes += size - h.bytes
 	h.bytes = size
-	for c.bytes > c.budget && c.oldest != h {
-		gone := c.oldest
-		c.unlinkLocked(gone)
-		delete(c.histories, gone.key)
-		c.bytes -= gone.bytes
-		c.forgotten++
+	for c.totalBytes > c.budget && c.oldest != h {
+		evicted := c.oldest
+		c.unlinkLocked(evicted)
+		delete(c.histories, evicted.key)
+		c.totalBytes -= evicted.bytes
+		c.evictions++
 	}
 }
 
-// Memory is how many keys are remembered, in how many bytes of how many, and how
-// many were forgotten for lack of room.
+// Memory reports the memory use of a controller's histories. Forgotten counts evicted keys.
 type Memory struct {
 	Keys      int    `json:"keys"`
 	Bytes     int    `json:"bytes"`
@@ -238,11 +237,10 @@ type Memory struct {
 }
 
 func (c *Controller) memoryLocked() Memory {
-	return Memory{Keys: len(c.histories), Bytes: c.bytes, Budget: c.budget, Forgotten: c.forgotten}
+	return Memory{Keys: len(c.histories), Bytes: c.totalBytes, Budget: c.budget, Forgotten: c.evictions}
 }
 
-// clone copies what may change later.
-func (n counts) clone() counts {
-	n.asked, n.dropped = maps.Clone(n.asked), maps.Clone(n.dropped)
+func (n counters) clone() counters {
+	n.enqueues, n.dropped = maps.Clone(n.enqueues), maps.Clone(n.dropped)
 	return n
 }

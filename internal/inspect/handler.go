@@ -10,13 +10,13 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// Handler serves /debug/pipeline, /debug/key, /debug/events and /debug/pprof. It
-// guards nothing: see package guard.
+// Handler serves /debug/pipeline, /debug/key, /debug/events and /debug/pprof. It does no
+// authentication; see package guard.
 func (i *Inspector) Handler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /debug/key", i.serveKey)
 	mux.HandleFunc("GET /debug/events", i.serveEvents)
-	for path, file := range page() {
+	for path, file := range pageHandlers() {
 		mux.Handle("GET "+path, file)
 	}
 	mux.Handle("GET /{$}", http.RedirectHandler("debug/pipeline", http.StatusFound))
@@ -29,10 +29,9 @@ func (i *Inspector) Handler() http.Handler {
 	return mux
 }
 
-// serveKey answers why a key was reconciled: in JSON, or as text where only that
-// is accepted.
+// serveKey serves a key's Report as JSON, or as text if the client accepts only text.
 func (i *Inspector) serveKey(w http.ResponseWriter, r *http.Request) {
-	c, key, code, err := i.asked(r)
+	c, key, code, err := i.parseKeyQuery(r)
 	if err != nil {
 		http.Error(w, err.Error(), code)
 		return
@@ -45,7 +44,7 @@ func (i *Inspector) serveKey(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Cache-Control", "no-store")
 	if wantsText(r.Header.Get("Accept")) {
 		w.Header().Set("Content-Type", "text/plain; charset=utf-8")
-		report.WriteText(w) //nolint:errcheck // who asked has gone
+		report.WriteText(w) //nolint:errcheck // A write error means that the client disconnected.
 		return
 	}
 	text, err := json.MarshalIndent(report, "", "  ")
@@ -54,31 +53,30 @@ func (i *Inspector) serveKey(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	w.Header().Set("Content-Type", "application/json")
-	w.Write(append(text, '\n')) //nolint:errcheck // who asked has gone
+	w.Write(append(text, '\n')) //nolint:errcheck // A write error means that the client disconnected.
 }
 
-// asked is what the parameters name; the error names the one that is wrong.
-func (i *Inspector) asked(r *http.Request) (c *Controller, key types.NamespacedName, code int, err error) {
+// parseKeyQuery parses the controller and key parameters. An error names the invalid one.
+func (i *Inspector) parseKeyQuery(r *http.Request) (c *Controller, key types.NamespacedName, code int, err error) {
 	name := r.URL.Query().Get("controller")
 	if name == "" {
 		return nil, key, http.StatusBadRequest, fmt.Errorf("parameter controller is missing; it is one of: %s", strings.Join(i.controllerNames(), ", "))
 	}
-	c, ok := i.controller(name)
+	c, ok := i.findController(name)
 	if !ok {
 		return nil, key, http.StatusNotFound, fmt.Errorf("parameter controller=%s: there is none of that name; there are: %s", name, strings.Join(i.controllerNames(), ", "))
 	}
-	given := r.URL.Query().Get("key")
-	namespace, name, ok := strings.Cut(given, "/")
+	keyParam := r.URL.Query().Get("key")
+	namespace, name, ok := strings.Cut(keyParam, "/")
 	switch {
-	case given == "":
+	case keyParam == "":
 		return nil, key, http.StatusBadRequest, fmt.Errorf("parameter key is missing; it is namespace/name")
 	case !ok || namespace == "" || name == "" || strings.Contains(name, "/"):
-		return nil, key, http.StatusBadRequest, fmt.Errorf("parameter key=%s: it must be namespace/name", given)
+		return nil, key, http.StatusBadRequest, fmt.Errorf("parameter key=%s: it must be namespace/name", keyParam)
 	}
 	return c, types.NamespacedName{Namespace: namespace, Name: name}, http.StatusOK, nil
 }
 
-// wantsText tells whether text is asked for and JSON is not.
 func wantsText(accept string) bool {
 	return strings.Contains(accept, "text/plain") && !strings.Contains(accept, "json")
 }

@@ -25,7 +25,7 @@ func get(tb testing.TB, h http.Handler, path, accept string) *httptest.ResponseR
 }
 
 // What is wrong with a question is said by the name of the parameter.
-func TestAQuestionThatCannotBeAnsweredNamesTheParameter(t *testing.T) {
+func TestBadRequestNamesInvalidParameter(t *testing.T) {
 	bubble(t, func(r *rig) {
 		h := r.inspector.Handler()
 		for path, want := range map[string]string{
@@ -49,7 +49,7 @@ func TestAQuestionThatCannotBeAnsweredNamesTheParameter(t *testing.T) {
 	})
 }
 
-func TestAKeyIsAnsweredInJSONOrAsTextForATerminal(t *testing.T) {
+func TestKeyReportIsServedAsJSONOrText(t *testing.T) {
 	bubble(t, func(r *rig) {
 		r.queue.Add(build, workqueue.Cause{Source: "test", Event: "update"})
 		h := r.inspector.Handler()
@@ -76,7 +76,7 @@ func TestAKeyIsAnsweredInJSONOrAsTextForATerminal(t *testing.T) {
 
 // The stream has a snapshot at once and one each second, and ends with whoever
 // listens. It is a real server's, since a recorder cannot flush.
-func TestTheStreamTellsHowThingsAre(t *testing.T) {
+func TestEventStreamSendsSnapshots(t *testing.T) {
 	r := newRig(t)
 	defer r.stop()
 	r.says("taskruns", "build", 101, 1, "none")
@@ -138,7 +138,7 @@ func TestTheStreamTellsHowThingsAre(t *testing.T) {
 	<-served
 }
 
-func TestProfilesAreServedToo(t *testing.T) {
+func TestProfilesAreServed(t *testing.T) {
 	bubble(t, func(r *rig) {
 		if w := get(r.t, r.inspector.Handler(), "/debug/pprof/goroutine?debug=1", ""); w.Code != http.StatusOK || !strings.Contains(w.Body.String(), "goroutine profile") {
 			r.t.Errorf("%d %s", w.Code, w.Body)

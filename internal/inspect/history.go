@@ -13,48 +13,46 @@ import (
 )
 
 const (
-	// keptAsks and keptRuns bound what is remembered of one key. A TaskRun of some
-	// steps is asked for some twenty times in its life, and runs about as often; a
-	// key in a hot loop fills both in no time, and then keeps the latest.
-	keptAsks, keptRuns = 32, 16
-	// keptError bounds the text of an error, in bytes.
-	keptError = 256
+	// maxEnqueues and maxReconciles limit one key's history to its latest records. A typical
+	// TaskRun is enqueued and reconciled about twenty times.
+	maxEnqueues, maxReconciles = 32, 16
+	maxErrorBytes              = 256
 )
 
-// version is a resourceVersion, kept in place: the string that came is a part of
-// its object's, which must not be kept for its sake. Servers give numbers of at
-// most 20 digits; what is longer is cut.
-type version struct {
-	n     uint8
-	bytes [23]byte
+// inlineVersion stores a resourceVersion by value, because the original string would keep its whole
+// object in memory. Real versions have at most 20 digits; longer ones are truncated.
+type inlineVersion struct {
+	length uint8
+	bytes  [23]byte
 }
 
-func versionOf(s string) (v version) {
-	v.n = uint8(copy(v.bytes[:], s))
+func newInlineVersion(s string) (v inlineVersion) {
+	v.length = uint8(copy(v.bytes[:], s))
 	return v
 }
 
-func (v *version) String() string { return string(v.bytes[:v.n]) }
+func (v *inlineVersion) String() string { return string(v.bytes[:v.length]) }
 
-// ask is one ask for a run of a key, or several of the same kind in a row; or a
-// change that a predicate has dropped before it became one.
-type ask struct {
+// enqueueRecord is one row of a key's history: consecutive identical enqueues, or events that a
+// predicate filtered out. It outlives the queue's causes, which are discarded at Done. Times are
+// Unix nanoseconds.
+type enqueueRecord struct {
 	source, event, name string
-	by                  string // the predicate that dropped it; empty if none did
-	old, new            version
+	droppedBy           string // the predicate that filtered the event out, if any
+	oldRV, newRV        inlineVersion
 	count               int64
-	received            int64 // when the first event reached the process; 0: not known
-	first, last         int64
-	due                 int64 // the end of the delay or backoff that the key then had; 0: none
-	from, to            workqueue.State
-	urgent, low         bool
+	receivedAt          int64 // when the process received the first event; 0 if unknown
+	firstAt, lastAt     int64
+	due                 int64 // end of the key's pending delay or backoff; 0 if none
+	fromState, toState  workqueue.State
+	urgent, lowPriority bool
 }
 
-func askOf(cause workqueue.Cause, now time.Time) ask {
-	return ask{
+func newEnqueueRecord(cause workqueue.Cause, now time.Time) enqueueRecord {
+	return enqueueRecord{
 		source: cause.Source, event: cause.Event, name: cause.Name, count: int64(max(cause.Count, 1)),
-		old: versionOf(cause.OldRV), new: versionOf(cause.NewRV),
-		received: unixNano(cause.First), first: now.UnixNano(), last: now.UnixNano(),
+		oldRV: newInlineVersion(cause.OldRV), newRV: newInlineVersion(cause.NewRV),
+		receivedAt: unixNano(cause.First), firstAt: now.UnixNano(), lastAt: now.UnixNano(),
 	}
 }
 
@@ -66,169 +64,163 @@ func unixNano(t time.Time) int64 {
 	return t.UnixNano()
 }
 
-// same tells whether a later ask is one more of the kind of a.
-func (a *ask) same(b *ask) bool {
-	return a.source == b.source && a.event == b.event && a.name == b.name && a.by == b.by &&
-		a.from == b.from && a.to == b.to && a.urgent == b.urgent && a.low == b.low
+func (a *enqueueRecord) matches(b *enqueueRecord) bool {
+	return a.source == b.source && a.event == b.event && a.name == b.name && a.droppedBy == b.droppedBy &&
+		a.fromState == b.fromState && a.toState == b.toState && a.urgent == b.urgent && a.lowPriority == b.lowPriority
 }
 
-// run is one turn of a key in a worker's hands.
-type run struct {
-	taken, ended int64 // 0: not yet
-	waited       time.Duration
-	took         time.Duration // in the reconcile function
-	after        time.Duration // Result.RequeueAfter
-	outcome      reconcile.Outcome
-	stale        bool // it was not reconciled: a cache was behind
-	panicked     bool
-	err          string
+// reconcileRecord describes one Get of a key and its result.
+type reconcileRecord struct {
+	startedAt, completedAt int64 // Unix nanoseconds; completedAt is 0 while in flight
+	waited                 time.Duration
+	duration               time.Duration // time spent in the reconcile function
+	requeueAfter           time.Duration
+	outcome                reconcile.Outcome
+	stale                  bool // postponed because a cache lagged behind the key's own writes
+	panicked               bool
+	err                    string
 }
 
-// history is what is remembered of one key.
+// history holds the recent enqueues and reconciles of one key.
 type history struct {
 	key types.NamespacedName
 
-	asks   ring[ask]
-	runs   ring[run]
-	causes []ask // of the last run that has ended
+	enqueues   ring[enqueueRecord]
+	reconciles ring[reconcileRecord]
+	lastCauses []enqueueRecord // causes of the last completed reconcile
 
-	total uint64 // runs there have been since this history began
-	heat  float64
-	at    int64 // when heat was right
+	reconcileCount    uint64 // includes reconciles that the ring has overwritten
+	activity          float64
+	activityUpdatedAt int64 // when activity was last updated
 
-	bytes              int // what this history costs
-	fresher, longerAgo *history
+	bytes        int // size as last counted toward the budget
+	newer, older *history
 }
 
-// warmth is over how long a run warms its key: after that long it counts for a
-// third of one, so that heat divided by it is about the rate of late.
-const warmth = time.Minute
+// activityWindow is the time constant of history.activity, an exponentially decaying count of
+// reconciles. The count approximates the reconciles per window.
+const activityWindow = time.Minute
 
-// heatAt is heat at a later time.
-func (h *history) heatAt(now int64) float64 {
-	return h.heat * math.Exp(-float64(now-h.at)/float64(warmth))
+func (h *history) activityAt(now int64) float64 {
+	return h.activity * math.Exp(-float64(now-h.activityUpdatedAt)/float64(activityWindow))
 }
 
-// note remembers an ask, as one more of the last one if it is of the same kind
-// and no run has begun since.
-func (h *history) note(a ask) {
-	if last := h.asks.last(); last != nil && last.same(&a) && !h.ranSince(last.last) {
-		last.count, last.last, last.due, last.new = last.count+a.count, a.last, a.due, a.new
+// addEnqueue records a. It merges a into the previous record if the two match and no reconcile has
+// started in between.
+func (h *history) addEnqueue(record enqueueRecord) {
+	if last := h.enqueues.last(); last != nil && last.matches(&record) && !h.reconciledSince(last.lastAt) {
+		last.count, last.lastAt, last.due, last.newRV = last.count+record.count, record.lastAt, record.due, record.newRV
 		return
 	}
-	a.name = h.known(a.name)
-	h.asks.push(a, keptAsks)
+	record.name = h.internName(record.name)
+	h.enqueues.push(record, maxEnqueues)
 }
 
-// ranSince tells whether a worker has taken the key since.
-func (h *history) ranSince(at int64) bool {
-	last := h.runs.last()
-	return last != nil && last.taken >= at
+func (h *history) reconciledSince(when int64) bool {
+	last := h.reconciles.last()
+	return last != nil && last.startedAt >= when
 }
 
-// known is a name as it is kept already, or a copy: what comes is a part of an
-// object, which must not be kept for its sake.
-func (h *history) known(name string) string {
-	for i := h.asks.n - 1; i >= 0; i-- {
-		if at := h.asks.at(i); at.name == name {
-			return at.name
+// internName returns a copy of name, reusing an earlier copy if possible. The original string would
+// keep its whole object in memory.
+func (h *history) internName(name string) string {
+	for i := h.enqueues.size - 1; i >= 0; i-- {
+		if record := h.enqueues.at(i); record.name == name {
+			return record.name
 		}
 	}
 	return strings.Clone(name)
 }
 
-// begin remembers that a worker has taken the key.
-func (h *history) begin(now int64, waited time.Duration) {
-	h.runs.push(run{taken: now, waited: waited}, keptRuns)
-	h.heat = h.heatAt(now) + 1
-	h.at = now
-	h.total++
+func (h *history) startReconcile(now int64, waited time.Duration) {
+	h.reconciles.push(reconcileRecord{startedAt: now, waited: waited}, maxReconciles)
+	h.activity = h.activityAt(now) + 1
+	h.activityUpdatedAt = now
+	h.reconcileCount++
 }
 
-// end is the run that is at work; one of its own if that began before the history
-// did.
-func (h *history) end(now int64) *run {
-	last := h.runs.last()
-	if last == nil || last.ended != 0 {
-		h.runs.push(run{taken: now}, keptRuns)
-		last = h.runs.last()
+// completeReconcile marks the reconcile in flight as completed and returns it. It adds a record if
+// the reconcile started before this history was created.
+func (h *history) completeReconcile(now int64) *reconcileRecord {
+	last := h.reconciles.last()
+	if last == nil || last.completedAt != 0 {
+		h.reconciles.push(reconcileRecord{startedAt: now}, maxReconciles)
+		last = h.reconciles.last()
 	}
-	last.ended = now
+	last.completedAt = now
 	return last
 }
 
-// because keeps the causes of the run that has ended.
-func (h *history) because(causes []workqueue.Cause) {
-	h.causes = h.causes[:0]
+func (h *history) setLastCauses(causes []workqueue.Cause) {
+	h.lastCauses = h.lastCauses[:0]
 	for _, c := range causes {
-		a := askOf(c, c.First)
-		a.name, a.last = h.known(c.Name), c.Last.UnixNano()
-		h.causes = append(h.causes, a)
+		record := newEnqueueRecord(c, c.First)
+		record.name, record.lastAt = h.internName(c.Name), c.Last.UnixNano()
+		h.lastCauses = append(h.lastCauses, record)
 	}
 }
 
-// size is what the history costs: its tables, its names and errors. Strings that
-// name stages and events are constants of the program and not counted.
+// size estimates the history's memory use in bytes. It excludes source and event strings, which are
+// constants.
 func (h *history) size() int {
-	n := int(unsafe.Sizeof(*h)) + mapCost + len(h.key.Namespace) + len(h.key.Name)
-	n += cap(h.asks.all)*int(unsafe.Sizeof(ask{})) + cap(h.runs.all)*int(unsafe.Sizeof(run{})) + cap(h.causes)*int(unsafe.Sizeof(ask{}))
-	seen := ""
-	for i := range h.asks.all {
-		if name := h.asks.all[i].name; name != seen { // where children take turns it is counted too high
+	n := int(unsafe.Sizeof(*h)) + mapEntryBytes + len(h.key.Namespace) + len(h.key.Name)
+	n += cap(h.enqueues.items)*int(unsafe.Sizeof(enqueueRecord{})) + cap(h.reconciles.items)*int(unsafe.Sizeof(reconcileRecord{})) + cap(h.lastCauses)*int(unsafe.Sizeof(enqueueRecord{}))
+	previousName := ""
+	for i := range h.enqueues.items {
+		if name := h.enqueues.items[i].name; name != previousName { // This overcounts names that alternate.
 			n += len(name)
-			seen = name
+			previousName = name
 		}
 	}
-	for i := range h.runs.all {
-		n += len(h.runs.all[i].err)
+	for i := range h.reconciles.items {
+		n += len(h.reconciles.items[i].err)
 	}
 	return n
 }
 
-// mapCost is about what an entry of the map of histories takes: its key, its
-// pointer, and the room that a map leaves.
-const mapCost = 80
+// mapEntryBytes is the approximate size of one entry in Controller.histories.
+const mapEntryBytes = 80
 
-// ring is the latest of what was pushed. It grows by doubling, up to its limit.
+// ring is a ring buffer that doubles in size up to a limit and then overwrites its oldest item.
 type ring[T any] struct {
-	all     []T
-	from, n int
-	lost    uint64 // how many there have been that it has no more
+	items       []T
+	head, size  int
+	overwritten uint64
 }
 
 func (r *ring[T]) at(i int) *T {
-	if i += r.from; i >= len(r.all) {
-		i -= len(r.all)
+	if i += r.head; i >= len(r.items) {
+		i -= len(r.items)
 	}
-	return &r.all[i]
+	return &r.items[i]
 }
 
 func (r *ring[T]) last() *T {
-	if r.n == 0 {
+	if r.size == 0 {
 		return nil
 	}
-	return r.at(r.n - 1)
+	return r.at(r.size - 1)
 }
 
 func (r *ring[T]) push(v T, limit int) {
-	if r.n == len(r.all) && r.n < limit {
-		r.grow(min(max(2*r.n, 2), limit))
+	if r.size == len(r.items) && r.size < limit {
+		r.grow(min(max(2*r.size, 2), limit))
 	}
-	if r.n < len(r.all) {
-		r.n++
+	if r.size < len(r.items) {
+		r.size++
 	} else {
-		if r.from++; r.from == len(r.all) {
-			r.from = 0
+		if r.head++; r.head == len(r.items) {
+			r.head = 0
 		}
-		r.lost++
+		r.overwritten++
 	}
 	*r.last() = v
 }
 
-func (r *ring[T]) grow(to int) {
-	all := make([]T, to)
-	for i := range r.n {
-		all[i] = *r.at(i)
+func (r *ring[T]) grow(capacity int) {
+	items := make([]T, capacity)
+	for i := range r.size {
+		items[i] = *r.at(i)
 	}
-	r.all, r.from = all, 0
+	r.items, r.head = items, 0
 }

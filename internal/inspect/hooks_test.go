@@ -11,7 +11,7 @@ import (
 
 // Whoever gives a Trace another hook gives it to Then as well: what is forgotten there is
 // not heard once two watch.
-func TestThenForgetsNoHook(t *testing.T) {
+func TestThenCombinesEveryHook(t *testing.T) {
 	for _, none := range []any{workqueue.Trace[string]{}, reconcile.Trace{}, reflector.Trace{}} {
 		kind := reflect.TypeOf(none)
 		told := make([]string, kind.NumField())

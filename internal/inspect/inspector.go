@@ -14,126 +14,124 @@ import (
 	"millrace/wire"
 )
 
-// Inspector is what there is to see of one run of the program. Make it with New.
-// All methods may be called from anywhere.
+// Inspector collects the state of all informers and controllers in a process. It is safe for
+// concurrent use.
 type Inspector struct {
-	version string
-	leads   func() bool
-	share   func() float64 // nil if the work is not shared
+	version       string
+	isLeader      func() bool
+	shardFraction func() float64 // nil if sharding is disabled
 
 	mu          sync.Mutex
 	resources   []*Resource
 	controllers []*Controller
 }
 
-// New makes an Inspector that knows nothing yet, and starts nothing. The version
-// is the program's, and leads tells whether this replica does the work.
+// New returns an empty Inspector. version is the program's version, and leads reports whether this
+// replica is the leader.
 func New(version string, leads func() bool) *Inspector {
-	return &Inspector{version: version, leads: leads}
+	return &Inspector{version: version, isLeader: leads}
 }
 
-// Shared says that replicas share the work, and how much of the namespaces' hashes this one
-// has: from 0, which is none now, to 1. Call it before Handler serves.
-func (i *Inspector) Shared(share func() float64) { i.share = share }
+// Shared enables shard reporting. share returns the fraction of the namespace hash space that this
+// replica owns, from 0 to 1. Call Shared before serving Handler.
+func (i *Inspector) Shared(share func() float64) { i.shardFraction = share }
 
-// Controller is the queue and the pool of that name, whose keys are objects of a
-// resource. Call it once for each; one of the same name takes the place of the last.
+// Controller registers a controller whose keys refer to the given resource. It replaces any
+// controller with the same name.
 func (i *Inspector) Controller(name, resource string) *Controller {
 	c := newController(name, resource)
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	if at := slices.IndexFunc(i.controllers, func(c *Controller) bool { return c.name == name }); at >= 0 {
-		i.controllers[at] = c
+	if index := slices.IndexFunc(i.controllers, func(c *Controller) bool { return c.name == name }); index >= 0 {
+		i.controllers[index] = c
 	} else {
 		i.controllers = append(i.controllers, c)
 	}
 	return c
 }
 
-// Resource is the chain of that resource. Call it once for each; one of the same name
-// takes the place of the last.
+// Resource registers the informer for a resource. It replaces any with the same name.
 func (i *Inspector) Resource(name string) *Resource {
 	r := &Resource{name: name}
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	if at := slices.IndexFunc(i.resources, func(r *Resource) bool { return r.name == name }); at >= 0 {
-		i.resources[at] = r
+	if index := slices.IndexFunc(i.resources, func(r *Resource) bool { return r.name == name }); index >= 0 {
+		i.resources[index] = r
 	} else {
 		i.resources = append(i.resources, r)
 	}
 	return r
 }
 
-func (i *Inspector) all() ([]*Resource, []*Controller) {
+func (i *Inspector) registered() ([]*Resource, []*Controller) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	resources := slices.Clone(i.resources)
-	slices.SortStableFunc(resources, func(a, b *Resource) int { return cmp.Compare(a.narrow(), b.narrow()) })
+	slices.SortStableFunc(resources, func(a, b *Resource) int { return cmp.Compare(a.sortRank(), b.sortRank()) })
 	return resources, slices.Clone(i.controllers)
 }
 
-func (i *Inspector) controller(name string) (*Controller, bool) {
-	_, all := i.all()
-	at := slices.IndexFunc(all, func(c *Controller) bool { return c.name == name })
-	if at < 0 {
+func (i *Inspector) findController(name string) (*Controller, bool) {
+	_, controllers := i.registered()
+	index := slices.IndexFunc(controllers, func(c *Controller) bool { return c.name == name })
+	if index < 0 {
 		return nil, false
 	}
-	return all[at], true
+	return controllers[index], true
 }
 
-func (i *Inspector) resource(name string) (*Resource, bool) {
-	all, _ := i.all()
-	at := slices.IndexFunc(all, func(r *Resource) bool { return r.name == name && r.stages.Load() != nil })
-	if at < 0 {
+func (i *Inspector) findResource(name string) (*Resource, bool) {
+	resources, _ := i.registered()
+	index := slices.IndexFunc(resources, func(r *Resource) bool { return r.name == name && r.stages.Load() != nil })
+	if index < 0 {
 		return nil, false
 	}
-	return all[at], true
+	return resources[index], true
 }
 
-// controllerNames are for people, in order.
+// controllerNames returns the controllers' names in sorted order.
 func (i *Inspector) controllerNames() []string {
-	_, all := i.all()
-	slices.SortFunc(all, func(a, b *Controller) int { return cmp.Compare(a.name, b.name) })
-	names := make([]string, len(all))
-	for n, c := range all {
+	_, controllers := i.registered()
+	slices.SortFunc(controllers, func(a, b *Controller) int { return cmp.Compare(a.name, b.name) })
+	names := make([]string, len(controllers))
+	for n, c := range controllers {
 		names[n] = c.name
 	}
 	return names
 }
 
-// Resource is the chain of one resource, from the reflector to the store.
+// Resource observes one informer pipeline, from the reflector to the store.
 type Resource struct {
 	name   string
-	stages atomic.Pointer[stages]
+	stages atomic.Pointer[informerStages]
 
-	added, modified, deleted, bookmarks, others atomic.Uint64
-	lists                                       atomic.Uint64
-	failure                                     atomic.Pointer[failure]
+	added, modified, deleted, bookmarks, otherEvents atomic.Uint64
+	lists                                            atomic.Uint64
+	lastFailure                                      atomic.Pointer[reflectorFailure]
 }
 
-// narrow is 1 for the chain of one object, whose name is there behind a slash, and 0 for
-// that of a whole resource, which is shown before it.
-func (r *Resource) narrow() int { return strings.Count(r.name, "/") }
+// sortRank puts informers for a whole resource (0) before those for a single object (1), which are
+// named resource/object.
+func (r *Resource) sortRank() int { return strings.Count(r.name, "/") }
 
-// stages are what is looked at.
-type stages struct {
-	source *reflector.Reflector
-	fifo   *fifo.FIFO
-	store  *indexer.Indexer
+type informerStages struct {
+	reflector *reflector.Reflector
+	fifo      *fifo.FIFO
+	store     *indexer.Indexer
 }
 
-// failure is the last exchange that failed, and when the next one is due.
-type failure struct {
+// reflectorFailure is the reflector's last failed request and the time of its retry.
+type reflectorFailure struct {
 	reflector.Failure
-	next time.Time
+	retryAt time.Time
 }
 
-// Source adds the resource's hooks to those of a reflector.
+// Source adds the resource's hooks to a reflector's hooks.
 func (r *Resource) Source(trace reflector.Trace) reflector.Trace {
 	return trace.Then(reflector.Trace{
 		Event:  func(e wire.EventType) { r.counter(e).Add(1) },
 		Listed: func(reflector.List) { r.lists.Add(1) },
-		Failed: func(f reflector.Failure) { r.failure.Store(&failure{f, time.Now().Add(f.Wait)}) },
+		Failed: func(f reflector.Failure) { r.lastFailure.Store(&reflectorFailure{f, time.Now().Add(f.Wait)}) },
 	})
 }
 
@@ -148,11 +146,11 @@ func (r *Resource) counter(e wire.EventType) *atomic.Uint64 {
 	case wire.Bookmark:
 		return &r.bookmarks
 	default:
-		return &r.others
+		return &r.otherEvents
 	}
 }
 
-// Attach says which stages the chain has.
+// Attach sets the stages whose current state appears in snapshots and reports.
 func (r *Resource) Attach(source *reflector.Reflector, f *fifo.FIFO, store *indexer.Indexer) {
-	r.stages.Store(&stages{source, f, store})
+	r.stages.Store(&informerStages{source, f, store})
 }

@@ -15,7 +15,7 @@ func TestWholeResourcesComeFirst(t *testing.T) {
 		i.Resource(name)
 	}
 	var names []string
-	resources, _ := i.all()
+	resources, _ := i.registered()
 	for _, r := range resources {
 		names = append(names, r.name)
 	}
@@ -25,7 +25,7 @@ func TestWholeResourcesComeFirst(t *testing.T) {
 }
 
 // A replica without a share of its own is told from one that shares with nobody.
-func TestTheSnapshotTellsOfAShare(t *testing.T) {
+func TestSnapshotReportsShardFraction(t *testing.T) {
 	share := 0.25
 	i := New("v1", func() bool { return false })
 	shows := func(want string) {

@@ -16,25 +16,25 @@ var pageCSS []byte
 //go:embed page/pipeline.js
 var pageJS []byte
 
-// page is the live page: three files, which name each other by relative paths, so
-// that they work behind a proxy as well.
-func page() map[string]http.Handler {
+// pageHandlers serves the three files of the live page. They use relative links so that they also
+// work behind a proxy.
+func pageHandlers() map[string]http.Handler {
 	return map[string]http.Handler{
-		"/debug/pipeline":     file("text/html; charset=utf-8", pageHTML),
-		"/debug/pipeline.css": file("text/css; charset=utf-8", pageCSS),
-		"/debug/pipeline.js":  file("text/javascript; charset=utf-8", pageJS),
+		"/debug/pipeline":     staticFileHandler("text/html; charset=utf-8", pageHTML),
+		"/debug/pipeline.css": staticFileHandler("text/css; charset=utf-8", pageCSS),
+		"/debug/pipeline.js":  staticFileHandler("text/javascript; charset=utf-8", pageJS),
 	}
 }
 
-// policy lets the page load what is served beside it, and nothing else: whatever
-// an object is called, it cannot make a browser ask elsewhere.
-const policy = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+// contentSecurityPolicy allows only same-origin resources, so a crafted object name cannot make the
+// browser contact another host.
+const contentSecurityPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
-func file(kind string, content []byte) http.Handler {
+func staticFileHandler(contentType string, content []byte) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		header := w.Header()
-		header.Set("Content-Type", kind)
-		header.Set("Content-Security-Policy", policy)
+		header.Set("Content-Type", contentType)
+		header.Set("Content-Security-Policy", contentSecurityPolicy)
 		header.Set("X-Content-Type-Options", "nosniff")
 		header.Set("Referrer-Policy", "no-referrer")
 		header.Set("Cache-Control", "no-cache")

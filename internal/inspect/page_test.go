@@ -22,9 +22,10 @@ func served(t *testing.T, path string) string {
 	return w.Body.String()
 }
 
-// Claim 6. The name of SVG's namespace is a name, and nobody asks for it.
-func TestThePageAsksForNothingFromElsewhere(t *testing.T) {
-	for path := range page() {
+// Guarantee 5: the page is self-contained and renders only text.
+// The name of SVG's namespace is a name, and nobody asks for it.
+func TestPageLoadsNoExternalResources(t *testing.T) {
+	for path := range pageHandlers() {
 		text := strings.ReplaceAll(served(t, path), `"http://www.w3.org/2000/svg"`, "")
 		if found := regexp.MustCompile(`(?i)(?:https?:|wss?:)?//[a-z0-9]|@import|url\(|<script>|<style|\son[a-z]+=|javascript:`).FindAllString(text, -1); found != nil {
 			t.Errorf("%s has %q", path, found)
@@ -32,8 +33,9 @@ func TestThePageAsksForNothingFromElsewhere(t *testing.T) {
 	}
 }
 
-// Claim 6. What is a string of the program's own may be markup; nothing else is.
-func TestTheScriptMakesNoMarkupOfText(t *testing.T) {
+// Guarantee 5: the page is self-contained and renders only text.
+// What is a string of the program's own may be markup; nothing else is.
+func TestScriptNeverInsertsMarkup(t *testing.T) {
 	js := served(t, "/debug/pipeline.js")
 	if found := regexp.MustCompile(`innerHTML|outerHTML|insertAdjacentHTML|document\.write|eval\(|new Function|DOMParser`).FindAllString(js, -1); found != nil {
 		t.Errorf("the script uses %q", found)
@@ -41,7 +43,7 @@ func TestTheScriptMakesNoMarkupOfText(t *testing.T) {
 }
 
 // What the page and its script name of each other is there, once.
-func TestPageScriptAndStyleFitTogether(t *testing.T) {
+func TestPageElementIDsAreConsistent(t *testing.T) {
 	html, css, js := served(t, "/debug/pipeline"), served(t, "/debug/pipeline.css"), served(t, "/debug/pipeline.js")
 	ids := map[string]int{}
 	for _, id := range regexp.MustCompile(` id="([^"]+)"`).FindAllStringSubmatch(html, -1) {
@@ -62,20 +64,20 @@ func TestPageScriptAndStyleFitTogether(t *testing.T) {
 		t.Errorf("only %d uses of ids were found", used)
 	}
 	for _, file := range regexp.MustCompile(`(?:href|src)="([a-z.]+)"`).FindAllStringSubmatch(html, -1) {
-		if page()["/debug/"+file[1]] == nil {
+		if pageHandlers()["/debug/"+file[1]] == nil {
 			t.Errorf("%s is not served", file[1])
 		}
 	}
 }
 
 // The fields that the script reads are those that a snapshot and a report have.
-func TestTheScriptReadsFieldsThatThereAre(t *testing.T) {
+func TestScriptReadsOnlyExistingFields(t *testing.T) {
 	js := served(t, "/debug/pipeline.js")
 	for prefix, fields := range map[string][]string{
 		"c": append(tags[ControllerSnapshot](), "source", "event", "name", "oldRV", "newRV", "count"), // c is a Cause, too
 		"r": append(tags[ResourceSnapshot](), tags[Report]()...),
 		"q": append(tags[Quarantine](), tags[Standing]()...),
-		"a": tags[Alarm](), "k": tags[HotKey](), "now": tags[Snapshot](),
+		"a": tags[Alarm](), "k": tags[HotKey](), "snapshot": tags[Snapshot](),
 	} {
 		fields = append(fields, "textContent", "className", "length") // of elements that are called so
 		for _, m := range regexp.MustCompile(`\b`+prefix+`\.([a-zA-Z]+)\b`).FindAllStringSubmatch(js, -1) {
@@ -87,7 +89,7 @@ func TestTheScriptReadsFieldsThatThereAre(t *testing.T) {
 }
 
 // Each tag is closed, in order.
-func TestTheTagsOfThePageAreClosed(t *testing.T) {
+func TestPageTagsAreBalanced(t *testing.T) {
 	var open []string
 	for _, tag := range regexp.MustCompile(`<(/?)([a-z0-9]+)[^>]*>`).FindAllStringSubmatch(served(t, "/debug/pipeline"), -1) {
 		switch {
@@ -106,7 +108,7 @@ func TestTheTagsOfThePageAreClosed(t *testing.T) {
 }
 
 // Light and dark name the same colours, and who wants no motion gets none.
-func TestTheStyleServesLightAndDarkAndThoseWhoWantNoMotion(t *testing.T) {
+func TestStyleSupportsDarkModeAndReducedMotion(t *testing.T) {
 	css := served(t, "/debug/pipeline.css")
 	roots := regexp.MustCompile(`:root \{([^}]*)\}`).FindAllStringSubmatch(css, -1)
 	if len(roots) != 2 {

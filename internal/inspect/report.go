@@ -10,14 +10,12 @@ import (
 	"millrace/workqueue"
 )
 
-// Report answers why a key was reconciled, and when it will be again. Times of
-// what has not happened are left out.
+// Report explains why a key was reconciled and when it will be reconciled next.
 type Report struct {
 	Controller string    `json:"controller"`
 	Key        string    `json:"key"`
 	Now        time.Time `json:"now"`
-	// Leads: this replica does the work. One that does not has no keys in its
-	// queues.
+	// Leads is true on the leader. The queues of other replicas are empty.
 	Leads bool `json:"leads"`
 
 	Object     *Object     `json:"object,omitempty"`
@@ -25,30 +23,29 @@ type Report struct {
 	Queue      Standing    `json:"queue"`
 	Alarm      *Alarm      `json:"alarm,omitempty"`
 
-	// Runs is how many there have been since this replica remembers the key.
+	// Runs counts the reconciles since this replica started the key's history.
 	Runs uint64 `json:"runs"`
-	// PerMinute is about how many there are of late.
+	// PerMinute is the approximate recent reconcile rate.
 	PerMinute float64 `json:"perMinute"`
-	// Because are the causes of the last run that has ended.
+	// Because lists the causes of the last completed reconcile.
 	Because []Cause `json:"because,omitempty"`
-	// Events is what happened, in order; Lost, how many earlier ones are not
-	// remembered any more.
+	// Events is the history in time order. Lost counts the earlier events that were discarded.
 	Events []Event `json:"events"`
 	Lost   uint64  `json:"lost"`
 }
 
-// Object is the object of the key as the cache has it.
+// Object describes the key's object in the cache.
 type Object struct {
 	Resource        string `json:"resource"`
 	Cached          bool   `json:"cached"`
 	ResourceVersion string `json:"resourceVersion,omitempty"`
 	UID             string `json:"uid,omitempty"`
-	// Bytes is what it takes in the cache, in its tier: plain or packed.
+	// Bytes is the cached size. Tier is "plain" (uncompressed) or "packed" (compressed).
 	Bytes int    `json:"bytes,omitempty"`
 	Tier  string `json:"tier,omitempty"`
 }
 
-// Quarantine is what keeps the newest state of an object out of the cache.
+// Quarantine describes why an object's latest version is kept out of the cache.
 type Quarantine struct {
 	Resource        string    `json:"resource"`
 	Key             string    `json:"key"`
@@ -59,10 +56,10 @@ type Quarantine struct {
 	Error           string    `json:"error"`
 }
 
-// Standing is where a key stands in its queue.
+// Standing is the state of a key in its queue.
 type Standing struct {
 	State string `json:"state"`
-	// Ahead: it goes before those of its namespace that nobody wants urgently.
+	// Ahead means that the key has high priority within its namespace.
 	Ahead    bool `json:"ahead,omitempty"`
 	Low      bool `json:"low,omitempty"`
 	Failures int  `json:"failures,omitempty"`
@@ -70,12 +67,12 @@ type Standing struct {
 	Due             time.Time `json:"due,omitzero"`
 	ReadySince      time.Time `json:"readySince,omitzero"`
 	ProcessingSince time.Time `json:"processingSince,omitzero"`
-	// Next are the causes of the run to come, Running those of the one at work.
+	// Next and Running are the causes of the next and the current reconcile.
 	Next    []Cause `json:"next,omitempty"`
 	Running []Cause `json:"running,omitempty"`
 }
 
-// Cause is workqueue.Cause for people.
+// Cause is the JSON form of workqueue.Cause.
 type Cause struct {
 	Source string    `json:"source,omitempty"`
 	Event  string    `json:"event"`
@@ -89,7 +86,7 @@ type Cause struct {
 
 func (c Cause) String() string { return workqueue.Cause(c).String() }
 
-func causesOf(list []workqueue.Cause) (causes []Cause) {
+func convertCauses(list []workqueue.Cause) (causes []Cause) {
 	for _, c := range list {
 		c.First, c.Last = c.First.UTC(), c.Last.UTC()
 		causes = append(causes, Cause(c))
@@ -97,41 +94,39 @@ func causesOf(list []workqueue.Cause) (causes []Cause) {
 	return causes
 }
 
-func (a *ask) cause() Cause {
-	return Cause{a.source, a.event, a.name, a.old.String(), a.new.String(), int(a.count), timeOf(a.first), timeOf(a.last)}
+func (a *enqueueRecord) toCause() Cause {
+	return Cause{a.source, a.event, a.name, a.oldRV.String(), a.newRV.String(), int(a.count), fromUnixNano(a.firstAt), fromUnixNano(a.lastAt)}
 }
 
-// The stages that an Event may be of.
+// Values of Event.Stage.
 const (
-	atPredicate = "predicate"
-	atQueue     = "queue"
-	atWorker    = "worker"
+	stagePredicate = "predicate"
+	stageQueue     = "queue"
+	stageWorker    = "worker"
 )
 
-// Event is one thing that happened to a key. Which fields it has depends on the
-// stage.
+// Event is one entry in a key's history. Stage determines which fields are set.
 type Event struct {
 	Time  time.Time `json:"time"`
 	Stage string    `json:"stage"`
-	// Text is all that follows, on one line.
+	// Text summarizes the other fields on one line.
 	Text string `json:"text"`
 
-	// Of a predicate and a queue: the news that came, when it reached the process,
-	// and how long it was in the FIFO and the store before it came here.
+	// Predicate and queue events have a cause, the time when the process received it, and the time
+	// that it then spent in the FIFO and the store.
 	Cause    *Cause        `json:"cause,omitempty"`
 	Received time.Time     `json:"received,omitzero"`
 	Behind   time.Duration `json:"behindNanoseconds,omitempty"`
-	// Of a predicate: which one dropped it.
+	// Predicate names the predicate that filtered the event out.
 	Predicate string `json:"predicate,omitempty"`
-	// Of a queue: what the ask made of the key, and until when it stays away.
+	// Queue events have the key's state transition and the end of any delay.
 	From   string    `json:"from,omitempty"`
 	To     string    `json:"to,omitempty"`
 	Due    time.Time `json:"due,omitzero"`
 	Urgent bool      `json:"urgent,omitempty"`
 	Low    bool      `json:"low,omitempty"`
 
-	// Of a worker: how long the key had been ready when it was taken, how long the
-	// reconcile took, and what came of it. A run at work has no outcome yet.
+	// Worker events have the queue latency and the reconcile's duration and result.
 	Waited       time.Duration `json:"waitedNanoseconds,omitempty"`
 	Took         time.Duration `json:"tookNanoseconds,omitempty"`
 	Ended        time.Time     `json:"ended,omitzero"`
@@ -140,33 +135,33 @@ type Event struct {
 	Error        string        `json:"error,omitempty"`
 }
 
-// atWork and behindItsWrites are outcomes beside reconcile's.
+// Values of Event.Outcome in addition to those of reconcile.Outcome.
 const (
-	atWork          = "at work"
-	behindItsWrites = "not reconciled: a cache was behind the key's own writes"
+	outcomeInFlight   = "at work"
+	outcomeStaleCache = "not reconciled: a cache was behind the key's own writes"
 )
 
-func (a *ask) told() Event {
-	cause := a.cause()
-	e := Event{Time: timeOf(a.first), Stage: atQueue, Cause: &cause, Received: timeOf(a.received), Due: timeOf(a.due), Urgent: a.urgent, Low: a.low}
-	if a.received != 0 {
-		e.Behind = time.Duration(a.first - a.received)
+func (a *enqueueRecord) toEvent() Event {
+	cause := a.toCause()
+	e := Event{Time: fromUnixNano(a.firstAt), Stage: stageQueue, Cause: &cause, Received: fromUnixNano(a.receivedAt), Due: fromUnixNano(a.due), Urgent: a.urgent, Low: a.lowPriority}
+	if a.receivedAt != 0 {
+		e.Behind = time.Duration(a.firstAt - a.receivedAt)
 	}
-	if a.by != "" {
-		e.Stage, e.Predicate = atPredicate, a.by
+	if a.droppedBy != "" {
+		e.Stage, e.Predicate = stagePredicate, a.droppedBy
 		return e
 	}
-	e.From, e.To = a.from.String(), a.to.String()
+	e.From, e.To = a.fromState.String(), a.toState.String()
 	return e
 }
 
-func (r *run) told() Event {
-	e := Event{Time: timeOf(r.taken), Stage: atWorker, Waited: r.waited, Took: r.took, Ended: timeOf(r.ended), RequeueAfter: r.after, Error: r.err}
+func (r *reconcileRecord) toEvent() Event {
+	e := Event{Time: fromUnixNano(r.startedAt), Stage: stageWorker, Waited: r.waited, Took: r.duration, Ended: fromUnixNano(r.completedAt), RequeueAfter: r.requeueAfter, Error: r.err}
 	switch {
-	case r.ended == 0:
-		e.Outcome = atWork
+	case r.completedAt == 0:
+		e.Outcome = outcomeInFlight
 	case r.stale:
-		e.Outcome = behindItsWrites
+		e.Outcome = outcomeStaleCache
 	case r.panicked:
 		e.Outcome = "panic"
 	default:
@@ -175,14 +170,14 @@ func (r *run) told() Event {
 	return e
 }
 
-func timeOf(ns int64) time.Time {
+func fromUnixNano(ns int64) time.Time {
 	if ns == 0 {
 		return time.Time{}
 	}
 	return time.Unix(0, ns).UTC()
 }
 
-// utc leaves the zero time what it is: encoding/json looks for that.
+// utc converts t to UTC and keeps the zero time unchanged, so that JSON omits it.
 func utc(t time.Time) time.Time {
 	if t.IsZero() {
 		return time.Time{}
@@ -190,28 +185,28 @@ func utc(t time.Time) time.Time {
 	return t.UTC()
 }
 
-// Explain reports on one key of a controller. It is false if nobody knows that
-// key: neither the cache, nor the queue, nor what is remembered.
+// Explain returns the report for one key. It returns false if the key is not in the cache, the
+// quarantine, the queue or the history.
 func (i *Inspector) Explain(c *Controller, key types.NamespacedName) (Report, bool) {
 	now := time.Now().UTC()
-	r := Report{Controller: c.name, Key: key.String(), Now: now, Leads: i.leads(), Events: []Event{},
+	r := Report{Controller: c.name, Key: key.String(), Now: now, Leads: i.isLeader(), Events: []Event{},
 		Queue: Standing{State: workqueue.Idle.String()}}
-	r.Object, r.Quarantine = i.look(c.resource, key)
-	queue, pool := c.parts()
+	r.Object, r.Quarantine = i.lookupObject(c.resource, key)
+	queue, pool := c.queueAndPool()
 	if queue != nil {
-		r.Queue = standing(queue.Explain(key))
+		r.Queue = newStanding(queue.Explain(key))
 	}
 	if pool != nil {
-		r.Alarm = alarmOf(pool.Alarms(), key)
+		r.Alarm = findAlarm(pool.Alarms(), key)
 	}
-	remembered := c.recall(key, now, &r)
-	return r, remembered || r.Object.Cached || r.Quarantine != nil || r.Queue.State != workqueue.Idle.String()
+	hasHistory := c.fillHistory(key, now, &r)
+	return r, hasHistory || r.Object.Cached || r.Quarantine != nil || r.Queue.State != workqueue.Idle.String()
 }
 
-// look finds the object of a key where it is kept, and where it is kept out.
-func (i *Inspector) look(resource string, key types.NamespacedName) (*Object, *Quarantine) {
+// lookupObject finds the key's object in the cache and in the quarantine.
+func (i *Inspector) lookupObject(resource string, key types.NamespacedName) (*Object, *Quarantine) {
 	o := &Object{Resource: resource}
-	r, ok := i.resource(resource)
+	r, ok := i.findResource(resource)
 	if !ok {
 		return o, nil
 	}
@@ -223,23 +218,23 @@ func (i *Inspector) look(resource string, key types.NamespacedName) (*Object, *Q
 			o.Tier = "packed"
 		}
 	}
-	for _, q := range stages.source.Quarantine() {
+	for _, q := range stages.reflector.Quarantine() {
 		if q.Key == key {
-			return o, quarantineOf(resource, q)
+			return o, newQuarantine(resource, q)
 		}
 	}
 	return o, nil
 }
 
-func standing(x workqueue.Explanation) Standing {
+func newStanding(x workqueue.Explanation) Standing {
 	return Standing{
 		State: x.State.String(), Ahead: x.Ahead, Low: x.Low, Failures: x.Failures,
 		Due: utc(x.Due), ReadySince: utc(x.ReadySince), ProcessingSince: utc(x.ProcessingSince),
-		Next: causesOf(x.Causes), Running: causesOf(x.Running),
+		Next: convertCauses(x.Causes), Running: convertCauses(x.Running),
 	}
 }
 
-func alarmOf(alarms []reconcile.Alarm, key types.NamespacedName) *Alarm {
+func findAlarm(alarms []reconcile.Alarm, key types.NamespacedName) *Alarm {
 	i := slices.IndexFunc(alarms, func(a reconcile.Alarm) bool { return a.Key == key })
 	if i < 0 {
 		return nil
@@ -248,29 +243,29 @@ func alarmOf(alarms []reconcile.Alarm, key types.NamespacedName) *Alarm {
 	return &a
 }
 
-// recall fills in what is remembered of a key, if anything is.
-func (c *Controller) recall(key types.NamespacedName, now time.Time, r *Report) bool {
+// fillHistory copies the key's history into r and reports whether there is one.
+func (c *Controller) fillHistory(key types.NamespacedName, now time.Time, r *Report) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	h := c.histories[key]
 	if h == nil {
 		return false
 	}
-	r.Runs, r.Lost = h.total, h.asks.lost+h.runs.lost
-	r.PerMinute = h.heatAt(now.UnixNano()) * float64(time.Minute) / float64(warmth)
-	for i := range h.causes {
-		r.Because = append(r.Because, h.causes[i].cause())
+	r.Runs, r.Lost = h.reconcileCount, h.enqueues.overwritten+h.reconciles.overwritten
+	r.PerMinute = h.activityAt(now.UnixNano()) * float64(time.Minute) / float64(activityWindow)
+	for i := range h.lastCauses {
+		r.Because = append(r.Because, h.lastCauses[i].toCause())
 	}
-	for i := range h.asks.n {
-		r.Events = append(r.Events, h.asks.at(i).told())
+	for i := range h.enqueues.size {
+		r.Events = append(r.Events, h.enqueues.at(i).toEvent())
 	}
-	for i := range h.runs.n {
-		r.Events = append(r.Events, h.runs.at(i).told())
+	for i := range h.reconciles.size {
+		r.Events = append(r.Events, h.reconciles.at(i).toEvent())
 	}
-	// What is asked for at the very moment at which the key is taken came before.
 	for i := range r.Events {
-		r.Events[i].Text = r.Events[i].what()
+		r.Events[i].Text = r.Events[i].summary()
 	}
+	// The stable sort keeps an enqueue before a reconcile that has the same timestamp.
 	slices.SortStableFunc(r.Events, func(a, b Event) int { return a.Time.Compare(b.Time) })
 	return true
 }

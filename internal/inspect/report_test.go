@@ -51,9 +51,10 @@ func (r *rig) report(key types.NamespacedName) string {
 	return text.String()
 }
 
-// Claim 1: a run is created, fails once, hears of its pod while it backs off, is
+// Guarantee 1: events are listed in order.
+// A run is created, fails once, hears of its pod while it backs off, is
 // looked at again, and asks for a look in an hour.
-func TestAReportTellsWhatEachStageDidAndWhen(t *testing.T) {
+func TestReportListsEventsOfEachStage(t *testing.T) {
 	bubble(t, func(r *rig) {
 		runs := 0
 		r.fn = func(context.Context, types.NamespacedName) (reconcile.Result, error) {
@@ -76,8 +77,9 @@ func TestAReportTellsWhatEachStageDidAndWhen(t *testing.T) {
 	})
 }
 
-// Claim 2: what is at work now, and what is to come.
-func TestAReportTellsOfARunAtWorkAndTheNextOne(t *testing.T) {
+// Guarantee 2: the current and next reconcile are reported.
+// What is at work now, and what is to come.
+func TestReportShowsCurrentAndNextReconcile(t *testing.T) {
 	bubble(t, func(r *rig) {
 		r.fn = func(context.Context, types.NamespacedName) (reconcile.Result, error) {
 			time.Sleep(time.Minute)
@@ -112,7 +114,7 @@ func TestAReportTellsOfARunAtWorkAndTheNextOne(t *testing.T) {
 }
 
 // A key that is asked for urgently while it waits says that it goes before others.
-func TestAReportTellsOfAKeyThatGoesAhead(t *testing.T) {
+func TestReportShowsHighPriority(t *testing.T) {
 	bubble(t, func(r *rig) {
 		r.fn = func(context.Context, types.NamespacedName) (reconcile.Result, error) {
 			time.Sleep(time.Second)
@@ -139,8 +141,9 @@ func TestAReportTellsOfAKeyThatGoesAhead(t *testing.T) {
 	})
 }
 
-// Claim 3: a key that is known to nobody is told from one that has only not run.
-func TestAKeyThatNobodyKnows(t *testing.T) {
+// Guarantee 3: an unknown key is recognized.
+// A key that is known to nobody is told from one that has only not run.
+func TestUnknownKeyHasNoReport(t *testing.T) {
 	bubble(t, func(r *rig) {
 		if _, known := r.inspector.Explain(r.control, types.NamespacedName{Namespace: "ci", Name: "none"}); known {
 			r.t.Error("a key is known that there never was")

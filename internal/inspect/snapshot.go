@@ -11,30 +11,29 @@ import (
 	"millrace/reflector"
 )
 
-// Snapshot is all chains, queues and pools at one moment. Counters begin at the
-// start of the program; whoever wants rates compares two snapshots.
+// Snapshot is the state of all informers, queues and pools. Counters are cumulative, so compare two
+// snapshots to get rates.
 type Snapshot struct {
 	Now         time.Time            `json:"now"`
 	Version     string               `json:"version"`
 	Leads       bool                 `json:"leads"`
-	Share       *float64             `json:"share,omitempty"` // of the namespaces' hashes; nil if it is not shared
+	Share       *float64             `json:"share,omitempty"` // fraction of the namespace hash space; nil without sharding
 	Resources   []ResourceSnapshot   `json:"resources"`
 	Controllers []ControllerSnapshot `json:"controllers"`
 }
 
-// ResourceSnapshot is one chain, from the reflector to the store. Ages are in
-// seconds.
+// ResourceSnapshot is the state of one informer pipeline. Durations are in seconds.
 type ResourceSnapshot struct {
 	Name string `json:"name"`
 
-	// Of the reflector: what it does and since when, what keeps it from reflecting,
-	// when it tries again, and when the server was last heard in a watch.
+	// These fields describe the reflector. Why is its current error, and InState and LastEvent are
+	// ages.
 	State           string       `json:"state"`
 	InState         float64      `json:"inState"`
 	Why             string       `json:"why,omitempty"`
 	RetryIn         float64      `json:"retryIn,omitempty"`
 	Failures        int          `json:"failures,omitempty"`
-	LastEvent       float64      `json:"lastEvent"` // -1: never
+	LastEvent       float64      `json:"lastEvent"` // -1 if there has been no event
 	Sharded         bool         `json:"sharded,omitempty"`
 	Added           uint64       `json:"added"`
 	Modified        uint64       `json:"modified"`
@@ -42,16 +41,16 @@ type ResourceSnapshot struct {
 	Bookmarks       uint64       `json:"bookmarks"`
 	Lists           uint64       `json:"lists"`
 	Refused         uint64       `json:"refused"`
-	Quarantine      []Quarantine `json:"quarantine,omitempty"` // at most 20
+	Quarantine      []Quarantine `json:"quarantine,omitempty"` // at most 20 objects
 	Quarantined     int          `json:"quarantined"`
 	ResourceVersion string       `json:"resourceVersion"`
 
-	// Of the FIFO: how many objects wait, and how long the oldest has.
+	// Backlog is the number of objects in the FIFO, and Oldest is the age of the oldest.
 	Backlog int     `json:"backlog"`
 	Oldest  float64 `json:"oldest"`
 
-	// Of the store, by tier; and what was read from it: decodes, of which unpacks
-	// found the object packed first (so do comparisons with its next state).
+	// These fields describe the store. Plain means uncompressed and packed means compressed.
+	// Unpacks counts decompressions for reads and for comparisons with an update.
 	Synced          bool  `json:"synced"`
 	PlainObjects    int   `json:"plainObjects"`
 	PlainBytes      int64 `json:"plainBytes"`
@@ -65,19 +64,18 @@ type ResourceSnapshot struct {
 	IndexFailures   int64 `json:"indexFailures"`
 }
 
-// ControllerSnapshot is one queue and its pool.
+// ControllerSnapshot is the state of one queue and its worker pool.
 type ControllerSnapshot struct {
 	Name     string `json:"name"`
 	Resource string `json:"resource"`
 
-	// Of the handlers: asks for a run by who asked, and of those how many found
-	// that it would come anyway; changes that a predicate dropped.
+	// Asked counts enqueues by source, and Shared counts those that did not change the key's state.
+	// Dropped counts filtered events by predicate.
 	Asked   map[string]uint64 `json:"asked"`
 	Shared  uint64            `json:"shared"`
 	Dropped map[string]uint64 `json:"dropped"`
 
-	// Of the queue: keys by state, and how long the key that was taken last had been
-	// ready.
+	// These fields describe the queue. Waited is the queue latency of the most recent Get.
 	Ready      int     `json:"ready"`
 	ReadyLow   int     `json:"readyLow"`
 	Waiting    int     `json:"waiting"`
@@ -88,7 +86,7 @@ type ControllerSnapshot struct {
 	Retries    uint64  `json:"retries"`
 	Waited     float64 `json:"waited"`
 
-	// Of the pool.
+	// These fields describe the worker pool.
 	Workers  int      `json:"workers"`
 	Busy     int      `json:"busy"`
 	Longest  float64  `json:"longest"`
@@ -97,20 +95,19 @@ type ControllerSnapshot struct {
 	Panicked uint64   `json:"panicked"`
 	Stale    uint64   `json:"stale"`
 	Damped   uint64   `json:"damped"`
-	Alarms   []Alarm  `json:"alarms,omitempty"` // at most 20
+	Alarms   []Alarm  `json:"alarms,omitempty"` // at most 20 keys
 	Alarmed  int      `json:"alarmed"`
 	Hottest  []HotKey `json:"hottest"`
 	Memory   Memory   `json:"memory"`
 }
 
-// Alarm is reconcile.Alarm for people.
+// Alarm is the JSON form of reconcile.Alarm.
 type Alarm struct {
 	Key   string    `json:"key"`
 	Kind  string    `json:"kind"`
 	Since time.Time `json:"since"`
 	Runs  int       `json:"runs"`
-	// Delay is how long it was held back the last time, in seconds, and Until the
-	// end of that.
+	// Delay is the most recent throttling delay in seconds, and Until is when it ends.
 	Delay float64   `json:"delay"`
 	Until time.Time `json:"until"`
 	Error string    `json:"error,omitempty"`
@@ -119,32 +116,31 @@ type Alarm struct {
 func newAlarm(a reconcile.Alarm) Alarm {
 	alarm := Alarm{Key: a.Key.String(), Kind: string(a.Kind), Since: a.Since.UTC(), Runs: a.Runs, Delay: a.Delay.Seconds(), Until: a.Until.UTC()}
 	if a.Err != nil {
-		alarm.Error = cut(a.Err.Error())
+		alarm.Error = truncateError(a.Err.Error())
 	}
 	return alarm
 }
 
-// HotKey is a key that runs often, with about how often of late.
+// HotKey is a frequently reconciled key and its recent reconcile rate.
 type HotKey struct {
 	Key       string  `json:"key"`
 	PerMinute float64 `json:"perMinute"`
 	State     string  `json:"state"`
 }
 
-// hottest is how many keys are named for each controller, and named how many
-// alarms and objects in quarantine are told of one by one.
-const hottest, named = 5, 20
+// maxHotKeys limits the hot keys per controller. maxListed limits the alarms and quarantined
+// objects in each list.
+const maxHotKeys, maxListed = 5, 20
 
-// Snapshot looks at everything. It takes each stage's lock for a moment, one after
-// the other.
+// Snapshot returns the current state. It briefly takes each stage's lock, one at a time.
 func (i *Inspector) Snapshot() Snapshot {
 	now := time.Now().UTC()
-	s := Snapshot{Now: now, Version: i.version, Leads: i.leads(), Resources: []ResourceSnapshot{}, Controllers: []ControllerSnapshot{}}
-	if i.share != nil {
-		share := i.share()
+	s := Snapshot{Now: now, Version: i.version, Leads: i.isLeader(), Resources: []ResourceSnapshot{}, Controllers: []ControllerSnapshot{}}
+	if i.shardFraction != nil {
+		share := i.shardFraction()
 		s.Share = &share
 	}
-	resources, controllers := i.all()
+	resources, controllers := i.registered()
 	for _, r := range resources {
 		if stages := r.stages.Load(); stages != nil {
 			s.Resources = append(s.Resources, r.snapshot(stages, now))
@@ -156,48 +152,48 @@ func (i *Inspector) Snapshot() Snapshot {
 	return s
 }
 
-func (r *Resource) snapshot(at *stages, now time.Time) ResourceSnapshot {
-	status, store := at.source.Status(), at.store.Stats()
+func (r *Resource) snapshot(stages *informerStages, now time.Time) ResourceSnapshot {
+	status, store := stages.reflector.Status(), stages.store.Stats()
 	s := ResourceSnapshot{
-		Name: r.name, State: status.State.String(), InState: age(status.Since, now), LastEvent: -1, Sharded: status.Sharded,
+		Name: r.name, State: status.State.String(), InState: ageSeconds(status.Since, now), LastEvent: -1, Sharded: status.Sharded,
 		Added: r.added.Load(), Modified: r.modified.Load(), Deleted: r.deleted.Load(), Bookmarks: r.bookmarks.Load(), Lists: r.lists.Load(),
-		Refused: status.Refused, Quarantined: status.Quarantined, ResourceVersion: at.store.ResourceVersion(),
-		Backlog:      at.fifo.Len(),
+		Refused: status.Refused, Quarantined: status.Quarantined, ResourceVersion: stages.store.ResourceVersion(),
+		Backlog:      stages.fifo.Len(),
 		PlainObjects: store.Plain.Objects, PlainBytes: store.Plain.Bytes, PackedObjects: store.Packed.Objects, PackedBytes: store.Packed.Bytes,
 		DictionaryBytes: store.DictionaryBytes, SavedBytes: store.SavedBytes,
 		Decodes: store.Decodes, Unpacks: store.Unpacks, Packs: store.Packs, IndexFailures: store.IndexFailures,
 	}
 	if !status.LastEvent.IsZero() {
-		s.LastEvent = age(status.LastEvent, now)
+		s.LastEvent = ageSeconds(status.LastEvent, now)
 	}
 	if status.Err != nil {
-		s.Why = cut(status.Err.Error())
+		s.Why = truncateError(status.Err.Error())
 	}
-	if f := r.failure.Load(); f != nil && (status.State == reflector.BackingOff || status.State == reflector.Suspended) {
-		s.Failures, s.RetryIn = f.Failures, max(0, f.next.Sub(now).Seconds())
+	if f := r.lastFailure.Load(); f != nil && (status.State == reflector.BackingOff || status.State == reflector.Suspended) {
+		s.Failures, s.RetryIn = f.Failures, max(0, f.retryAt.Sub(now).Seconds())
 	}
-	if since, ok := at.fifo.Oldest(); ok {
-		s.Oldest = age(since, now)
+	if since, ok := stages.fifo.Oldest(); ok {
+		s.Oldest = ageSeconds(since, now)
 	}
 	select {
-	case <-at.store.Synced():
+	case <-stages.store.Synced():
 		s.Synced = true
 	default:
 	}
-	for n, q := range at.source.Quarantine() {
-		if n == named {
+	for n, q := range stages.reflector.Quarantine() {
+		if n == maxListed {
 			break
 		}
-		s.Quarantine = append(s.Quarantine, *quarantineOf(r.name, q))
+		s.Quarantine = append(s.Quarantine, *newQuarantine(r.name, q))
 	}
 	return s
 }
 
-func quarantineOf(resource string, q reflector.Quarantined) *Quarantine {
-	return &Quarantine{Resource: resource, Key: q.Key.String(), ResourceVersion: q.ResourceVersion, Since: q.Since.UTC(), Next: q.Next.UTC(), Attempts: q.Attempts, Error: cut(q.Err.Error())}
+func newQuarantine(resource string, q reflector.Quarantined) *Quarantine {
+	return &Quarantine{Resource: resource, Key: q.Key.String(), ResourceVersion: q.ResourceVersion, Since: q.Since.UTC(), Next: q.Next.UTC(), Attempts: q.Attempts, Error: truncateError(q.Err.Error())}
 }
 
-func age(since, now time.Time) float64 {
+func ageSeconds(since, now time.Time) float64 {
 	if since.IsZero() {
 		return 0
 	}
@@ -206,8 +202,8 @@ func age(since, now time.Time) float64 {
 
 func (c *Controller) snapshot(now time.Time) ControllerSnapshot {
 	s := ControllerSnapshot{Name: c.name, Resource: c.resource}
-	keys := c.remembered(now, &s)
-	queue, pool := c.parts()
+	keys := c.fillCounters(now, &s)
+	queue, pool := c.queueAndPool()
 	if queue != nil {
 		q := queue.Stats()
 		s.Ready, s.ReadyLow, s.Waiting, s.BackingOff, s.Processing, s.Dirty = q.Ready, q.ReadyLow, q.Waiting, q.BackingOff, q.Processing, q.Dirty
@@ -222,55 +218,54 @@ func (c *Controller) snapshot(now time.Time) ControllerSnapshot {
 	s.Workers, s.Damped = pool.Workers(), pool.Damped()
 	alarms := pool.Alarms()
 	s.Alarmed = len(alarms)
-	for _, a := range alarms[:min(named, len(alarms))] {
+	for _, a := range alarms[:min(maxListed, len(alarms))] {
 		s.Alarms = append(s.Alarms, newAlarm(a))
 	}
 	return s
 }
 
-// remembered fills in the counts, and finds the keys that run most often of late.
-func (c *Controller) remembered(now time.Time, s *ControllerSnapshot) (keys []types.NamespacedName) {
+// fillCounters copies the counters and hot keys into s and returns the hot keys.
+func (c *Controller) fillCounters(now time.Time, s *ControllerSnapshot) (keys []types.NamespacedName) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	counts := c.counts.clone()
-	s.Asked, s.Shared, s.Dropped, s.Waited = counts.asked, counts.shared, counts.dropped, counts.waited.Seconds()
-	s.Runs, s.Failed, s.Panicked, s.Stale = counts.runs, counts.failed, counts.panicked, counts.stale
+	counts := c.counters.clone()
+	s.Asked, s.Shared, s.Dropped, s.Waited = counts.enqueues, counts.merged, counts.dropped, counts.lastWait.Seconds()
+	s.Runs, s.Failed, s.Panicked, s.Stale = counts.reconciles, counts.failed, counts.panicked, counts.staleWaits
 	s.Memory = c.memoryLocked()
 	s.Hottest = []HotKey{}
 	if c.queue == nil {
 		return nil
 	}
 	for _, h := range c.hottestLocked(now.UnixNano()) {
-		s.Hottest = append(s.Hottest, HotKey{Key: h.key.String(), PerMinute: h.heatAt(now.UnixNano())})
+		s.Hottest = append(s.Hottest, HotKey{Key: h.key.String(), PerMinute: h.activityAt(now.UnixNano())})
 		keys = append(keys, h.key)
 	}
 	return keys
 }
 
-// hottestLocked is the keys that are warm, the hottest first. Those for which
-// nothing was noted in ten times warmth are cold, whoever they are.
+// hottestLocked returns the most active histories, highest first. It stops at the first history
+// that has been unused for ten activity windows.
 func (c *Controller) hottestLocked(now int64) (top []*history) {
-	for h := c.freshest; h != nil && now-max(h.at, h.touched()) < 10*int64(warmth); h = h.longerAgo {
-		if h.heatAt(now) < 0.05 {
+	for h := c.newest; h != nil && now-max(h.activityUpdatedAt, h.lastUsedAt()) < 10*int64(activityWindow); h = h.older {
+		if h.activityAt(now) < 0.05 {
 			continue
 		}
-		at, _ := slices.BinarySearchFunc(top, h, func(a, b *history) int { return cmp.Compare(b.heatAt(now), a.heatAt(now)) })
-		if at < hottest {
-			top = slices.Insert(top, at, h)
-			top = top[:min(len(top), hottest)]
+		index, _ := slices.BinarySearchFunc(top, h, func(a, b *history) int { return cmp.Compare(b.activityAt(now), a.activityAt(now)) })
+		if index < maxHotKeys {
+			top = slices.Insert(top, index, h)
+			top = top[:min(len(top), maxHotKeys)]
 		}
 	}
 	return top
 }
 
-// touched is when something was last noted.
-func (h *history) touched() int64 {
-	at := h.at
-	if last := h.asks.last(); last != nil {
-		at = max(at, last.last)
+func (h *history) lastUsedAt() int64 {
+	latest := h.activityUpdatedAt
+	if last := h.enqueues.last(); last != nil {
+		latest = max(latest, last.lastAt)
 	}
-	if last := h.runs.last(); last != nil {
-		at = max(at, last.taken, last.ended)
+	if last := h.reconciles.last(); last != nil {
+		latest = max(latest, last.startedAt, last.completedAt)
 	}
-	return at
+	return latest
 }

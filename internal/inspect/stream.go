@@ -7,43 +7,39 @@ import (
 	"time"
 )
 
-// beat is how often the page is told how things are. Ten times a second nobody
-// could read.
-const beat = time.Second
+const snapshotInterval = time.Second
 
-// serveEvents is a stream of server-sent events, each a Snapshot, until whoever
-// listens has gone.
+// serveEvents streams snapshots as server-sent events until the client disconnects.
 func (i *Inspector) serveEvents(w http.ResponseWriter, r *http.Request) {
-	out := http.NewResponseController(w)
+	rc := http.NewResponseController(w)
 	w.Header().Set("Content-Type", "text/event-stream")
 	w.Header().Set("Cache-Control", "no-store")
-	w.Header().Set("X-Accel-Buffering", "no") // a proxy on the way must not collect them
-	ticks := time.NewTicker(beat)
-	defer ticks.Stop()
+	w.Header().Set("X-Accel-Buffering", "no") // Disable buffering in proxies.
+	ticker := time.NewTicker(snapshotInterval)
+	defer ticker.Stop()
 	for {
-		if err := i.sendSnapshot(w, out); err != nil {
+		if err := i.sendSnapshot(w, rc); err != nil {
 			return
 		}
 		select {
-		case <-ticks.C:
+		case <-ticker.C:
 		case <-r.Context().Done():
 			return
 		}
 	}
 }
 
-// sendSnapshot writes one event. A listener that takes none for a while is let go,
-// and others that come and go do not pile up.
-func (i *Inspector) sendSnapshot(w http.ResponseWriter, out *http.ResponseController) error {
+// sendSnapshot writes one event. The write deadline disconnects clients that stop reading.
+func (i *Inspector) sendSnapshot(w http.ResponseWriter, rc *http.ResponseController) error {
 	snapshot, err := json.Marshal(i.Snapshot())
 	if err != nil {
 		return fmt.Errorf("encode a snapshot: %w", err)
 	}
-	if err := out.SetWriteDeadline(time.Now().Add(10 * beat)); err != nil {
+	if err := rc.SetWriteDeadline(time.Now().Add(10 * snapshotInterval)); err != nil {
 		return fmt.Errorf("send a snapshot: %w", err)
 	}
 	if _, err := fmt.Fprintf(w, "event: snapshot\ndata: %s\n\n", snapshot); err != nil {
 		return err
 	}
-	return out.Flush()
+	return rc.Flush()
 }
