@@ -17,49 +17,47 @@ import (
 	"millrace/reconcile/pipelinerun/internal/planner"
 )
 
-// verb names an action in error messages.
-func verb(action Action) string {
+func describe(action planner.Action) string {
 	switch a := action.(type) {
-	case PatchMetadata:
+	case planner.PatchMetadata:
 		return "patch metadata of PipelineRun"
-	case PatchStatus:
+	case planner.PatchStatus:
 		return "patch status of PipelineRun"
-	case CancelChild:
+	case planner.CancelChild:
 		return "cancel " + a.Kind
 	default:
 		return action.String()
 	}
 }
 
-// perform carries out one action. It returns replan if the response changed the observation.
-func (r *Reconciler) perform(ctx context.Context, key types.NamespacedName, o *observation, action Action) (replan bool, err error) {
+func (r *Reconciler) perform(ctx context.Context, key types.NamespacedName, o *observation, action planner.Action) (replan bool, err error) {
 	switch a := action.(type) {
-	case PatchMetadata:
+	case planner.PatchMetadata:
 		err := r.runs.PatchMetadata(ctx, key, o.Run, a.Labels, a.Annotations)
 		o.Confirmed = o.Confirmed || err == nil
 		return call.Judged(&o.Unstorable, err)
-	case PatchStatus:
+	case planner.PatchStatus:
 		return call.Judged(&o.Unstorable, r.patchStatus(ctx, key, o, a))
-	case CreateClaim:
-		return o.noteCreate(a.Claim.Name, r.parts.Client.CreateClaim(ctx, a.Claim))
-	case CreateRequest:
+	case planner.CreateClaim:
+		return o.recordCreate(a.Claim.Name, r.parts.Client.CreateClaim(ctx, a.Claim))
+	case planner.CreateRequest:
 		err := r.parts.Client.CreateRequest(ctx, a.Request)
-		if apierrors.IsAlreadyExists(err) { // the lookup did not find it, so it belongs to an earlier run of this name
+		if apierrors.IsAlreadyExists(err) { // it belongs to an earlier run that had this run's name
 			err = errNameInUse(a.Request.Kind, a.Request.Name)
 		}
-		return o.noteCreate(a.Request.Name, err)
-	case CreateTaskRun:
+		return o.recordCreate(a.Request.Name, err)
+	case planner.CreateTaskRun:
 		return r.createChild(ctx, key, o, summarizeTaskRun(a.Run), func() (string, error) { return r.parts.Client.CreateTaskRun(ctx, a.Run) })
-	case CreateCustomRun:
+	case planner.CreateCustomRun:
 		return r.createChild(ctx, key, o, summarizeCustomRun(a.Run), func() (string, error) { return r.parts.Client.CreateCustomRun(ctx, a.Run) })
-	case CreatePipelineRun:
+	case planner.CreatePipelineRun:
 		return r.createChild(ctx, key, o, summarizePipelineRun(a.Run), func() (string, error) { return r.parts.Client.CreatePipelineRun(ctx, a.Run) })
-	case CancelChild:
+	case planner.CancelChild:
 		return false, r.cancel(ctx, key, a)
 	case planner.CreateAssistant:
 		return r.objects.createAssistant(ctx, o, a.Set)
 	case planner.CreatePin:
-		return o.noteCreate(a.Pin.Name, r.definitions.createPin(ctx, a.Pin))
+		return o.recordCreate(a.Pin.Name, r.definitions.createPin(ctx, a.Pin))
 	case planner.ShareClaim:
 		return r.objects.shareClaim(ctx, o, a.Claim)
 	case planner.DeleteObject:
@@ -69,9 +67,8 @@ func (r *Reconciler) perform(ctx context.Context, key types.NamespacedName, o *o
 	}
 }
 
-// noteCreate records a rejected create for the next plan. AlreadyExists counts as success,
-// because the object's name derives from the run's UID.
-func (o *observation) noteCreate(name string, err error) (replan bool, _ error) {
+// recordCreate records a rejected create. AlreadyExists is a success: the name has the run's UID.
+func (o *observation) recordCreate(name string, err error) (replan bool, _ error) {
 	switch {
 	case err == nil, apierrors.IsAlreadyExists(err):
 		return false, nil
@@ -88,17 +85,17 @@ func (o *observation) reject(name string, err error) {
 }
 
 func (r *Reconciler) createChild(ctx context.Context, key types.NamespacedName, o *observation, c dag.Child, create func() (string, error)) (replan bool, _ error) {
-	r.unrecorded.attempt(key, o.Run.UID, c) // first, because the watch event can precede the response
+	r.unrecorded.recordAttempt(key, o.Run.UID, c) // record first, because the watch event can precede the response
 	version, err := create()
 	if err != nil && !call.InDoubt(err) {
-		r.unrecorded.drop(key, c.ID())
+		r.unrecorded.dropAttempt(key, c.ID())
 	}
 	switch {
 	case err == nil:
 		r.parts.Gate.Wrote(key, r.parts.Caches.forKind(c.Kind), version)
 		r.unrecorded.confirm(key, o.Run.UID, c.ID())
-		o.Children = append(o.Children, &c) // so that the next plan does not create it again
-		o.ChildrenListed = false            // cancelling it needs its UID, which a list supplies
+		o.Children = append(o.Children, &c) // keeps the next plan from creating the child again
+		o.ChildrenListed = false            // cancelling this child needs its UID, so list again first
 		return false, nil
 	case apierrors.IsAlreadyExists(err):
 		return true, r.adopt(ctx, key, o, c, err)
@@ -107,13 +104,13 @@ func (r *Reconciler) createChild(ctx context.Context, key types.NamespacedName, 
 			return exists, getErr
 		}
 	}
-	return o.noteCreate(c.Name, err)
+	return o.recordCreate(c.Name, err)
 }
 
 // alreadyCreated checks for an existing child before a rejected create fails the run. Admission
 // runs before the API server checks the name, so a webhook can reject a duplicate.
 func (r *Reconciler) alreadyCreated(ctx context.Context, key types.NamespacedName, o *observation, c dag.Child) (bool, error) {
-	live, err := getChild(ctx, r.parts.Client, sibling(key, c.Name), c.Kind)
+	live, err := getChild(ctx, r.parts.Client, siblingKey(key, c.Name), c.Kind)
 	switch {
 	case apierrors.IsNotFound(err):
 		return false, nil
@@ -122,14 +119,14 @@ func (r *Reconciler) alreadyCreated(ctx context.Context, key types.NamespacedNam
 	case !metav1.IsControlledBy(live.object, o.Run) || !live.MayBelongTo(c.PipelineTask):
 		return false, nil
 	}
-	r.noteChild(key, o, live)
+	r.addLiveChild(key, o, live)
 	return true, nil
 }
 
 // adopt handles AlreadyExists. It accepts an object that the run controls. It waits for one
 // that is being deleted, or that belongs to an earlier PipelineRun of the same name.
 func (r *Reconciler) adopt(ctx context.Context, key types.NamespacedName, o *observation, c dag.Child, existsErr error) error {
-	live, err := getChild(ctx, r.parts.Client, sibling(key, c.Name), c.Kind)
+	live, err := getChild(ctx, r.parts.Client, siblingKey(key, c.Name), c.Kind)
 	switch {
 	case apierrors.IsNotFound(err):
 		return nil // deleted meanwhile; the next plan creates it
@@ -140,7 +137,7 @@ func (r *Reconciler) adopt(ctx context.Context, key types.NamespacedName, o *obs
 	case controller != nil && controller.UID == o.Run.UID && !live.MayBelongTo(c.PipelineTask):
 		o.reject(c.Name, fmt.Errorf("the name collides with a child of pipeline task %q; rename one of the two tasks: %w", live.PipelineTask, existsErr))
 	case controller != nil && controller.UID == o.Run.UID:
-		r.noteChild(key, o, live)
+		r.addLiveChild(key, o, live)
 	case live.object.GetDeletionTimestamp() != nil,
 		controller != nil && controller.Kind == crds.KindPipelineRun && controller.Name == o.Run.Name:
 		o.reject(c.Name, errNameInUse(c.Kind, c.Name))
@@ -156,7 +153,7 @@ func errNameInUse(kind, name string) error {
 		errors.New("an object of this name belongs to another run; waiting for its deletion"))
 }
 
-func (r *Reconciler) patchStatus(ctx context.Context, key types.NamespacedName, o *observation, to PatchStatus) error {
+func (r *Reconciler) patchStatus(ctx context.Context, key types.NamespacedName, o *observation, to planner.PatchStatus) error {
 	version, err := r.writeStatus(ctx, key, o.Run, to.Status)
 	if err != nil {
 		return err
@@ -168,9 +165,8 @@ func (r *Reconciler) patchStatus(ctx context.Context, key types.NamespacedName, 
 	return nil
 }
 
-// writeStatus appends to childReferences with a JSON patch if it can, so that a chain of 200
-// tasks does not send the list 200 times. Invalid can mean a stale version or an invalid
-// status, and the merge patch tells the two apart.
+// writeStatus appends to childReferences with a JSON patch if it can, to avoid resending the list.
+// If that fails as Invalid, a merge patch shows whether the version was stale.
 func (r *Reconciler) writeStatus(ctx context.Context, key types.NamespacedName, run *crds.PipelineRun, to crds.PipelineRunStatus) (version string, err error) {
 	appends, err := call.StatusAppend(run.Status, to, run.ResourceVersion)
 	if err != nil {
@@ -189,9 +185,8 @@ func (r *Reconciler) writeStatus(ctx context.Context, key types.NamespacedName, 
 	return r.parts.Client.PatchPipelineRunStatus(ctx, key, types.MergePatchType, patch)
 }
 
-// cancel stops a child. A deleted or recreated child is not an error. A changed child is a
-// conflict, because it may have completed.
-func (r *Reconciler) cancel(ctx context.Context, key types.NamespacedName, a CancelChild) error {
+// cancel ignores a deleted or recreated child. A changed child is a conflict: it may be done.
+func (r *Reconciler) cancel(ctx context.Context, key types.NamespacedName, a planner.CancelChild) error {
 	patch := r.parts.Client.CancelTaskRun
 	switch a.Kind {
 	case crds.KindCustomRun:
@@ -201,7 +196,7 @@ func (r *Reconciler) cancel(ctx context.Context, key types.NamespacedName, a Can
 			return r.parts.Client.EndPipelineRun(ctx, key, uid, version, a.As, message)
 		}
 	}
-	version, err := patch(ctx, sibling(key, a.Name), a.UID, a.Version, a.Message)
+	version, err := patch(ctx, siblingKey(key, a.Name), a.UID, a.Version, a.Message)
 	switch {
 	case err == nil:
 		r.parts.Gate.Wrote(key, r.parts.Caches.forKind(a.Kind), version)

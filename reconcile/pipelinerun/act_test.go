@@ -141,8 +141,9 @@ spec:
         steps: [{image: busybox, script: echo $(params.p)}]
 `
 
+// Guarantee 7: the number of API calls.
 // A run of one task costs four writes, and no reads.
-func TestCallsOfARunOfOneTask(t *testing.T) {
+func TestAPICallsOfASingleTaskRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneTask)
 		c.settle(nil)
@@ -164,7 +165,7 @@ func TestCallsOfARunOfOneTask(t *testing.T) {
 }
 
 // Kubernetes events tell of each condition, in Tekton's words.
-func TestEventsTellOfEachCondition(t *testing.T) {
+func TestEachConditionEmitsAnEvent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneTask)
 		c.settle(nil)
@@ -181,6 +182,7 @@ func TestEventsTellOfEachCondition(t *testing.T) {
 	})
 }
 
+// Guarantee 1: one child per task.
 // Whatever happens to any one call, and whether the controller survives it or not, the
 // run ends as it would have, and no task has two runs: names follow from the run, and
 // what the server has already is adopted by the UID of its owner.
@@ -223,9 +225,10 @@ func TestAnyCallMayFailAndNoTaskRunsTwice(t *testing.T) {
 	}
 }
 
+// Guarantee 1: one child per task.
 // A child that the cache does not show yet is not made again, neither after a restart
 // on a cache that is old, nor when the status has not got as far as to name it.
-func TestAStaleCacheMakesNoSecondChild(t *testing.T) {
+func TestStaleCacheCreatesNoDuplicateChild(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneTask)
 		c.settle(nil)
@@ -246,8 +249,9 @@ func TestAStaleCacheMakesNoSecondChild(t *testing.T) {
 	})
 }
 
+// Guarantee 1: one child per task.
 // Somebody else's TaskRun of the child's name is not taken over, and the run says so.
-func TestAStrangersTaskRunIsNotAdopted(t *testing.T) {
+func TestForeignTaskRunIsNotAdopted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneTask, "{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: run-a}, spec: {taskSpec: {steps: [{image: x}]}}}")
 		c.settle(nil)
@@ -263,7 +267,7 @@ func TestAStrangersTaskRunIsNotAdopted(t *testing.T) {
 
 // The child of a PipelineRun that had the name before is waited for until it has gone,
 // since it will; then the run goes on.
-func TestTheChildOfAnEarlierRunIsWaitedFor(t *testing.T) {
+func TestRunWaitsForAnEarlierRunsChildToBeDeleted(t *testing.T) {
 	for name, owner := range map[string]string{
 		"of an earlier run of the name": `ownerReferences: [{apiVersion: tekton.dev/v1, kind: PipelineRun, name: run, uid: before, controller: true}]`,
 		"a stranger that is going":      `deletionTimestamp: "2026-01-01T00:00:00Z"`,
@@ -291,6 +295,7 @@ func TestTheChildOfAnEarlierRunIsWaitedFor(t *testing.T) {
 	}
 }
 
+// Guarantee 8: mistakes fail the run, outages are retried.
 // A pipeline that does not fit into an object fails its run clearly, with a condition
 // that does fit.
 func TestARunTooLargeForTheServerFailsClearly(t *testing.T) {
@@ -305,8 +310,9 @@ func TestARunTooLargeForTheServerFailsClearly(t *testing.T) {
 	})
 }
 
+// Guarantee 8: mistakes fail the run, outages are retried.
 // A run that is not what its type says is told so, and is not tried for ever.
-func TestAnUnreadableRunIsToldSo(t *testing.T) {
+func TestUndecodableRunFailsWithoutRetries(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, strings.Replace(oneTask, "spec:", "spec:\n  timeouts: {pipeline: soon}", 1))
 		c.settle(nil)
@@ -318,9 +324,10 @@ func TestAnUnreadableRunIsToldSo(t *testing.T) {
 	})
 }
 
+// Guarantee 8: mistakes fail the run, outages are retried.
 // A refusal that the author of the run can mend ends it, and one that time mends is
 // waited for.
-func TestRefusalsOfChildren(t *testing.T) {
+func TestRejectedChildFailsTheRunOrIsRetried(t *testing.T) {
 	for name, c := range map[string]struct {
 		refuse error
 		failed bool
@@ -370,7 +377,7 @@ func TestCancelStopsChildrenByTheirUID(t *testing.T) {
 
 // A child that has ended, as the server knows and the cache does not yet, is not asked
 // to stop: it is over, and not written any more.
-func TestAChildThatHasEndedIsNotAskedToStop(t *testing.T) {
+func TestCompletedChildIsNotCancelled(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneTask)
 		c.settle(nil)
@@ -387,8 +394,9 @@ func TestAChildThatHasEndedIsNotAskedToStop(t *testing.T) {
 	})
 }
 
+// Guarantee 5: completion is final and leaves no child behind.
 // What is over is not decoded again: not at a resync, and not when its children go.
-func TestWhatIsSettledIsNotDecoded(t *testing.T) {
+func TestCompletedRunIsNotDecodedAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneTask)
 		c.settle(nil)
@@ -425,7 +433,7 @@ func TestARunIsDecodedOnce(t *testing.T) {
 		if c.decodedPRs != 3 { // and once when it was done, and forgotten
 			t.Errorf("the run was decoded %d times", c.decodedPRs)
 		}
-		if n := len(c.rec.decoded.runs); n != 0 {
+		if n := len(c.rec.decodedRuns.runs); n != 0 {
 			t.Errorf("%d runs are remembered that have ended", n)
 		}
 	})
@@ -433,7 +441,7 @@ func TestARunIsDecodedOnce(t *testing.T) {
 
 // What is remembered is what decoding would give: a run whose controller never restarts
 // ends as one whose controller does at each step.
-func TestWhatIsRememberedIsWhatIsThere(t *testing.T) {
+func TestCachedDecodedRunMatchesAFreshDecode(t *testing.T) {
 	end := func(restart bool) (run *crds.PipelineRun) {
 		synctest.Test(t, func(t *testing.T) {
 			c := newCluster(t, twoTasks)
@@ -478,7 +486,7 @@ spec:
 
 // A claim that a quota does not allow is asked for once in a while, with the reason in
 // the condition, and no task begins without it.
-func TestARefusedClaimIsToldAndWaitedFor(t *testing.T) {
+func TestPVCOverQuotaIsReportedAndRetried(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, withClaim)
 		c.ClaimError = overQuota("persistentvolumeclaims")
@@ -519,7 +527,7 @@ spec:
 
 // Two tasks whose runs would have one name: the one that comes second is not taken for
 // done by the run of the other.
-func TestATaskDoesNotTakeTheRunOfAnother(t *testing.T) {
+func TestTaskDoesNotAdoptAnotherTasksChild(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, sameName)
 		c.settle(nil)
@@ -539,7 +547,7 @@ func TestATaskDoesNotTakeTheRunOfAnother(t *testing.T) {
 
 // What a child has left is read where its end was seen: a cache that is between the two
 // has the child without results.
-func TestResultsAreReadWhereTheEndWasSeen(t *testing.T) {
+func TestResultsComeFromTheReadThatSawCompletion(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, twoTasks)
 		c.settle(nil)
@@ -565,7 +573,7 @@ func TestResultsAreReadWhereTheEndWasSeen(t *testing.T) {
 
 // A run in doubt is told by the server that a child has ended, and its results are not
 // read from a cache that has not come to that (seed 1270).
-func TestResultsAreNotThoseOfAnOlderState(t *testing.T) {
+func TestResultsAreNotReadFromAStaleCache(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, twoTasks)
 		c.settle(nil)
@@ -584,7 +592,7 @@ func TestResultsAreNotThoseOfAnOlderState(t *testing.T) {
 
 // The run of a combination that has lost its label before anybody wrote it down is known
 // by its name, and not tried to be made again and again (seed 1546).
-func TestHalfOfAMatrixWithoutItsLabelIsKnown(t *testing.T) {
+func TestUnlabelledMatrixChildIsFoundByName(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, "{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run}, spec: {pipelineSpec: {tasks: [{name: a, matrix: {params: [{name: p, value: [v, w]}]}, taskSpec: {params: [{name: p}], steps: [{image: x}]}}]}}}")
 		c.settle(nil)
@@ -600,11 +608,11 @@ func TestHalfOfAMatrixWithoutItsLabelIsKnown(t *testing.T) {
 }
 
 // A run of another controller is not remembered: its end would not be noticed.
-func TestARunOfAnotherControllerIsNotRemembered(t *testing.T) {
+func TestAnotherControllersRunIsNotKeptDecoded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, strings.Replace(oneTask, "spec:", "spec:\n  managedBy: example.dev/other", 1))
 		c.settle(nil)
-		if n := len(c.rec.decoded.runs); n > 0 || len(c.Calls) > 0 {
+		if n := len(c.rec.decodedRuns.runs); n > 0 || len(c.Calls) > 0 {
 			t.Errorf("%d runs are remembered, after %v", n, c.Calls)
 		}
 	})
@@ -629,7 +637,7 @@ spec:
 // However much there is to find out before, and to be refused, a reconcile gets as far as
 // to tell of it: here a child is gone, a condition and then a parameter have a result, and
 // three children are over quota.
-func TestAReconcileGetsAsFarAsToTellOfRefusals(t *testing.T) {
+func TestMaxPlansSufficesToReportRejections(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, finallyOfMany)
 		c.settle(nil)
@@ -651,7 +659,7 @@ func TestAReconcileGetsAsFarAsToTellOfRefusals(t *testing.T) {
 
 // The question of a run of the name that was here before may stay behind, when its run was
 // deleted and nothing else: the new run says what it waits for, and asks ever more rarely.
-func TestARequestOfAnEarlierRunIsWaitedFor(t *testing.T) {
+func TestRunWaitsForAnEarlierRunsResolutionRequest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, "{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run}, spec: {pipelineRef: {resolver: git, params: [{name: url, value: x}]}}}")
 		c.rec.config.Resolver = func(string) bool { return true }
@@ -733,7 +741,7 @@ func TestAReferenceIsAppendedOnce(t *testing.T) {
 
 // A child that is there and that no cache shows yet is found, although the server, asked
 // to make it, says something else than that.
-func TestARefusalOfWhatIsThereIsNoEnd(t *testing.T) {
+func TestRejectedCreateOfAnExistingChildDoesNotFailTheRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneTask)
 		c.settle(nil)
@@ -755,7 +763,7 @@ func TestARefusalOfWhatIsThereIsNoEnd(t *testing.T) {
 
 // A run that is cancelled while the cache of TaskRuns stands still asks the server for
 // its children: it cancels them and completes in the same reconcile.
-func TestAChildThatNoCacheShowsIsStoppedToo(t *testing.T) {
+func TestUncachedChildIsCancelled(t *testing.T) {
 	for name, label := range map[string]string{"as it was made": `{}`, "without its label": `{"metadata":{"labels":{"tekton.dev/pipelineRun":null}}}`} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -786,11 +794,12 @@ func TestAChildThatNoCacheShowsIsStoppedToo(t *testing.T) {
 	}
 }
 
+// Guarantee 5: completion is final and leaves no child behind.
 // A process that was started anew, and is shown an old state of the TaskRuns, is in doubt
 // about nothing. A run that was cut short since then asks for its children all the same
 // before it ends, and one that turns up after its task was written down without it, or as
 // passed over, is cancelled or waited for (seed 1051).
-func TestARunThatIsCutShortAsksForItsChildren(t *testing.T) {
+func TestRunThatEndsEarlyListsItsChildren(t *testing.T) {
 	const (
 		one    = `{name: a, taskSpec: {steps: [{image: x}]}}`
 		matrix = `{name: a, matrix: {params: [{name: p, value: [v, w]}]}, taskSpec: {params: [{name: p}], steps: [{image: x}]}}`
@@ -847,9 +856,10 @@ func TestARunThatIsCutShortAsksForItsChildren(t *testing.T) {
 	}
 }
 
+// Guarantee 5: completion is final and leaves no child behind.
 // A run that cannot go on ends at once, and asks what it has begun to stop: also what no
 // cache shows yet, since nobody looks at it again once the run has ended.
-func TestARunThatCannotGoOnStopsWhatNoCacheShows(t *testing.T) {
+func TestFailingRunCancelsUncachedChildren(t *testing.T) {
 	for name, damage := range map[string]string{
 		"its pipeline has been made nonsense": `{"status":{"pipelineSpec":{"tasks":[{"name":"a","runAfter":["a"],"taskSpec":{"steps":[{"image":"x"}]}}]}}}`,
 		"it cannot be read":                   `{"spec":{"params":"x"}}`,
@@ -901,11 +911,12 @@ func TestInvalidChildFailsTheRunAndLeavesItsSiblingRunning(t *testing.T) {
 	})
 }
 
+// Guarantee 1: one child per task.
 // A process that was started anew, and is shown an old state of the run, asks the server
 // for the run before it begins a task: the one before it may have ended the run, or may
 // have been told to begin no more, and no child is then made of which the status will
 // never tell. It asks once, and not where nothing is to begin.
-func TestNoTaskBeginsOnTheWordOfAnOldCache(t *testing.T) {
+func TestNoTaskStartsFromAStaleCachedRun(t *testing.T) {
 	const (
 		run   = `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run}, spec: {pipelineSpec: {tasks: [{name: a, taskSpec: {steps: [{image: x}]}}, {name: b, runAfter: [a], taskSpec: {steps: [{image: x}]}}], finally: [{name: c, taskSpec: {steps: [{image: x}]}}]}}}`
 		ended = `{"spec":{"status":"Cancelled"},"status":{"completionTime":"2000-01-01T00:00:09Z","conditions":[{"type":"Succeeded","status":"False","reason":"Cancelled"}]}}`
@@ -974,7 +985,7 @@ func TestNoTaskBeginsOnTheWordOfAnOldCache(t *testing.T) {
 
 // Whose status was erased on the server, or restored to before the start, begins again
 // with what there is: its pipeline is looked for, and what had begun goes on.
-func TestARunWhoseStatusIsGoneFromTheServerBeginsAgain(t *testing.T) {
+func TestRunWithErasedStatusStartsAgain(t *testing.T) {
 	const (
 		pipeline = `{apiVersion: tekton.dev/v1, kind: Pipeline, metadata: {name: p}, spec: {tasks: [{name: a, taskSpec: {steps: [{image: x}]}}, {name: b, runAfter: [a], taskSpec: {steps: [{image: x}]}}]}}`
 		run      = `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run}, spec: {pipelineRef: {name: p}}}`
@@ -998,8 +1009,9 @@ func TestARunWhoseStatusIsGoneFromTheServerBeginsAgain(t *testing.T) {
 	})
 }
 
+// Guarantee 1: one child per task.
 // An answer that cannot be read confirms nothing: the server is asked again.
-func TestAGarbledAnswerConfirmsNothing(t *testing.T) {
+func TestUndecodableResponseDoesNotConfirmTheRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: run}, spec: {pipelineSpec: {tasks: [{name: a, taskSpec: {steps: [{image: x}]}}, {name: b, runAfter: [a], taskSpec: {steps: [{image: x}]}}]}}}`)
 		c.settle(nil)
@@ -1024,7 +1036,7 @@ func TestAGarbledAnswerConfirmsNothing(t *testing.T) {
 
 // A run that was deleted while its cache stands still has its children collected: they
 // are not made again on the word of that cache (seed 481).
-func TestNothingIsMadeForARunThatTheServerHasNoMore(t *testing.T) {
+func TestNoChildIsCreatedForADeletedRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneTask)
 		c.settle(nil)
@@ -1059,7 +1071,7 @@ func TestNothingIsMadeForARunThatTheServerHasNoMore(t *testing.T) {
 }
 
 // A child that was deleted is looked for on the server once, and not at each look.
-func TestADeletedChildIsLookedForOnce(t *testing.T) {
+func TestDeletedChildIsLookedUpOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, `
 apiVersion: tekton.dev/v1

@@ -79,11 +79,11 @@ func (w *world) runPlain() {
 		p := plan(o, w.now, w.config)
 		for _, action := range p.Actions {
 			switch a := action.(type) {
-			case PatchStatus:
+			case planner.PatchStatus:
 				w.run.Status = a.Status
-			case PatchMetadata:
+			case planner.PatchMetadata:
 				w.run.Labels = call.Merged(w.run.Labels, a.Labels)
-			case CreateTaskRun:
+			case planner.CreateTaskRun:
 				w.created = append(w.created, a.Run.Name)
 				w.children = append(w.children, dag.Child{Kind: crds.KindTaskRun, Name: a.Run.Name, PipelineTask: a.Run.Labels[runinfo.LabelPipelineTask]})
 			}

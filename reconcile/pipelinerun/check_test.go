@@ -8,7 +8,7 @@ import (
 )
 
 // What is wrong in itself ends before anything is made, with Tekton's reason.
-func TestWrongPipelinesAreRefused(t *testing.T) {
+func TestInvalidPipelinesAreRejected(t *testing.T) {
 	const ok = "taskSpec: {params: [{name: p, default: d}], results: [{name: r}], workspaces: [{name: w, optional: true}], steps: [{image: x}]}"
 	tasks := map[string]*crds.TaskSpec{
 		"known": {Results: []crds.TaskResult{{Name: "r"}}, Params: crds.ParamSpecs{{Name: "must"}}, Workspaces: []crds.WorkspaceDeclaration{{Name: "w"}}},
@@ -104,7 +104,7 @@ func TestWrongPipelinesAreRefused(t *testing.T) {
 }
 
 // A name that would be too long for a label is refused where it is one.
-func TestLongNamesOfRuns(t *testing.T) {
+func TestNameTooLongForALabelIsRejected(t *testing.T) {
 	w := newWorld(t, parse(t, "metadata: {name: "+strings.Repeat("a", 64)+"}\nspec: {pipelineSpec: {tasks: [{name: a, taskSpec: {steps: [{image: x}]}}]}}"))
 	w.reconcile()
 	if got := w.run.Succeeded(); !w.run.IsFailed() || !strings.Contains(got.Message, "metadata.name: Invalid value: the name has 64 characters") {

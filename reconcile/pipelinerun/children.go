@@ -20,14 +20,13 @@ import (
 	"millrace/wire"
 )
 
-// Children gives access to the cached child runs of one kind. It returns summaries, so a run
-// of 200 tasks decodes none of its children.
+// Children reads summaries of the cached child runs of one kind, without decoding them.
 type Children struct {
 	kind   string
 	facets Facets
 	cache  *indexer.Indexer
 	index  *indexer.Index[types.UID]
-	decode func(*wire.Object) (dag.Child, error) // for a child whose facets are unavailable
+	decode func(*wire.Object) (dag.Child, error) // fallback for a child whose facets are unavailable
 	list   func(context.Context, Client, *crds.PipelineRun) ([]dag.Child, error)
 }
 
@@ -46,7 +45,6 @@ func PipelineRunsOf(cache *indexer.Indexer, facets Facets) Children {
 	return childrenOf(crds.KindPipelineRun, cache, facets, summarizePipelineRun, Client.ListPipelineRuns)
 }
 
-// A listFunc is a List method of Client.
 type listFunc[T any] func(c Client, ctx context.Context, run types.NamespacedName) ([]T, error)
 
 func childrenOf[T any, P interface {
@@ -95,7 +93,6 @@ func (c Children) listLive(ctx context.Context, client Client, run *crds.Pipelin
 	return all, nil
 }
 
-// controllerUID indexes an object by the PipelineRun that controls it.
 func controllerUID(o *wire.Object, add func(types.UID)) {
 	for _, owner := range o.Owners() {
 		if owner.Controller && owner.Kind == crds.KindPipelineRun {
@@ -110,7 +107,7 @@ type childSnapshot struct {
 	children []*dag.Child
 }
 
-// snapshot returns the run's cached children. It reuses the unchanged summaries of before.
+// snapshot returns the run's cached children, reusing the summaries that have not changed.
 func (c Children) snapshot(run types.UID, before childSnapshot) (childSnapshot, error) {
 	current := childSnapshot{glances: c.index.Glances(run)}
 	current.children = make([]*dag.Child, len(current.glances))
@@ -177,7 +174,6 @@ func summarize(kind string, run metav1.Object, succeeded crds.Condition, specSta
 	}
 }
 
-// isCancel reports whether a spec.status of any kind of child requests cancellation.
 func isCancel(specStatus string) bool {
 	switch specStatus {
 	case string(crds.TaskRunSpecStatusCancelled), string(crds.CustomRunSpecStatusCancelled), string(crds.PipelineRunSpecStatusCancelled):
@@ -201,7 +197,7 @@ func nestedSpecStatus(kind, specStatus string) crds.PipelineRunSpecStatus {
 // Facets are the fields of a child run that the scanner extracts for its parent. They have few
 // distinct values, so children share their storage. A timestamp would double the cost.
 type Facets struct {
-	list []wire.Facet // indexed by the constants below
+	list []wire.Facet // indexed by facetStatus and the other facet constants
 }
 
 const (
@@ -239,7 +235,7 @@ func InnerFacets() Facets {
 // List returns the facets to pass to the scanner.
 func (f Facets) List() []wire.Facet { return slices.Clone(f.list) }
 
-// summary builds a child from its facets. known is false if they are too long or the object is malformed.
+// summary returns known false if the facets are too long or the object is malformed.
 func (f Facets) summary(kind string, g indexer.Glance) (c dag.Child, known bool) {
 	var v [facetCount]string
 	if !g.Facets(f.list, v[:]) {
@@ -253,9 +249,8 @@ func (f Facets) summary(kind string, g indexer.Glance) (c dag.Child, known bool)
 	}, true
 }
 
-// IsNews is a predicate that passes a child's completion and deletion. Other updates do not
-// affect the task graph, and each would cost a reconcile of the parent. For the creation of a
-// child after its parent has completed, see HasUnended.
+// IsNews is a predicate that passes only a child's completion and deletion, because other updates
+// do not affect the task graph. For a child created after its parent's end, see HasUnended.
 func (f Facets) IsNews(c indexer.Change) bool {
 	if c.New == nil {
 		return true
@@ -275,7 +270,7 @@ type progress struct {
 func (f Facets) progressOf(o *wire.Object) progress {
 	var v [facetCount]string
 	if !o.Facets(f.list, v[:]) {
-		return progress{outcome: o.ResourceVersion(), noFacets: true} // any update may matter
+		return progress{outcome: o.ResourceVersion(), noFacets: true} // without facets, treat every update as progress
 	}
 	p := progress{deleting: v[facetDeleting] != ""}
 	if v[facetStatus] == "True" || v[facetStatus] == "False" {

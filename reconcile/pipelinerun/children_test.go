@@ -44,9 +44,10 @@ func childObject(t *testing.T, facets Facets, state, more string) *wire.Object {
 	return o.Own()
 }
 
+// Guarantee 6: children are read as facets.
 // What the cache tells of a child without decoding it is what decoding would tell,
 // whatever state the child is in; where it cannot tell, the child is decoded.
-func TestASummaryIsWhatDecodingTells(t *testing.T) {
+func TestSummaryFromFacetsMatchesDecodedChild(t *testing.T) {
 	for name, state := range states() {
 		for _, more := range []string{"", `,"deletionTimestamp":"2026-01-02T03:04:05Z"`, `,"annotations":{"` + runinfo.AnnotationStatusMessage + `":"PipelineRun cancelled ` + planner.TimedOutSuffix + `"}`} {
 			for kind, facets := range map[string]Facets{crds.KindTaskRun: TaskRunFacets(), crds.KindCustomRun: CustomRunFacets(), crds.KindPipelineRun: InnerFacets()} {
@@ -89,7 +90,7 @@ func decodeTo[T any](t *testing.T, o *wire.Object) *T {
 
 // Another owner's runs are not a PipelineRun's children, nor is one that has it as an
 // owner that does not control it.
-func TestChildrenAreThoseThatItControls(t *testing.T) {
+func TestChildrenAreSelectedByControllerUID(t *testing.T) {
 	cache := indexer.New("children")
 	children := TaskRunsOf(cache, TaskRunFacets())
 	for name, owner := range map[string]string{
@@ -107,9 +108,10 @@ func TestChildrenAreThoseThatItControls(t *testing.T) {
 	}
 }
 
+// Guarantee 6: children are read as facets.
 // A PipelineRun is woken when a child ends, is to go or is gone, and not by what the
 // child does meanwhile.
-func TestNewsOfAChildIsItsEnd(t *testing.T) {
+func TestOnlyChildCompletionOrDeletionEnqueuesTheParent(t *testing.T) {
 	taskRun, custom := TaskRunFacets(), CustomRunFacets()
 	object := func(f Facets, state string) *wire.Object {
 		if state == "" {
@@ -148,7 +150,7 @@ func TestNewsOfAChildIsItsEnd(t *testing.T) {
 
 // A hundred children of one task share what is kept of their facets: nothing in them is
 // a child's own.
-func TestFacetsOfTaskRunsAreFew(t *testing.T) {
+func TestChildrenShareFacetStorage(t *testing.T) {
 	for _, facet := range TaskRunFacets().List() {
 		if strings.Contains(facet.String(), "Time") && !strings.Contains(facet.String(), "deletion") {
 			t.Errorf("%s is another for each TaskRun", facet)

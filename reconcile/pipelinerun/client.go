@@ -21,18 +21,15 @@ import (
 // Client makes this package's API calls, all of which are idempotent. Errors are, or wrap,
 // apimachinery status errors. An object that cannot be decoded gives a *call.UnreadableError.
 type Client interface {
-	// The Get methods read from the API server.
 	GetPipelineRun(ctx context.Context, key types.NamespacedName) (*crds.PipelineRun, error)
 	GetPipeline(ctx context.Context, key types.NamespacedName) (*crds.Pipeline, error)
 	GetTask(ctx context.Context, key types.NamespacedName) (*crds.Task, error)
 	GetTaskRun(ctx context.Context, key types.NamespacedName) (*crds.TaskRun, error)
 	GetCustomRun(ctx context.Context, key types.NamespacedName) (*crds.CustomRun, error)
-	// The List methods select by a PipelineRun's label. If some items cannot be decoded,
-	// they return the others along with the error.
+	// The List methods select by parent label, and return the decodable items even with an error.
 	ListTaskRuns(ctx context.Context, run types.NamespacedName) ([]crds.TaskRun, error)
 	ListCustomRuns(ctx context.Context, run types.NamespacedName) ([]crds.CustomRun, error)
 	ListPipelineRuns(ctx context.Context, run types.NamespacedName) ([]crds.PipelineRun, error)
-	// PatchPipelineRun applies a JSON merge patch. PatchPipelineRunStatus also takes a JSON patch.
 	PatchPipelineRun(ctx context.Context, key types.NamespacedName, patch []byte) (resourceVersion string, err error)
 	PatchPipelineRunStatus(ctx context.Context, key types.NamespacedName, kind types.PatchType, patch []byte) (resourceVersion string, err error)
 	CreateTaskRun(ctx context.Context, run *crds.TaskRun) (resourceVersion string, err error)
@@ -48,8 +45,7 @@ type Client interface {
 	EndPipelineRun(ctx context.Context, key types.NamespacedName, uid types.UID, version string, as crds.PipelineRunSpecStatus, message string) (resourceVersion string, err error)
 }
 
-// ObjectClient manages the uncached objects of a run. The kind is PersistentVolumeClaim
-// or StatefulSet. *APIClient implements it.
+// ObjectClient manages a run's PersistentVolumeClaims and StatefulSets. *APIClient implements it.
 type ObjectClient interface {
 	GetObject(ctx context.Context, kind string, key types.NamespacedName) (*metav1.PartialObjectMetadata, error)
 	CreateObject(ctx context.Context, kind string, object metav1.Object) error
@@ -73,12 +69,11 @@ type APIClient struct {
 var _ Client = (*APIClient)(nil)
 
 // NewAPIClient takes clients for tekton.dev/v1, tekton.dev/v1beta1 and the core group.
-// The core client may use protobuf.
 func NewAPIClient(tekton, beta restclient.Interface, core typedcorev1.CoreV1Interface) *APIClient {
 	return &APIClient{tekton: tekton, beta: beta, core: core.RESTClient()}
 }
 
-func named(request *restclient.Request, resource string, key types.NamespacedName) *restclient.Request {
+func withName(request *restclient.Request, resource string, key types.NamespacedName) *restclient.Request {
 	return request.Namespace(key.Namespace).Resource(resource).Name(key.Name)
 }
 
@@ -95,27 +90,27 @@ func forKind(request *restclient.Request, kind, namespace string) *restclient.Re
 
 // GetPipelineRun reads a PipelineRun.
 func (c *APIClient) GetPipelineRun(ctx context.Context, key types.NamespacedName) (*crds.PipelineRun, error) {
-	return call.Get[crds.PipelineRun](ctx, named(c.tekton.Get(), crds.ResourcePipelineRuns, key), crds.KindPipelineRun)
+	return call.Get[crds.PipelineRun](ctx, withName(c.tekton.Get(), crds.ResourcePipelineRuns, key), crds.KindPipelineRun)
 }
 
 // GetPipeline reads a Pipeline.
 func (c *APIClient) GetPipeline(ctx context.Context, key types.NamespacedName) (*crds.Pipeline, error) {
-	return call.Get[crds.Pipeline](ctx, named(c.tekton.Get(), crds.ResourcePipelines, key), crds.KindPipeline)
+	return call.Get[crds.Pipeline](ctx, withName(c.tekton.Get(), crds.ResourcePipelines, key), crds.KindPipeline)
 }
 
 // GetTask reads a Task.
 func (c *APIClient) GetTask(ctx context.Context, key types.NamespacedName) (*crds.Task, error) {
-	return call.Get[crds.Task](ctx, named(c.tekton.Get(), crds.ResourceTasks, key), crds.KindTask)
+	return call.Get[crds.Task](ctx, withName(c.tekton.Get(), crds.ResourceTasks, key), crds.KindTask)
 }
 
 // GetTaskRun reads a TaskRun.
 func (c *APIClient) GetTaskRun(ctx context.Context, key types.NamespacedName) (*crds.TaskRun, error) {
-	return call.Get[crds.TaskRun](ctx, named(c.tekton.Get(), crds.ResourceTaskRuns, key), crds.KindTaskRun)
+	return call.Get[crds.TaskRun](ctx, withName(c.tekton.Get(), crds.ResourceTaskRuns, key), crds.KindTaskRun)
 }
 
 // GetCustomRun reads a CustomRun.
 func (c *APIClient) GetCustomRun(ctx context.Context, key types.NamespacedName) (*crds.CustomRun, error) {
-	return call.Get[crds.CustomRun](ctx, named(c.beta.Get(), crds.ResourceCustomRuns, key), crds.KindCustomRun)
+	return call.Get[crds.CustomRun](ctx, withName(c.beta.Get(), crds.ResourceCustomRuns, key), crds.KindCustomRun)
 }
 
 // ListTaskRuns lists the TaskRuns that have a PipelineRun's label.
@@ -135,12 +130,12 @@ func (c *APIClient) ListPipelineRuns(ctx context.Context, run types.NamespacedNa
 
 // PatchPipelineRun applies a JSON merge patch to a PipelineRun.
 func (c *APIClient) PatchPipelineRun(ctx context.Context, key types.NamespacedName, patch []byte) (string, error) {
-	return call.Write(ctx, named(c.tekton.Patch(types.MergePatchType), crds.ResourcePipelineRuns, key), patch)
+	return call.Write(ctx, withName(c.tekton.Patch(types.MergePatchType), crds.ResourcePipelineRuns, key), patch)
 }
 
 // PatchPipelineRunStatus patches the status subresource.
 func (c *APIClient) PatchPipelineRunStatus(ctx context.Context, key types.NamespacedName, kind types.PatchType, patch []byte) (string, error) {
-	return call.Write(ctx, named(c.tekton.Patch(kind), crds.ResourcePipelineRuns, key).SubResource("status"), patch)
+	return call.Write(ctx, withName(c.tekton.Patch(kind), crds.ResourcePipelineRuns, key).SubResource("status"), patch)
 }
 
 // CreateTaskRun creates a TaskRun.
@@ -193,12 +188,12 @@ func (c *APIClient) CreateClaim(ctx context.Context, claim *corev1.PersistentVol
 
 // CancelTaskRun cancels a TaskRun.
 func (c *APIClient) CancelTaskRun(ctx context.Context, key types.NamespacedName, uid types.UID, version, message string) (string, error) {
-	return patchCancel(ctx, named(c.tekton.Patch(types.MergePatchType), crds.ResourceTaskRuns, key), uid, version, string(crds.TaskRunSpecStatusCancelled), message)
+	return patchCancel(ctx, withName(c.tekton.Patch(types.MergePatchType), crds.ResourceTaskRuns, key), uid, version, string(crds.TaskRunSpecStatusCancelled), message)
 }
 
 // CancelCustomRun cancels a CustomRun.
 func (c *APIClient) CancelCustomRun(ctx context.Context, key types.NamespacedName, uid types.UID, version, message string) (string, error) {
-	return patchCancel(ctx, named(c.beta.Patch(types.MergePatchType), crds.ResourceCustomRuns, key), uid, version, string(crds.CustomRunSpecStatusCancelled), message)
+	return patchCancel(ctx, withName(c.beta.Patch(types.MergePatchType), crds.ResourceCustomRuns, key), uid, version, string(crds.CustomRunSpecStatusCancelled), message)
 }
 
 // EndPipelineRun sets a PipelineRun's spec.status, and stores the message in an annotation.

@@ -50,7 +50,7 @@ func (w *endpoint) client(t *testing.T) *APIClient {
 	return NewAPIClient(raw("v1"), raw("v1beta1"), core)
 }
 
-func TestWritesOnTheWire(t *testing.T) {
+func TestClientWriteRequests(t *testing.T) {
 	w := &endpoint{status: 200, answer: metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Name: "x", ResourceVersion: "42"}}}
 	c, key, ctx := w.client(t), types.NamespacedName{Namespace: "ns", Name: "x"}, t.Context()
 	meta := metav1.ObjectMeta{Namespace: "ns", Name: "x"}
@@ -94,7 +94,7 @@ func TestWritesOnTheWire(t *testing.T) {
 	}
 }
 
-func TestReadsOnTheWire(t *testing.T) {
+func TestClientReadRequests(t *testing.T) {
 	w := &endpoint{status: 200}
 	c, key, ctx := w.client(t), types.NamespacedName{Namespace: "ns", Name: "x"}, t.Context()
 	is := func(kind string) {
@@ -160,7 +160,7 @@ func TestReadsOnTheWire(t *testing.T) {
 // What has the metadata of a run and is none would be a run that has not begun: one was
 // asked to stop though it had ended (seed 157). The server keeps nothing of another kind
 // there, so that is for another try, and the end of no run.
-func TestWhatIsOfAnotherKindIsNoAnswer(t *testing.T) {
+func TestClientRejectsAResponseOfAnotherKind(t *testing.T) {
 	object := func(kind string) any {
 		return map[string]any{"kind": kind, "metadata": map[string]any{"name": "x"}}
 	}

@@ -17,8 +17,7 @@ import (
 
 // Config holds the administrator's settings. Its zero value is Tekton's default configuration.
 type Config struct {
-	// ManagedBy lists the values of spec.managedBy to reconcile. Default: crds.ManagedBy,
-	// which also stands for an unset field.
+	// ManagedBy lists the values of spec.managedBy to reconcile. Default: crds.ManagedBy.
 	ManagedBy []string
 	// ManagedByLabel is the default app.kubernetes.io/managed-by of TaskRuns. Default: tekton-pipelines.
 	ManagedByLabel string
@@ -30,11 +29,11 @@ type Config struct {
 	// MaxMatrix limits the number of combinations of one task. Default: 256.
 	MaxMatrix int
 
-	ParamEnum         bool     // enable-param-enum
+	ParamEnum         bool     // Tekton's feature flag enable-param-enum
 	Alpha             bool     // enable-api-fields: alpha, which allows nested pipelines
-	CEL               bool     // enable-cel-in-whenexpression
+	CEL               bool     // Tekton's feature flag enable-cel-in-whenexpression
 	Stable            bool     // enable-api-fields: stable, which rejects beta fields
-	Artifacts         bool     // enable-artifacts
+	Artifacts         bool     // Tekton's feature flag enable-artifacts
 	DisableInlineSpec []string // disable-inline-spec: the kinds that may not embed a spec
 
 	// Resolver selects the external resolvers, which are called through a
@@ -63,7 +62,6 @@ func (c *Config) canResolve(resolver string) bool {
 	return resolver == resolution.ClusterResolver || c.canFetch && resolution.IsRemote(resolver) || c.Resolver != nil && c.Resolver(resolver)
 }
 
-// rules returns the validation rules of admission.
 func (c *Config) rules() validation.Options {
 	return validation.Options{
 		Strict: true, Alpha: c.Alpha, ParamEnum: c.ParamEnum, CEL: c.CEL, MaxMatrix: c.MaxMatrix,

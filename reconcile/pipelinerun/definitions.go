@@ -24,7 +24,7 @@ type definitionLoader struct{ parts *Parts }
 
 func (l definitionLoader) resolutionScope(o *observation) *resolution.Scope {
 	rules := o.config.rules()
-	rules.Strict = false // as in admission
+	rules.Strict = false // admission is not strict either
 	return &resolution.Scope{
 		Hooks: l.parts.Resolution, Run: o.Run, Owner: runinfo.OwnerReference(o.Run), GetRequest: l.parts.Client.GetRequest,
 		Watched: o.config.Namespace, External: o.config.Resolver, Timeout: o.config.ResolutionTimeout, Now: time.Now(), Rules: &rules,
@@ -38,8 +38,7 @@ func setDefaultResolver(run *crds.PipelineRun, c Config) {
 	}
 }
 
-// loadPipeline loads the Pipeline of a run that has not started. The plan reports a spec
-// that has no Pipeline or more than one.
+// loadPipeline leaves it to the plan to report a spec with no Pipeline or more than one.
 func (l definitionLoader) loadPipeline(ctx context.Context, o *observation) (err error) {
 	run, s := o.Run, l.resolutionScope(o)
 	switch ref := runinfo.PipelineRef(run); {
@@ -48,20 +47,18 @@ func (l definitionLoader) loadPipeline(ctx context.Context, o *observation) (err
 		_, _, err = resolution.Load(ctx, s, crds.KindPipeline, resolution.Reference[crds.Pipeline]{Embedded: embedded}, l.getPipeline)
 		run.Spec.PipelineSpec = &embedded.Spec
 	case ref == nil, (ref.Name == "") == (ref.Resolver == ""):
-	case ref.Name != "" || resolvesNow(run):
+	case ref.Name != "" || shouldResolve(run):
 		from := resolution.Reference[crds.Pipeline]{Name: ref.Name, Remote: ref.ResolverRef, PinnedBy: o.pipelinePinnedBy()}
 		o.Pipeline, o.Lookup, err = resolution.Load(ctx, s, crds.KindPipeline, from, l.getPipeline)
 	}
 	return err
 }
 
-// resolvesNow is false for a run that is pending, or was cancelled before it started.
-func resolvesNow(run *crds.PipelineRun) bool {
+func shouldResolve(run *crds.PipelineRun) bool {
 	return run.HasStarted() || !run.IsPending() && !run.IsCancelled()
 }
 
-// loadByName loads the Tasks and nested Pipelines that a plan asks for by name.
-func (l definitionLoader) loadByName(ctx context.Context, o *observation, p Plan) error {
+func (l definitionLoader) loadByName(ctx context.Context, o *observation, p planner.Plan) error {
 	s := l.resolutionScope(o)
 	for _, name := range p.Tasks {
 		task, outcome, err := resolution.Load(ctx, s, crds.KindTask, resolution.Reference[crds.Task]{Name: name}, l.getTask)
@@ -73,7 +70,7 @@ func (l definitionLoader) loadByName(ctx context.Context, o *observation, p Plan
 			local.Spec = &task.Spec
 		}
 		o.Definitions.Tasks[name] = local
-		o.notePending(outcome)
+		o.addIfPending(outcome)
 	}
 	for _, key := range p.Pipelines {
 		_, outcome, err := resolution.Load(ctx, s, crds.KindPipeline, resolution.Reference[crds.Pipeline]{Name: key.Name}, l.getPipeline)
@@ -81,12 +78,12 @@ func (l definitionLoader) loadByName(ctx context.Context, o *observation, p Plan
 			return err
 		}
 		o.Definitions.Pipelines[key] = outcome.Err
-		o.notePending(outcome)
+		o.addIfPending(outcome)
 	}
 	return nil
 }
 
-func (o *observation) notePending(outcome resolution.Outcome) {
+func (o *observation) addIfPending(outcome resolution.Outcome) {
 	if outcome.Pending {
 		o.Definitions.Pending = append(o.Definitions.Pending, outcome)
 	}
@@ -107,8 +104,7 @@ func (l definitionLoader) getPipeline(ctx context.Context, key types.NamespacedN
 	return pipeline, unavailable, err
 }
 
-// loadRemote resolves each distinct reference once. The run reports the worst verification
-// result among its Pipeline and Tasks.
+// loadRemote resolves each distinct reference once, and keeps the worst verification result.
 func (l definitionLoader) loadRemote(ctx context.Context, o *observation, refs []planner.RemoteRef) (err error) {
 	s, resolved := l.resolutionScope(o), map[string]check.Remote{}
 	for _, ref := range refs {
@@ -137,8 +133,7 @@ func (l definitionLoader) loadRemote(ctx context.Context, o *observation, refs [
 	return nil
 }
 
-// ancestors returns the Pipeline of each run that encloses run, nearest first. The key is
-// empty for an embedded or remote pipeline.
+// ancestors returns the check.AncestorKey of each run that encloses run, nearest first.
 func (l definitionLoader) ancestors(ctx context.Context, run *crds.PipelineRun) (pipelines []types.NamespacedName, err error) {
 	for len(pipelines) <= check.MaxNesting {
 		controller := metav1.GetControllerOf(run)

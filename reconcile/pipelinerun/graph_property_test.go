@@ -13,12 +13,13 @@ import (
 	"millrace/reconcile/pipelinerun/internal/dag"
 )
 
+// Guarantee 3: dependency order and outcome.
 // For every graph and every pattern of results, failures, skips, retries and
 // restarts: each task runs at most once, never before what it needs, and the run ends
 // as a simple interpreter says. The interpreter has no graph, no order and no memory
 // but what each task has come to; it looks at all tasks again and again until nothing
 // changes.
-func TestRandomGraphsEndAsTheInterpreterSays(t *testing.T) {
+func TestRandomGraphsMatchTheReferenceInterpreter(t *testing.T) {
 	n := 300
 	if testing.Short() {
 		n = 100

@@ -58,9 +58,10 @@ metadata: {name: run}
 spec: {pipelineRef: {name: outer}}
 `
 
+// Guarantee 9: nested pipelines.
 // The run of a pipeline within a pipeline is a child like others: made once, known by
 // its owner, told of, its results read; it carries the labels of its own pipeline.
-func TestAPipelineWithinAPipeline(t *testing.T) {
+func TestNestedPipelineRunsAsAChild(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t,
 			pipelineOfOne("outer", "{name: a, pipelineRef: {name: inner}}, {name: b, params: [{name: p, value: $(tasks.a.results.r)}], taskSpec: {params: [{name: p}], steps: [{image: x}]}}"),
@@ -90,8 +91,9 @@ func TestAPipelineWithinAPipeline(t *testing.T) {
 	})
 }
 
+// Guarantee 9: nested pipelines.
 // Cancellation reaches a nested run and its TaskRun. Neither PipelineRun waits for the TaskRun.
-func TestCancelReachesThePipelinesWithin(t *testing.T) {
+func TestCancelReachesNestedPipelines(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, pipelineOfOne("outer", "{name: a, pipelineRef: {name: inner}}"), pipelineOfOne("inner", "{name: c, taskSpec: {steps: [{image: x}]}}"), outerRun)
 		c.settleAll()
@@ -108,10 +110,11 @@ func TestCancelReachesThePipelinesWithin(t *testing.T) {
 	})
 }
 
+// Guarantee 9: nested pipelines.
 // A pipeline that is within itself ends with a reason, and not with ever more runs: by
 // its name at once, through others, through a parameter, and by a depth where names tell
 // nothing.
-func TestAPipelineWithinItselfEnds(t *testing.T) {
+func TestRecursivePipelineFails(t *testing.T) {
 	again := func(name string) string {
 		return fmt.Sprintf("{name: a, params: [{name: next, value: $(params.next)}], pipelineRef: %s}", name)
 	}
@@ -145,7 +148,7 @@ func TestAPipelineWithinItselfEnds(t *testing.T) {
 
 // Embedded pipelines have no names to tell them apart: what is within itself there would
 // have no end as a document, and is as deep as it is.
-func TestPipelinesAreWithinEachOtherSoDeepAndNoDeeper(t *testing.T) {
+func TestNestingDepthIsLimited(t *testing.T) {
 	for depth, want := range map[int]corev1.ConditionStatus{check.MaxNesting: corev1.ConditionUnknown, check.MaxNesting + 1: corev1.ConditionFalse} {
 		synctest.Test(t, func(t *testing.T) {
 			inner := "{tasks: [{name: t, taskSpec: {steps: [{image: x}]}}]}"

@@ -50,7 +50,7 @@ func (m objectManager) delete(ctx context.Context, run *crds.PipelineRun, a plan
 		return err
 	}
 	if a.Kind == planner.KindStatefulSet && !metav1.IsControlledBy(object, run) {
-		return nil // unlike a PVC's name, its name does not depend on the run's UID
+		return nil // not ours: unlike a PVC's name, a StatefulSet's name lacks the run's UID
 	}
 	if object.DeletionTimestamp == nil {
 		if err := m.parts.Objects.DeleteObject(ctx, object); err != nil || !a.Unprotect {
@@ -78,7 +78,7 @@ func (m objectManager) createAssistant(ctx context.Context, o *observation, set 
 			err = errNameInUse(planner.KindStatefulSet, set.Name)
 		}
 	}
-	return o.noteCreate(set.Name, err)
+	return o.recordCreate(set.Name, err)
 }
 
 func (m objectManager) shareClaim(ctx context.Context, o *observation, claim *metav1.PartialObjectMetadata) (replan bool, err error) {
@@ -92,8 +92,7 @@ func (m objectManager) shareClaim(ctx context.Context, o *observation, claim *me
 	return false, err
 }
 
-// observeTakeover recognizes a running PipelineRun that Tekton started, and finds its PVCs
-// and affinity assistants. Like a legacy run, such a run lacks AnnotationSubstituted.
+// observeTakeover finds the PVCs and affinity assistants of a run that Tekton started.
 func (m objectManager) observeTakeover(ctx context.Context, o *observation) error {
 	run := o.Run
 	if m.parts.Objects == nil || run.IsDone() || !runinfo.IsLegacy(run) {
@@ -103,7 +102,7 @@ func (m objectManager) observeTakeover(ctx context.Context, o *observation) erro
 	if run.Status.Provenance != nil {
 		flags = run.Status.Provenance.FeatureFlags
 	}
-	if _, legacy := flags["keepPodOnCancel"]; legacy { // Tekton's key is enableKeepPodOnCancel
+	if _, legacy := flags["keepPodOnCancel"]; legacy { // written by an older Millrace; Tekton's key is enableKeepPodOnCancel
 		return nil
 	}
 	assistants, err := m.findAssistants(ctx, run)

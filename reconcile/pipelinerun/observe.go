@@ -20,7 +20,7 @@ import (
 	"millrace/reconcile/rerun"
 )
 
-// An observation is the planner's input, and what the reconciler needs to extend it.
+// An observation is the planner's input, plus state that only the reconciler uses.
 type observation struct {
 	planner.Observation
 
@@ -30,12 +30,11 @@ type observation struct {
 
 func (o *observation) isManaged() bool { return runinfo.IsManagedBy(o.Run, o.config.ManagedBy) }
 
-// observe collects what a plan needs, and returns nil if the run does not exist. After a write
-// with an unknown outcome, or while a cache is stalled, it reads the run and its children from
-// the API server. Otherwise a cancelled run could complete and leave a child running.
+// observe returns nil if the run does not exist. While the caches are untrusted, it reads from the
+// API server. Otherwise a cancelled run could complete and leave a child running.
 func (r *Reconciler) observe(ctx context.Context, key types.NamespacedName) (*observation, error) {
 	uid, version, _ := r.parts.Caches.Known(key)
-	last := r.decoded.take(key, uid, version)
+	last := r.decodedRuns.take(key, uid, version)
 	untrusted := r.parts.Gate.InDoubt(key)
 	o := &observation{config: r.currentConfig(), childSnapshots: last.childSnapshots, Observation: planner.Observation{
 		Run: last.run, Index: last.index, Gone: last.gone, Confirmed: last.confirmed,
@@ -75,7 +74,7 @@ func (r *Reconciler) observeRun(ctx context.Context, key types.NamespacedName, f
 	return err
 }
 
-func (r *Reconciler) head(key types.NamespacedName) (crds.PipelineRun, bool, error) {
+func (r *Reconciler) readHead(key types.NamespacedName) (crds.PipelineRun, bool, error) {
 	head, ok, err := r.parts.Caches.Head(key)
 	return crds.PipelineRun{
 		ObjectMeta: head.ObjectMeta,
@@ -112,8 +111,7 @@ func (r *Reconciler) observeChildren(ctx context.Context, key types.NamespacedNa
 	return nil
 }
 
-// listLive lists one kind of children from the API server, and makes the next reconcile wait
-// until the cache has seen them.
+// listLive lists children from the API server. The next reconcile waits for the cache to catch up.
 func (r *Reconciler) listLive(ctx context.Context, key types.NamespacedName, ofKind Children, run *crds.PipelineRun, cached []*dag.Child) ([]*dag.Child, error) {
 	all, err := ofKind.listLive(ctx, r.parts.Client, run, cached)
 	for _, c := range all {
@@ -143,8 +141,7 @@ func (r *Reconciler) observePipeline(ctx context.Context, o *observation) (err e
 	return r.definitions.loadPipeline(ctx, o)
 }
 
-// observeSlot requests a slot for a run that has joined a concurrency group, and reads
-// the arrival of any other.
+// observeSlot requests a slot for a concurrency group member, or else reads the run's arrival.
 func (r *Reconciler) observeSlot(ctx context.Context, o *observation) (err error) {
 	o.Wait, o.Arrival = nil, ""
 	switch run := o.Run; {
@@ -159,10 +156,9 @@ func (r *Reconciler) observeSlot(ctx context.Context, o *observation) (err error
 	return err
 }
 
-// lookUp adds what a plan asks for to the observation.
-func (r *Reconciler) lookUp(ctx context.Context, key types.NamespacedName, o *observation, p Plan) (replan bool, result reconcile.Result, err error) {
+func (r *Reconciler) lookUp(ctx context.Context, key types.NamespacedName, o *observation, p planner.Plan) (replan bool, result reconcile.Result, err error) {
 	if p.Confirm {
-		return r.confirm(ctx, key, o)
+		return r.confirmRun(ctx, key, o)
 	}
 	if err := r.definitions.loadByName(ctx, o, p); err != nil {
 		return true, result, err
@@ -173,10 +169,9 @@ func (r *Reconciler) lookUp(ctx context.Context, key types.NamespacedName, o *ob
 	return true, result, r.definitions.loadRemote(ctx, o, p.Remote)
 }
 
-// confirm reads the run from the API server. replan is false if the run is gone or was
-// recreated. An undecodable response confirms nothing and is retried. A status that was erased
-// or restored may predate the start, so a changed run has its pipeline observed again.
-func (r *Reconciler) confirm(ctx context.Context, key types.NamespacedName, o *observation) (replan bool, result reconcile.Result, err error) {
+// confirmRun reads the run from the API server. It retries an undecodable response. If the run has
+// changed, its status may have been erased, so confirmRun observes the pipeline again.
+func (r *Reconciler) confirmRun(ctx context.Context, key types.NamespacedName, o *observation) (replan bool, result reconcile.Result, err error) {
 	live := *o
 	if err := r.observeRun(ctx, key, true, &live); err != nil {
 		return false, result, err
@@ -198,7 +193,7 @@ func (r *Reconciler) confirm(ctx context.Context, key types.NamespacedName, o *o
 	return true, result, nil
 }
 
-func (r *Reconciler) lookUpChildren(ctx context.Context, key types.NamespacedName, o *observation, p Plan) error {
+func (r *Reconciler) lookUpChildren(ctx context.Context, key types.NamespacedName, o *observation, p planner.Plan) error {
 	for _, name := range p.Results {
 		results, err := r.readResults(ctx, key, o.kindOf(name), name)
 		if err != nil {
@@ -237,7 +232,6 @@ func (r *Reconciler) listKinds(ctx context.Context, key types.NamespacedName, o 
 	return nil
 }
 
-// kindOf returns the kind of a child, from the cache or else from the run's status.
 func (o *observation) kindOf(name string) string {
 	for _, c := range o.Children {
 		if c.Name == name {
@@ -254,7 +248,7 @@ func (o *observation) kindOf(name string) string {
 
 // readChild gets an uncached child from the API server. An object with another owner counts as gone.
 func (r *Reconciler) readChild(ctx context.Context, key types.NamespacedName, o *observation, kind, name string) error {
-	live, err := getChild(ctx, r.parts.Client, sibling(key, name), kind)
+	live, err := getChild(ctx, r.parts.Client, siblingKey(key, name), kind)
 	switch {
 	case apierrors.IsNotFound(err):
 		o.Gone[name] = true
@@ -266,13 +260,12 @@ func (r *Reconciler) readChild(ctx context.Context, key types.NamespacedName, o 
 		o.Gone[name] = true
 		return nil
 	}
-	r.noteChild(key, o, live)
+	r.addLiveChild(key, o, live)
 	return nil
 }
 
-// noteChild adds a child from the API server to the observation. It keeps the results of a
-// completed child, because the cache may still hold an earlier state.
-func (r *Reconciler) noteChild(key types.NamespacedName, o *observation, live liveChild) {
+// addLiveChild keeps a completed child's results too, because the cache may still lack them.
+func (r *Reconciler) addLiveChild(key types.NamespacedName, o *observation, live liveChild) {
 	r.parts.Gate.Wrote(key, r.parts.Caches.forKind(live.Kind), live.object.GetResourceVersion())
 	o.Children = append(o.Children, &live.Child)
 	if live.Done() {
@@ -280,7 +273,6 @@ func (r *Reconciler) noteChild(key types.NamespacedName, o *observation, live li
 	}
 }
 
-// A liveChild is a child as read from the API server.
 type liveChild struct {
 	dag.Child
 
@@ -314,7 +306,7 @@ func getChild(ctx context.Context, client Client, key types.NamespacedName, kind
 
 // readResults returns the results of a completed child. A deleted or undecodable child has none.
 func (r *Reconciler) readResults(ctx context.Context, key types.NamespacedName, kind, name string) ([]crds.TaskRunResult, error) {
-	childKey := sibling(key, name)
+	childKey := siblingKey(key, name)
 	switch kind {
 	case crds.KindCustomRun:
 		run, err := getCompleted(ctx, childKey, r.parts.Caches.CustomRun, r.parts.Client.GetCustomRun)
@@ -337,8 +329,7 @@ func (r *Reconciler) readResults(ctx context.Context, key types.NamespacedName, 
 	}
 }
 
-// getCompleted reads a child that is known to have completed. It falls back to the API server
-// if the cached object is missing or still running, because that has no results yet.
+// getCompleted reads from the API server unless the cache shows the child as completed.
 func getCompleted[T any, P interface {
 	*T
 	IsDone() bool
@@ -373,8 +364,8 @@ func pipelineResults(run *crds.PipelineRun) []crds.TaskRunResult {
 	return results
 }
 
-// sibling returns the key of another object in the same namespace.
-func sibling(key types.NamespacedName, name string) types.NamespacedName {
+// siblingKey returns the key of another object in the same namespace.
+func siblingKey(key types.NamespacedName, name string) types.NamespacedName {
 	key.Name = name
 	return key
 }

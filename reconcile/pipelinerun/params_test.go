@@ -54,6 +54,7 @@ func TestInvalidDefaultsAreNamed(t *testing.T) {
 	}
 }
 
+// Guarantee 2: results are never expanded.
 // A result forms no reference, alone or with the text around it, on any path to a
 // TaskRun. The author's reference beside it is still expanded.
 func TestResultsAreNeverExpanded(t *testing.T) {

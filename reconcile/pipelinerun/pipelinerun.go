@@ -1,20 +1,20 @@
 package pipelinerun
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/klog/v2"
 
 	"millrace/crds"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
 	"millrace/reconcile/concurrency"
 	"millrace/reconcile/internal/shell"
+	"millrace/reconcile/pipelinerun/internal/planner"
 	"millrace/reconcile/resolution"
 )
 
@@ -23,14 +23,12 @@ import (
 type Caches struct {
 	PipelineRun func(types.NamespacedName) (crds.PipelineRun, bool, error)
 	Head        func(types.NamespacedName) (Head, bool, error)
-	// Known returns the version of a cached PipelineRun without decoding it.
-	Known     func(types.NamespacedName) (uid types.UID, resourceVersion string, ok bool)
-	Pipeline  func(types.NamespacedName) (crds.Pipeline, bool, error)
-	Task      func(types.NamespacedName) (crds.Task, bool, error)
-	TaskRun   func(types.NamespacedName) (crds.TaskRun, bool, error)
-	CustomRun func(types.NamespacedName) (crds.CustomRun, bool, error)
-	// Children has one entry for each kind of child run.
-	Children []Children
+	Known       func(types.NamespacedName) (uid types.UID, resourceVersion string, ok bool)
+	Pipeline    func(types.NamespacedName) (crds.Pipeline, bool, error)
+	Task        func(types.NamespacedName) (crds.Task, bool, error)
+	TaskRun     func(types.NamespacedName) (crds.TaskRun, bool, error)
+	CustomRun   func(types.NamespacedName) (crds.CustomRun, bool, error)
+	Children    []Children
 
 	// PipelineRuns, TaskRuns and CustomRuns let the gate wait until a cache has seen a write.
 	PipelineRuns reconcile.Cache
@@ -62,23 +60,6 @@ type Head struct {
 	} `json:"status"`
 }
 
-// Trace holds optional hooks. They run on the worker and block it.
-type Trace struct {
-	Started func(key types.NamespacedName)         // after the status write that starts a run
-	Done    func(Done)                             // after the status write that completes a run
-	Planned func(key types.NamespacedName, p Plan) // before a plan is performed
-	Noop    func(key types.NamespacedName)         // after Planned, if the plan has nothing to do
-}
-
-// Done describes a completed run.
-type Done struct {
-	Key      types.NamespacedName
-	Pipeline string // of spec.pipelineRef; empty for an embedded pipeline
-	Status   corev1.ConditionStatus
-	Reason   string
-	Duration time.Duration // from start to completion
-}
-
 // Parts are the dependencies of a Reconciler. Caches, Client and Gate are required.
 type Parts struct {
 	Caches   Caches
@@ -86,8 +67,7 @@ type Parts struct {
 	Gate     call.Gate
 	Recorder call.Recorder
 	Trace    Trace
-	// Settings applies the current settings over the Config passed to New. It is called once
-	// per reconcile, so that a reconcile sees one consistent configuration. Optional.
+	// Settings overrides the Config passed to New. It is called once per reconcile. Optional.
 	Settings func(*Config)
 	// Resolution adds the built-in remote resolvers and verification. Optional.
 	Resolution resolution.Hooks
@@ -109,9 +89,9 @@ type Reconciler struct {
 	objects     objectManager
 	reruns      rerunObserver
 
-	decoded    decodedRuns
-	settled    reconcile.Settled
-	unrecorded unrecorded
+	decodedRuns decodedRuns
+	settled     reconcile.Settled
+	unrecorded  unrecordedChildren
 }
 
 // New returns a Reconciler. It starts no goroutines.
@@ -121,10 +101,10 @@ func New(config Config, parts Parts) *Reconciler {
 	r.reruns = rerunObserver{&r.parts, r.definitions, r.objects}
 	tracker := &shell.Tracker{Gate: parts.Gate, Cache: parts.Caches.PipelineRuns, Known: parts.Caches.Known}
 	r.runs = shell.Runs[crds.PipelineRun, *crds.PipelineRun]{
-		Tracker: tracker, Kind: crds.KindPipelineRun, Cached: parts.Caches.PipelineRun, Head: r.head,
+		Tracker: tracker, Kind: crds.KindPipelineRun, Cached: parts.Caches.PipelineRun, Head: r.readHead,
 		Recorder: parts.Recorder, Started: parts.Trace.Started, Completed: r.traceDone,
 	}
-	if parts.Client != nil { // a Reconciler that only receives events needs none
+	if parts.Client != nil { // the client is optional for a Reconciler that only receives watch events
 		r.runs.Get, r.runs.Patch = parts.Client.GetPipelineRun, parts.Client.PatchPipelineRun
 	}
 	return r
@@ -140,13 +120,11 @@ func (r *Reconciler) currentConfig() Config {
 	return c
 }
 
-// maxPlans bounds the plans of one reconcile. It allows one for each kind of lookup, one for
-// each rejected create that the planner tolerates, and a final one.
+// maxPlans allows a reconcile one plan per kind of lookup, one per rejected create, and a last one.
 const maxPlans = 10
 
 // Reconcile advances one run as far as it can. It is safe for concurrent use with different keys.
-// An error means that an API call failed and the key should be retried. An invalid run is not
-// an error: it gets a failed condition.
+// An error means that an API call failed. An invalid run gets a failed condition, not an error.
 func (r *Reconciler) Reconcile(ctx context.Context, key types.NamespacedName) (result reconcile.Result, err error) {
 	uid, version, _ := r.parts.Caches.Known(key)
 	if r.isSettled(key, uid, version) {
@@ -171,11 +149,11 @@ func (r *Reconciler) Reconcile(ctx context.Context, key types.NamespacedName) (r
 
 // act performs a plan's actions in order, then its lookups, and stops at the first failure.
 // It returns replan if a response changed the observation.
-func (r *Reconciler) act(ctx context.Context, key types.NamespacedName, o *observation, p Plan) (replan bool, result reconcile.Result, err error) {
+func (r *Reconciler) act(ctx context.Context, key types.NamespacedName, o *observation, p planner.Plan) (replan bool, result reconcile.Result, err error) {
 	uid := o.Run.UID
 	for _, action := range p.Actions {
 		if replan, err = r.perform(ctx, key, o, action); err != nil {
-			result, err = r.runs.WriteFailed(key, uid, verb(action), err)
+			result, err = r.runs.WriteFailed(key, uid, describe(action), err)
 			return false, result, err
 		}
 		if replan {
@@ -190,28 +168,15 @@ func (r *Reconciler) act(ctx context.Context, key types.NamespacedName, o *obser
 
 func (r *Reconciler) finish(key types.NamespacedName, o *observation) {
 	r.unrecorded.prune(key, o.Run)
-	r.decoded.put(key, o)
+	r.decodedRuns.put(key, o)
 }
 
 func (r *Reconciler) isSettled(key types.NamespacedName, uid types.UID, resourceVersion string) bool {
 	return r.settled.Is(key, resourceVersion) && !r.HasUnended(uid)
 }
 
-func (r *Reconciler) traceDone(key types.NamespacedName, run *crds.PipelineRun) {
-	if c := run.Succeeded(); r.parts.Trace.Done != nil {
-		r.parts.Trace.Done(Done{
-			Key:      key,
-			Pipeline: cmp.Or(run.Spec.PipelineRef, &crds.PipelineRef{}).Name,
-			Status:   c.Status,
-			Reason:   c.Reason,
-			Duration: run.Status.CompletionTime.Sub(run.Status.StartTime.Time),
-		})
-	}
-}
-
-// HasUnended reports whether a cached child of the PipelineRun has not completed. That can be
-// so for a completed run, if a create by a crashed process took effect late. HasUnended
-// decodes nothing and is safe for concurrent use.
+// HasUnended reports whether a run has a cached child that has not completed, such as one that a
+// crashed process created late. It decodes nothing and is safe for concurrent use.
 func (r *Reconciler) HasUnended(run types.UID) bool {
 	return slices.ContainsFunc(r.parts.Caches.Children, func(c Children) bool { return c.anyRunning(run) })
 }
@@ -230,4 +195,24 @@ func (r *Reconciler) UnfinishedTaskRuns(run types.UID) (keys []types.NamespacedN
 		}
 	}
 	return keys
+}
+
+// plan calls the pure planner and reports the plan to the log and the trace hooks.
+func (r *Reconciler) plan(ctx context.Context, key types.NamespacedName, o *observation) planner.Plan {
+	if status := &o.Run.Status; status.PipelineSpec != nil && !o.Run.IsDone() {
+		o.Index = o.Index.Update(status.PipelineSpec, status.ChildReferences, o.Children)
+	}
+	p := planner.Next(o.Observation, time.Now(), o.config.forPlanner())
+	noop := len(p.Actions) == 0 && !p.HasLookups()
+	if noop && p.Requeue == 0 && o.Run.IsDone() && !o.HasRunningChildren() {
+		r.settled.Add(key, o.Run.ResourceVersion)
+	}
+	klog.FromContext(ctx).V(4).Info("Planned", "plan", p)
+	if r.parts.Trace.Planned != nil {
+		r.parts.Trace.Planned(key, publicPlan(p))
+	}
+	if noop && r.parts.Trace.Noop != nil {
+		r.parts.Trace.Noop(key)
+	}
+	return p
 }

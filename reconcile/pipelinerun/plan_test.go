@@ -33,7 +33,7 @@ spec:
 `
 
 // What is somebody else's, or on its way out, is left alone.
-func TestRunsThatAreNotForUs(t *testing.T) {
+func TestForeignAndDeletingRunsAreIgnored(t *testing.T) {
 	deleted := metav1.NewTime(time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC))
 	other := "somebody.else/controller"
 	for name, change := range map[string]func(*crds.PipelineRun){
@@ -50,7 +50,7 @@ func TestRunsThatAreNotForUs(t *testing.T) {
 }
 
 // A run that nobody can read ends, and so do its children.
-func TestUnreadableRunEnds(t *testing.T) {
+func TestUndecodableRunCancelsItsChildren(t *testing.T) {
 	w := newWorld(t, parse(t, twoAtOnce))
 	w.reconcile()
 	o := w.observe()
@@ -72,13 +72,13 @@ func TestUnreadableRunEnds(t *testing.T) {
 
 // A status that the server will not take ends the run, with one that it has taken
 // before, but for the condition (issue 6076 of Tekton).
-func TestTooLargeRunEnds(t *testing.T) {
+func TestUnstorableRunFails(t *testing.T) {
 	tooLarge := errors.New("etcdserver: request is too large")
 	w := newWorld(t, parse(t, twoAtOnce))
 	o := w.observe()
 	o.Unstorable = tooLarge
 	p := plan(o, w.now, w.config)
-	status := p.Actions[0].(PatchStatus).Status
+	status := p.Actions[0].(planner.PatchStatus).Status
 	if status.PipelineSpec != nil || !strings.Contains(p.String(), "etcdserver: request is too large; reduce the size of the pipeline or its params") {
 		t.Errorf("at the start: %s", p)
 	}
@@ -87,7 +87,7 @@ func TestTooLargeRunEnds(t *testing.T) {
 	o = w.observe()
 	o.Unstorable, o.ChildrenListed = tooLarge, true
 	p = plan(o, w.now, w.config)
-	last := p.Actions[len(p.Actions)-1].(PatchStatus).Status
+	last := p.Actions[len(p.Actions)-1].(planner.PatchStatus).Status
 	if len(p.Actions) != 2 || text(last.ChildReferences) != text(w.run.Status.ChildReferences) || !strings.Contains(p.String(), "cancel TaskRun run-b") {
 		t.Errorf("later: %s", p)
 	}
@@ -122,7 +122,7 @@ func TestChildWithoutUIDIsStoppedLater(t *testing.T) {
 }
 
 // A child whose task is not in the pipeline is no task, whatever wrote the reference.
-func TestReferencesToNoTaskAreKept(t *testing.T) {
+func TestReferencesToUnknownTasksAreKept(t *testing.T) {
 	w := newWorld(t, parse(t, twoAtOnce))
 	w.reconcile()
 	stray := crds.ChildStatusReference{Kind: crds.KindTaskRun, Name: "stray", PipelineTaskName: "gone"}
@@ -136,7 +136,7 @@ func TestReferencesToNoTaskAreKept(t *testing.T) {
 }
 
 // A status that somebody has made a circle of is refused, not followed for ever.
-func TestACycleInTheStatusIsRefused(t *testing.T) {
+func TestCycleInStoredPipelineIsRejected(t *testing.T) {
 	w := newWorld(t, parse(t, twoAtOnce))
 	w.reconcile()
 	w.run.Status.PipelineSpec.Tasks = append(w.run.Status.PipelineSpec.Tasks,
@@ -186,7 +186,7 @@ func TestLargeGraphsTakeLinearWork(t *testing.T) {
 }
 
 // So it is with a question to a resolver.
-func TestARefusedRequestIsToldAndWaitedFor(t *testing.T) {
+func TestRejectedResolutionRequestIsReportedAndRetried(t *testing.T) {
 	run := parse(t, "metadata: {name: run}\nspec: {pipelineRef: {resolver: git, params: [{name: url, value: x}]}}")
 	w := newWorld(t, run)
 	w.config.Resolver = func(string) bool { return true }
@@ -220,7 +220,7 @@ spec:
 
 // The children that a run names are those that were made: not those that were about to
 // be, when it turned out that the run cannot go on.
-func TestAFailedRunNamesNoChildThatWasNotMade(t *testing.T) {
+func TestFailedRunListsOnlyCreatedChildren(t *testing.T) {
 	w := newWorld(t, parse(t, tooManyLater))
 	w.config.MaxMatrix = 2
 	w.reconcile()
@@ -240,7 +240,7 @@ func TestAFailedRunNamesNoChildThatWasNotMade(t *testing.T) {
 // How many runs a matrix has may be known only when other tasks have ended. The bound
 // holds all the same, before the first of them is made, and for tasks that are tried beside
 // it, and the run says what was too much.
-func TestAMatrixThatTurnsOutTooLargeIsRefusedWhole(t *testing.T) {
+func TestOversizedDynamicMatrixCreatesNoChild(t *testing.T) {
 	for _, values := range []int{2, 3, 10_000} {
 		w := newWorld(t, parse(t, tooManyLater))
 		w.config.MaxMatrix = 2
@@ -277,7 +277,7 @@ func TestReservedAnnotationsStayWithTheRun(t *testing.T) {
 }
 
 // A child is created past admission, which drops those from other runs.
-func TestNobodyHandsAReservedAnnotationToAChild(t *testing.T) {
+func TestReservedAnnotationsAreDroppedFromChildren(t *testing.T) {
 	run := parse(t, twoAtOnce)
 	reserved := map[string]string{"chains.tekton.dev/signed": "true", "results.tekton.dev/record": "a/b", "kept": "yes"}
 	run.Spec.TaskRunSpecs = []crds.PipelineTaskRunSpec{{PipelineTaskName: "a", Metadata: &crds.PipelineTaskMetadata{Annotations: reserved}}}
@@ -293,7 +293,7 @@ func TestNobodyHandsAReservedAnnotationToAChild(t *testing.T) {
 
 // To Tekton it is no matrix; taken as one, the task would have no run, and the pipeline
 // would succeed without it.
-func TestAMatrixOfNothingIsOneRun(t *testing.T) {
+func TestEmptyMatrixCreatesOneChild(t *testing.T) {
 	run, config := runOf(t, "spec: {tasks: [{name: a, matrix: {}, taskRef: {name: t}}]}")
 	w := newWorld(t, run)
 	w.config = config

@@ -25,8 +25,7 @@ import (
 	"millrace/reconcile/resolution"
 )
 
-// RanPipeline reports whether a started run executes this version of its Pipeline: whether
-// the Pipeline, with the run's params and context, gives the run's status.pipelineSpec.
+// RanPipeline reports whether pipeline, once substituted, equals the run's status.pipelineSpec.
 func RanPipeline(run *crds.PipelineRun, pipeline *crds.Pipeline) bool {
 	spec := planner.Substituted(run, &pipeline.Spec)
 	return spec != nil && call.Same(spec, run.Status.PipelineSpec)
@@ -130,12 +129,11 @@ func (r rerunObserver) getSource(ctx context.Context, run *crds.PipelineRun) (so
 		return nil, "this controller has no ObjectClient" + rerun.RerunAll, nil
 	}
 	if err := rerun.Check(source); err != nil {
-		return nil, err.Error(), nil //nolint:nilerr // it fails the rerun, not the reconcile
+		return nil, err.Error(), nil //nolint:nilerr // the problem fails the rerun, not the reconcile
 	}
 	return source, "", nil
 }
 
-// recordGetter reads the children of a source from the API server.
 func (r rerunObserver) recordGetter(ctx context.Context, namespace string) rerun.Getter {
 	return func(kind, name string) (record *rerun.Record, _ error) {
 		c, err := getChild(ctx, r.parts.Client, types.NamespacedName{Namespace: namespace, Name: name}, kind)
@@ -170,9 +168,8 @@ func (r rerunObserver) findSourceClaims(ctx context.Context, source *crds.Pipeli
 	return "", nil
 }
 
-// loadSourcePipeline loads the pipeline that a rerun copied from its source. The copy has its
-// variables replaced, so no signature covers it. The rerun therefore also loads the original,
-// which applies the current keys and policies and supplies the labels and annotations.
+// loadSourcePipeline loads the pipeline that a rerun copied from its source. No signature covers
+// that substituted copy, so it also loads the original, under the current keys and policies.
 func (r rerunObserver) loadSourcePipeline(ctx context.Context, o *observation) error {
 	var copied rerun.SourcePipeline
 	if err := json.Unmarshal([]byte(o.Run.Status.Annotations[rerun.AnnotationPipeline]), &copied); err != nil {
@@ -184,7 +181,7 @@ func (r rerunObserver) loadSourcePipeline(ctx context.Context, o *observation) e
 	}
 	original, ref := o.Pipeline, o.Run.Spec.PipelineRef
 	remote := ref != nil && ref.Resolver != ""
-	if remote && (o.Lookup.Pending || !resolvesNow(o.Run)) {
+	if remote && (o.Lookup.Pending || !shouldResolve(o.Run)) {
 		return nil // the run does not start now
 	}
 	o.Pipeline = &crds.Pipeline{ObjectMeta: copied.Metadata(original, ref == nil), Spec: copied.Pipeline.Spec}
@@ -203,9 +200,8 @@ func sameContent(a, b *crds.RefSource) bool {
 	return a != nil && b != nil && len(a.Digest) > 0 && maps.Equal(a.Digest, b.Digest)
 }
 
-// verifyCopy handles a source without a pin whose remote Pipeline has changed or is gone.
-// The copy is verified as an unsigned document, so it runs only if no policy requires a
-// signature.
+// verifyCopy handles an unpinned remote Pipeline that has changed or is gone. The copy is verified
+// as an unsigned document, so it runs only if no policy requires a signature.
 func (r rerunObserver) verifyCopy(ctx context.Context, o *observation, copied rerun.SourcePipeline) (err error) {
 	source := copied.RefSource
 	if source == nil { // provenance is disabled

@@ -26,7 +26,7 @@ spec:
 // An administrator shortens the default time-out while a PipelineRun is at work. The
 // run keeps the time that it began with, over a restart of the controller as well. A task
 // that starts later gets the new default, as in Tekton.
-func TestARunThatHasBegunKeepsItsTimeout(t *testing.T) {
+func TestStartedRunKeepsItsTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		byDefault := 2 * time.Hour
 		settings := func(to *Config) { to.DefaultTimeout = byDefault }
@@ -61,7 +61,7 @@ func TestARunThatHasBegunKeepsItsTimeout(t *testing.T) {
 }
 
 // All that one reconcile looks at and does goes by one moment of the settings.
-func TestAReconcileAsksForTheSettingsOnce(t *testing.T) {
+func TestReconcileReadsSettingsOnce(t *testing.T) {
 	asked := 0
 	c := newCluster(t, oneTask)
 	c.rec.parts.Settings = func(*Config) { asked++ }

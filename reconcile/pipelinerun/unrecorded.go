@@ -13,10 +13,9 @@ import (
 	"millrace/wire"
 )
 
-// unrecorded holds the children that this process created and that childReferences does
-// not list yet. If the status write fails and such a child is deleted, nothing else
-// keeps its task from running twice.
-type unrecorded struct {
+// unrecordedChildren holds the children that this process created and childReferences does not list yet. If
+// such a child is deleted, nothing else keeps its task from running twice.
+type unrecordedChildren struct {
 	mu   sync.Mutex
 	runs map[types.NamespacedName][]createdChild
 }
@@ -29,8 +28,7 @@ type createdChild struct {
 	confirmed bool
 }
 
-// attempt records that a child is about to be created.
-func (u *unrecorded) attempt(key types.NamespacedName, parent types.UID, c dag.Child) {
+func (u *unrecordedChildren) recordAttempt(key types.NamespacedName, parent types.UID, c dag.Child) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if u.runs == nil {
@@ -41,7 +39,7 @@ func (u *unrecorded) attempt(key types.NamespacedName, parent types.UID, c dag.C
 	}
 }
 
-func (u *unrecorded) confirm(key types.NamespacedName, parent types.UID, id dag.ChildID) {
+func (u *unrecordedChildren) confirm(key types.NamespacedName, parent types.UID, id dag.ChildID) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if c := u.findLocked(key, parent, id); c != nil {
@@ -49,14 +47,14 @@ func (u *unrecorded) confirm(key types.NamespacedName, parent types.UID, id dag.
 	}
 }
 
-// drop forgets an attempt that the API server rejected.
-func (u *unrecorded) drop(key types.NamespacedName, id dag.ChildID) {
+// dropAttempt forgets an attempt that the API server rejected.
+func (u *unrecordedChildren) dropAttempt(key types.NamespacedName, id dag.ChildID) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	u.dropLocked(key, func(c createdChild) bool { return !c.confirmed && c.ID() == id })
 }
 
-func (u *unrecorded) findLocked(key types.NamespacedName, parent types.UID, id dag.ChildID) *createdChild {
+func (u *unrecordedChildren) findLocked(key types.NamespacedName, parent types.UID, id dag.ChildID) *createdChild {
 	for i := range u.runs[key] {
 		if c := &u.runs[key][i]; c.parent == parent && c.ID() == id {
 			return c
@@ -65,7 +63,7 @@ func (u *unrecorded) findLocked(key types.NamespacedName, parent types.UID, id d
 	return nil
 }
 
-func (u *unrecorded) dropLocked(key types.NamespacedName, drop func(createdChild) bool) {
+func (u *unrecordedChildren) dropLocked(key types.NamespacedName, drop func(createdChild) bool) {
 	if left := slices.DeleteFunc(u.runs[key], drop); len(left) > 0 {
 		u.runs[key] = left
 	} else {
@@ -73,9 +71,8 @@ func (u *unrecorded) dropLocked(key types.NamespacedName, drop func(createdChild
 	}
 }
 
-// prune drops the children that the run has recorded, and returns the other confirmed
-// ones. run is nil if it is gone.
-func (u *unrecorded) prune(key types.NamespacedName, run *crds.PipelineRun) []createdChild {
+// prune drops recorded children, or all if run is nil, and returns the other confirmed ones.
+func (u *unrecordedChildren) prune(key types.NamespacedName, run *crds.PipelineRun) []createdChild {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	u.dropLocked(key, func(c createdChild) bool {
@@ -85,12 +82,11 @@ func (u *unrecorded) prune(key types.NamespacedName, run *crds.PipelineRun) []cr
 	return slices.DeleteFunc(slices.Clone(u.runs[key]), func(c createdChild) bool { return !c.confirmed })
 }
 
-// ChildSeen reports a watch event of a TaskRun, CustomRun or PipelineRun. If the response
-// to a create is lost and the child is then deleted, the event is the only proof that its
-// task ran. ChildSeen is safe for concurrent use and does not block.
+// ChildSeen reports a child's watch event, which proves that its task ran even if the create
+// response is lost and the child is deleted. It is safe for concurrent use and does not block.
 func (r *Reconciler) ChildSeen(kind string, run *wire.Object) {
 	if owner, ok := run.Controller(); ok && owner.Kind == crds.KindPipelineRun {
-		r.unrecorded.confirm(sibling(run.Key(), owner.Name), owner.UID, dag.ChildID{Kind: kind, Name: run.Key().Name})
+		r.unrecorded.confirm(siblingKey(run.Key(), owner.Name), owner.UID, dag.ChildID{Kind: kind, Name: run.Key().Name})
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"millrace/wire"
 )
 
+// Guarantee 4: a deleted child is not recreated.
 func TestChildDeletedBeforeItIsRecordedIsNotRepeated(t *testing.T) {
 	c := newCluster(t, oneTask)
 	c.Faults[3] = fakeapi.LostRequest // the status write after the create

@@ -13,7 +13,7 @@ import (
 
 // A directory that a task asks for, by a result even, is one below that of the run's
 // workspace, however it is spelled.
-func TestASubPathStaysBelowThatOfTheRun(t *testing.T) {
+func TestSubPathCannotEscapeTheWorkspace(t *testing.T) {
 	for asked, want := range map[string]string{
 		"":              "team/a",
 		"src":           "team/a/src",
@@ -47,7 +47,7 @@ spec:
 // A run is told which of the claims that it is bound to were made for its pipeline, also
 // through a pipeline in between, and of no others: who waits for a claim that is gone
 // must know whether anybody will make it.
-func TestARunIsToldWhichClaimsWereMadeForIt(t *testing.T) {
+func TestChildIsAnnotatedWithItsPipelinesPVCs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, `
 apiVersion: tekton.dev/v1

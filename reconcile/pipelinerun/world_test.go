@@ -106,7 +106,7 @@ func (w *world) observe() planner.Observation {
 }
 
 // answer gives a plan what it asks for.
-func (w *world) answer(o *planner.Observation, p Plan) {
+func (w *world) answer(o *planner.Observation, p planner.Plan) {
 	for _, name := range p.Tasks {
 		o.Definitions.Tasks[name] = check.LocalTask{Spec: w.tasks[name]}
 		if w.tasks[name] == nil {
@@ -133,10 +133,10 @@ func (w *world) answer(o *planner.Observation, p Plan) {
 
 // reconcile plans and acts until nothing more is asked for; it returns the plans.
 // A plan is made twice, to hold it to being a function.
-func (w *world) reconcile() []Plan {
+func (w *world) reconcile() []planner.Plan {
 	w.t.Helper()
 	o := w.observe()
-	var plans []Plan
+	var plans []planner.Plan
 	for range 20 {
 		before := text(o)
 		p := plan(o, w.now, w.config)
@@ -160,7 +160,7 @@ func (w *world) reconcile() []Plan {
 	return nil
 }
 
-func (w *world) act(o *planner.Observation, p Plan) (refused bool) {
+func (w *world) act(o *planner.Observation, p planner.Plan) (refused bool) {
 	for _, action := range p.Actions {
 		if err := w.do(o, action); err != nil {
 			return true
@@ -169,35 +169,35 @@ func (w *world) act(o *planner.Observation, p Plan) (refused bool) {
 	return false
 }
 
-func (w *world) do(o *planner.Observation, action Action) error {
+func (w *world) do(o *planner.Observation, action planner.Action) error {
 	switch a := action.(type) {
-	case PatchMetadata:
+	case planner.PatchMetadata:
 		w.run.Labels, w.run.Annotations = call.Merged(w.run.Labels, a.Labels), call.Merged(w.run.Annotations, a.Annotations)
 		o.Run = clone(w.run)
-	case PatchStatus:
+	case planner.PatchStatus:
 		w.statuses++
 		w.run.Status = *clone(&a.Status)
 		o.Run = clone(w.run)
-	case CreateRequest:
+	case planner.CreateRequest:
 		if err := w.refuse[a.Request.Name]; err != nil {
 			reject(o, a.Request.Name, err)
 			return err
 		}
 		w.request = clone(a.Request)
 		w.request.CreationTimestamp = metav1.NewTime(w.now)
-	case CreateClaim:
+	case planner.CreateClaim:
 		if err := w.refuse[planner.KindPVC]; err != nil {
 			reject(o, a.Claim.Name, err)
 			return err
 		}
 		w.claims[a.Claim.Name] = true
-	case CreateTaskRun:
+	case planner.CreateTaskRun:
 		return w.create(o, crds.KindTaskRun, a.Run.ObjectMeta, func() { w.taskRuns[a.Run.Name] = clone(a.Run) })
-	case CreateCustomRun:
+	case planner.CreateCustomRun:
 		return w.create(o, crds.KindCustomRun, a.Run.ObjectMeta, func() { w.customs[a.Run.Name] = clone(a.Run) })
-	case CreatePipelineRun:
+	case planner.CreatePipelineRun:
 		return w.create(o, crds.KindPipelineRun, a.Run.ObjectMeta, func() { w.pipelines[a.Run.Name] = clone(a.Run) })
-	case CancelChild:
+	case planner.CancelChild:
 		c := w.child(a.Name)
 		if c == nil || c.UID != a.UID || c.Kind != a.Kind {
 			w.t.Errorf("%s: there is no such child", a)
@@ -286,7 +286,7 @@ func values(children []*dag.Child) (all []dag.Child) {
 // text is a value with all that is in it, for comparing.
 func text(value any) string {
 	switch v := value.(type) {
-	case Plan:
+	case planner.Plan:
 		var out strings.Builder
 		out.WriteString(v.String())
 		for _, action := range v.Actions {
@@ -303,7 +303,7 @@ func text(value any) string {
 	return string(raw)
 }
 
-func plan(o planner.Observation, now time.Time, c Config) Plan {
+func plan(o planner.Observation, now time.Time, c Config) planner.Plan {
 	return planner.Next(o, now, c.forPlanner())
 }
 

@@ -29,11 +29,6 @@ func CopyMetadata(source metav1.Object, leaveGroup func(labels, annotations map[
 	return labels, annotations
 }
 
-// Tools that copy a run also copy its rerun-of annotation, but their users expect every
-// task to run. So the controller first records which run requested the reuse, in
-// crds.AnnotationReuseRequest. A copy inherits that record but has another name.
-
-// requester returns the run that the rerun-of annotation was written for, or "" if unrecorded.
 func requester(run *crds.PipelineRun) string {
 	if name, source, _ := strings.Cut(run.Annotations[crds.AnnotationReuseRequest], "/"); source == run.Annotations[crds.AnnotationRerunOf] {
 		return name
@@ -41,7 +36,9 @@ func requester(run *crds.PipelineRun) string {
 	return ""
 }
 
-// NeedsRequester reports whether a run has a rerun-of annotation but no recorded requester.
+// NeedsRequester reports whether a run has a rerun-of annotation but no recorded requester. Tools
+// that copy a run copy that annotation, but their users expect every task to run. So the controller
+// records the requesting run's name, which a copy inherits but does not match.
 func NeedsRequester(run *crds.PipelineRun) bool {
 	return run.Annotations[crds.AnnotationRerunOf] != "" && requester(run) == ""
 }

@@ -18,9 +18,9 @@ import (
 // A Record is a TaskRun, CustomRun or nested PipelineRun as the API server has it.
 type Record struct {
 	Object    metav1.Object
-	Status    corev1.ConditionStatus // of the Succeeded condition
+	Status    corev1.ConditionStatus // status of the Succeeded condition
 	Reason    string
-	Cancelled bool // spec.status asks it to stop
+	Cancelled bool // spec.status requests cancellation
 	Params    crds.Params
 	Results   []crds.TaskRunResult
 }
@@ -28,13 +28,13 @@ type Record struct {
 // A Getter reads a child in the source's namespace. It returns nil if there is none.
 type Getter func(kind, name string) (*Record, error)
 
-// An outcome is what became of one task in the source and in the runs that it reused.
+// An outcome holds one task's children, from the source run and the runs that it reused.
 type outcome struct {
 	succeeded, failed []Child
 	gone, unfinished  []crds.ChildStatusReference
-	nested            []string // tasks that may have succeeded inside its failed nested pipelines
+	nested            []string // tasks that may have succeeded inside a failed nested pipeline
 	skipped           crds.SkippingReason
-	partial           bool // the source had combinations to run, and started none
+	partial           bool // the source reused some matrix combinations and started none of the rest
 }
 
 func (o *outcome) started() bool { return len(o.succeeded)+len(o.failed) > 0 }
@@ -79,14 +79,13 @@ func Check(source *crds.PipelineRun) error {
 		return UnavailableError("it has not completed; wait for it or cancel it")
 	case parent != nil && parent.Kind == crds.KindPipelineRun:
 		return UnavailableError("it is nested in another PipelineRun; rerun that one")
-	case source.Status.PipelineSpec == nil, len(source.Status.ChildReferences) == 0 && !IsRerun(source): // its pipeline may be invalid
+	case source.Status.PipelineSpec == nil, len(source.Status.ChildReferences) == 0 && !IsRerun(source): // the pipeline may be invalid
 		return UnavailableError("it started no task" + RerunAll)
 	}
 	return nil
 }
 
-// readOutcomes returns the tasks in the order of g.Nodes. Outside finally, every child
-// has either succeeded or failed.
+// readOutcomes returns the tasks in the order of g.Nodes. It fails if an outcome is unknown.
 func readOutcomes(source *crds.PipelineRun, g *graph.Graph, get Getter) ([]*task, error) {
 	earlier, err := Stored(source)
 	if err != nil {
@@ -113,7 +112,7 @@ func readOutcomes(source *crds.PipelineRun, g *graph.Graph, get Getter) ([]*task
 			}
 		}
 	}
-	proveFailures(source, tasks)
+	inferFailures(source, tasks)
 	for _, t := range tasks {
 		switch {
 		case t.Final:
@@ -177,7 +176,7 @@ func (t *task) readNested(run *crds.PipelineRun, prefix string, get Getter) erro
 	return nil
 }
 
-// getChild ignores an object that has only taken the child's name.
+// getChild ignores an object that has the child's name but another owner.
 func getChild(parent *crds.PipelineRun, ref crds.ChildStatusReference, get Getter) (*Record, error) {
 	r, err := get(ref.Kind, ref.Name)
 	if err != nil {
@@ -189,14 +188,13 @@ func getChild(parent *crds.PipelineRun, ref crds.ChildStatusReference, get Gette
 	return r, nil
 }
 
-// failureCounts matches the message of a failed run that saw all its children complete.
-// A child that was deleted earlier counts as failed even if it succeeded, and the message
-// then goes on to name it.
+// failureCounts matches the message of a failed run that saw all its children complete. It does not
+// match a message that names a deleted child, which may have succeeded.
 var failureCounts = regexp.MustCompile(`^Tasks Completed: \d+ \(Failed: (\d+)(?: \(Ignored: \d+\))?, Cancelled (\d+)\), Skipped: \d+($|; (reused from|repeated) )`)
 
-// proveFailures counts deleted children as failed if the source reports so many failed
+// inferFailures counts deleted children as failed if the source reports so many failed
 // tasks that each of them must be one.
-func proveFailures(source *crds.PipelineRun, tasks []*task) {
+func inferFailures(source *crds.PipelineRun, tasks []*task) {
 	c := source.Succeeded()
 	counts := failureCounts.FindStringSubmatch(c.Message)
 	if counts == nil || c.Reason != string(crds.PipelineRunReasonFailed) {
@@ -216,15 +214,15 @@ func proveFailures(source *crds.PipelineRun, tasks []*task) {
 	for _, t := range unknown {
 		// A deleted nested pipeline may have had succeeded tasks, and a deleted combination
 		// cannot be identified in order to keep its ignored failure.
-		opaque := t.gone[0].Kind == crds.KindPipelineRun || t.Matrix != nil && t.OnError != ""
-		if unexplained == len(unknown) && len(t.gone) == 1 && !opaque {
+		ambiguous := t.gone[0].Kind == crds.KindPipelineRun || t.Matrix != nil && t.OnError != ""
+		if unexplained == len(unknown) && len(t.gone) == 1 && !ambiguous {
 			t.add(Child{PipelineRun: source.Name, Name: t.gone[0].Name, Reason: string(crds.TaskRunReasonFailed), Failed: true})
 			t.gone = nil
 		}
 	}
 }
 
-// MatrixValues identifies a combination. Its index could differ between controllers.
+// MatrixValues identifies a combination by its values, because its index may differ.
 func MatrixValues(m *crds.Matrix, params crds.Params) map[string]string {
 	values := map[string]string{}
 	if m == nil {

@@ -21,8 +21,7 @@ type SourcePipeline struct {
 	RefSource *crds.RefSource `json:"refSource,omitempty"`
 }
 
-// Annotations returns the status annotations in which a rerun of source stores its plan and
-// its pipeline. leaveGroup is passed to CopyMetadata.
+// Annotations returns the status annotations that store a rerun's plan and pipeline.
 func Annotations(source *crds.PipelineRun, plan Plan, leaveGroup func(labels, annotations map[string]string)) (map[string]string, error) {
 	stored := SourcePipeline{Pipeline: crds.Pipeline{Spec: *source.Status.PipelineSpec}}
 	stored.Pipeline.Name = source.Labels[crds.LabelPipeline]
@@ -70,12 +69,11 @@ func isConcurrencySetting(annotation string) bool {
 	return strings.HasPrefix(annotation, crds.AnnotationConcurrencyPrefix)
 }
 
-// DifferingField names a spec field that reused work depends on and that differs from the
-// source's. It returns "" if there is none.
+// DifferingField names a spec field that must equal the source's but does not, or returns "".
 func DifferingField(run, source crds.PipelineRunSpec) string {
 	embedded := func(spec crds.PipelineRunSpec) (copied crds.PipelineSpec) {
 		if spec.PipelineSpec != nil {
-			copied, _ = variables.Apply(variables.New(), *spec.PipelineSpec) // a deep copy
+			copied, _ = variables.Apply(variables.New(), *spec.PipelineSpec) // without variables, Apply only makes a deep copy
 			defaulting.Defaults{}.PipelineSpec(&copied)
 		}
 		return copied

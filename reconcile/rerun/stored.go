@@ -13,8 +13,8 @@ import (
 // A rerun stores what it took from its source in these status annotations.
 const (
 	AnnotationOrigin   = "millrace.dev/origin"          // NAME/UID of the first run in a series of reruns
-	AnnotationReused   = "millrace.dev/reused"          // Plan.Reused
-	AnnotationRepeated = "millrace.dev/repeated"        // Plan.Repeats, if there are any
+	AnnotationReused   = "millrace.dev/reused"          // Plan.Reused as JSON
+	AnnotationRepeated = "millrace.dev/repeated"        // Plan.Repeats as JSON, if there are any
 	AnnotationPipeline = "millrace.dev/source-pipeline" // a SourcePipeline, until the run starts
 )
 
@@ -22,9 +22,8 @@ const (
 // a volumeClaimTemplate if Tekton or another run created that PVC.
 const AnnotationClaimOf = "millrace.dev/pvc."
 
-// Children are the reused children of earlier runs, by pipeline task. A rerun treats them
-// as its own but omits them from childReferences, because tools fail on a reference to a
-// run that has been deleted.
+// Children are the reused children of earlier runs, by pipeline task. A rerun omits them from
+// childReferences, because tools fail on a reference to a deleted run.
 type Children map[string][]Child
 
 // A Child is the outcome of a TaskRun, CustomRun or nested PipelineRun.

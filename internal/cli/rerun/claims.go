@@ -127,10 +127,10 @@ func (p *Preview) checkLaterRuns(ctx context.Context, api rest.Interface, source
 // laterUsers returns, by PVC of the source, the runs outside its series of reruns that have
 // used the PVC since the series started. A child is reported as its top-level run.
 func laterUsers(source *crds.PipelineRun, runs []*listedRun, series map[types.UID]bool, since *metav1.Time) map[string][]string {
-	ours := map[string]bool{}
+	sourceClaims := map[string]bool{}
 	for _, b := range source.Spec.Workspaces {
 		for _, name := range claimNames(source, b) {
-			ours[name] = true
+			sourceClaims[name] = true
 		}
 	}
 	parents := map[types.UID]*listedRun{}
@@ -139,22 +139,22 @@ func laterUsers(source *crds.PipelineRun, runs []*listedRun, series map[types.UI
 	}
 	users := map[string][]string{}
 	for _, r := range runs {
-		top := topOf(r, parents)
+		top := topLevelRun(r, parents)
 		for _, claim := range r.claims() {
 			switch user := top.Kind + " " + top.Name; {
 			case series[top.UID]:
-				ours[claim] = true // its name may have come from a result
+				sourceClaims[claim] = true // its name may have come from a result
 			case r.activeSince(since) && !slices.Contains(users[claim], user):
 				users[claim] = append(users[claim], user)
 			}
 		}
 	}
-	maps.DeleteFunc(users, func(claim string, _ []string) bool { return !ours[claim] })
+	maps.DeleteFunc(users, func(claim string, _ []string) bool { return !sourceClaims[claim] })
 	return users
 }
 
-// topOf returns the outermost PipelineRun around a run, or the run itself.
-func topOf(r *listedRun, parents map[types.UID]*listedRun) metav1.OwnerReference {
+// topLevelRun returns the outermost PipelineRun around a run, or the run itself.
+func topLevelRun(r *listedRun, parents map[types.UID]*listedRun) metav1.OwnerReference {
 	top := metav1.OwnerReference{Kind: r.Kind, Name: r.Metadata.Name, UID: r.Metadata.UID}
 	for range len(parents) { // owner references can form a cycle
 		owner := metav1.GetControllerOfNoCopy(&r.Metadata)
@@ -170,7 +170,7 @@ func topOf(r *listedRun, parents map[types.UID]*listedRun) metav1.OwnerReference
 
 func listRuns(ctx context.Context, api rest.Interface, namespace, kind, resource string) (all []*listedRun, _ error) {
 	for token := ""; ; {
-		raw, err := call.Body(tekton(api.Get(), namespace, resource).Param("limit", "500").Param("continue", token).Do(ctx))
+		raw, err := call.Body(tektonRequest(api.Get(), namespace, resource).Param("limit", "500").Param("continue", token).Do(ctx))
 		if err != nil {
 			return all, err
 		}

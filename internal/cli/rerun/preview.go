@@ -37,7 +37,7 @@ func NewPreview(ctx context.Context, api rest.Interface, source *crds.PipelineRu
 		p.listAll(source, p.checkPipeline(ctx, api, source, "the new run uses the current version"))
 		return p
 	}
-	plan, err := rerun.Decide(source, records(ctx, api, source.Namespace))
+	plan, err := rerun.Decide(source, recordGetter(ctx, api, source.Namespace))
 	if err == nil {
 		err = p.checkClaimsExist(ctx, api, source)
 	}
@@ -114,7 +114,7 @@ func (p *Preview) checkPipeline(ctx context.Context, api rest.Interface, source 
 			return nil
 		}
 	}
-	pipeline, err := call.Get[crds.Pipeline](ctx, tekton(api.Get(), key.Namespace, crds.ResourcePipelines).Name(key.Name), crds.KindPipeline)
+	pipeline, err := call.Get[crds.Pipeline](ctx, tektonRequest(api.Get(), key.Namespace, crds.ResourcePipelines).Name(key.Name), crds.KindPipeline)
 	switch {
 	case apierrors.IsNotFound(err):
 		p.warnf("Pipeline %q has been deleted; only a rerun with --failed can do without it", key.Name)
@@ -138,16 +138,16 @@ func hasChanged(pipeline *crds.Pipeline, source *crds.PipelineRun) bool {
 	return !call.Same(&pipeline.Spec, source.Status.PipelineSpec) && !pipelinerun.RanPipeline(source, pipeline)
 }
 
-// records reads the children of the source. The decision needs only the names of results.
-func records(ctx context.Context, api rest.Interface, namespace string) rerun.Getter {
+// recordGetter reads the children of the source. The decision needs only the names of results.
+func recordGetter(ctx context.Context, api rest.Interface, namespace string) rerun.Getter {
 	return func(kind, name string) (record *rerun.Record, err error) {
 		switch kind {
 		case crds.KindCustomRun:
 			record, err = customRecord(ctx, api.Get().AbsPath("/apis", crds.APIVersionCustomRuns).Namespace(namespace).Resource(crds.ResourceCustomRuns).Name(name))
 		case crds.KindPipelineRun:
-			record, err = pipelineRecord(ctx, tekton(api.Get(), namespace, crds.ResourcePipelineRuns).Name(name))
+			record, err = pipelineRecord(ctx, tektonRequest(api.Get(), namespace, crds.ResourcePipelineRuns).Name(name))
 		default:
-			record, err = taskRecord(ctx, tekton(api.Get(), namespace, crds.ResourceTaskRuns).Name(name))
+			record, err = taskRecord(ctx, tektonRequest(api.Get(), namespace, crds.ResourceTaskRuns).Name(name))
 		}
 		if apierrors.IsNotFound(err) {
 			err = nil

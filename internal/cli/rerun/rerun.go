@@ -28,7 +28,7 @@ var rerunSuffix = regexp.MustCompile(`-r-[a-z0-9]{5}$`)
 
 // Source reads the run to copy. With failed, it must have completed.
 func Source(ctx context.Context, api rest.Interface, key types.NamespacedName, failed bool) (*crds.PipelineRun, error) {
-	source, err := get(ctx, api, key)
+	source, err := getPipelineRun(ctx, api, key)
 	if err != nil {
 		return nil, err
 	}
@@ -48,7 +48,7 @@ func Create(ctx context.Context, api rest.Interface, source *crds.PipelineRun, f
 	if err != nil {
 		return key, err
 	}
-	created, err := call.Get[crds.PipelineRun](ctx, runs(api.Post(), key).SetHeader("Content-Type", "application/json").Body(body), crds.KindPipelineRun)
+	created, err := call.Get[crds.PipelineRun](ctx, pipelineRuns(api.Post(), key).SetHeader("Content-Type", "application/json").Body(body), crds.KindPipelineRun)
 	if err != nil {
 		return key, fmt.Errorf("create PipelineRun: %w", err)
 	}
@@ -69,9 +69,9 @@ func copyOf(source *crds.PipelineRun, failed bool) *crds.PipelineRun {
 
 // Check waits until the run has a condition, and returns an error if the run has failed.
 func Check(ctx context.Context, api rest.Interface, key types.NamespacedName) error {
-	const patience = time.Minute
-	err := wait.PollUntilContextTimeout(ctx, 200*time.Millisecond, patience, true, func(ctx context.Context) (bool, error) {
-		run, err := get(ctx, api, key)
+	const timeout = time.Minute
+	err := wait.PollUntilContextTimeout(ctx, 200*time.Millisecond, timeout, true, func(ctx context.Context) (bool, error) {
+		run, err := getPipelineRun(ctx, api, key)
 		if err != nil {
 			return false, err
 		}
@@ -82,23 +82,23 @@ func Check(ctx context.Context, api rest.Interface, key types.NamespacedName) er
 		return c.Reason != "", nil
 	})
 	if errors.Is(err, context.DeadlineExceeded) {
-		return fmt.Errorf("PipelineRun %s has no status after %s; check that the controller is running", key, patience)
+		return fmt.Errorf("PipelineRun %s has no status after %s; check that the controller is running", key, timeout)
 	}
 	return err
 }
 
-func get(ctx context.Context, api rest.Interface, key types.NamespacedName) (*crds.PipelineRun, error) {
-	run, err := call.Get[crds.PipelineRun](ctx, runs(api.Get(), key).Name(key.Name), crds.KindPipelineRun)
+func getPipelineRun(ctx context.Context, api rest.Interface, key types.NamespacedName) (*crds.PipelineRun, error) {
+	run, err := call.Get[crds.PipelineRun](ctx, pipelineRuns(api.Get(), key).Name(key.Name), crds.KindPipelineRun)
 	if err != nil {
 		return nil, fmt.Errorf("get PipelineRun %s: %w", key, err)
 	}
 	return run, nil
 }
 
-func runs(request *rest.Request, key types.NamespacedName) *rest.Request {
-	return tekton(request, key.Namespace, crds.ResourcePipelineRuns)
+func pipelineRuns(request *rest.Request, key types.NamespacedName) *rest.Request {
+	return tektonRequest(request, key.Namespace, crds.ResourcePipelineRuns)
 }
 
-func tekton(request *rest.Request, namespace, resource string) *rest.Request {
+func tektonRequest(request *rest.Request, namespace, resource string) *rest.Request {
 	return request.AbsPath("/apis", crds.APIVersion).Namespace(namespace).Resource(resource)
 }

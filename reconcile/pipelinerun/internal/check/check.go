@@ -46,8 +46,7 @@ func newChecker(s *scope.Scope, definitions Definitions, options Options) *check
 	return &checker{run: s.Run, scope: s, tasks: tasks, options: options, definitions: definitions}
 }
 
-// Run validates the run and its unsubstituted pipeline: first by the rules of admission,
-// which may not have run, then against each other.
+// Run validates the run and its unsubstituted pipeline. It repeats admission's rules.
 func Run(s *scope.Scope, options Options) *failure.Failure {
 	c := newChecker(s, Definitions{}, options)
 	for _, check := range []func(*crds.PipelineSpec) *failure.Failure{c.checkRun, c.checkSpec, c.checkParams, c.checkWorkspaces, c.checkTaskRunSpecs} {
@@ -74,7 +73,7 @@ func (c *checker) invalidSpec(format string, args ...any) *failure.Failure {
 
 func (c *checker) checkRun(*crds.PipelineSpec) *failure.Failure {
 	run := *c.run
-	run.Spec.Params = c.scope.RunSpec.Params // result text in them is not a reference
+	run.Spec.Params = c.scope.RunSpec.Params // text from a parent's results must not count as references
 	if errs := validation.RunningPipelineRun(&run, c.options.Rules); len(errs) > 0 {
 		return failure.Invalid("PipelineRun %s can't be Run: %s", runinfo.Key(c.run), failure.Summarize(errs))
 	}
@@ -118,8 +117,7 @@ func (c *checker) checkWorkspaces(spec *crds.PipelineSpec) *failure.Failure {
 	return nil
 }
 
-// checkParams compares the run's params with the pipeline's declarations. Undeclared params
-// are allowed, because they are propagated to embedded tasks.
+// checkParams allows undeclared params, because they are propagated to embedded tasks.
 func (c *checker) checkParams(spec *crds.PipelineSpec) *failure.Failure {
 	given := variables.Values(nil, c.run.Spec.Params)
 	var missing, mistyped []string
@@ -191,8 +189,7 @@ func (c *checker) checkEnums(spec *crds.PipelineSpec, given map[string]crds.Para
 	return nil
 }
 
-// checkParamReferences rejects unknown params and array indexes that are out of range. It skips
-// embedded specs and display names, which can also use the task's own params.
+// checkParamReferences skips embedded specs and display names, which also see the task's params.
 func (c *checker) checkParamReferences() *failure.Failure {
 	var unknown, outOfRange []string
 	classify := func(name string) {

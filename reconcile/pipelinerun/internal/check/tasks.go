@@ -21,8 +21,7 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// MaxNesting limits how deeply PipelineRuns nest. It ends cycles through remote resolvers,
-// which cannot be detected by name.
+// MaxNesting limits nested PipelineRuns, and so ends cycles through remote resolvers.
 const MaxNesting = 10
 
 // Definitions are the Tasks and Pipelines that a pipeline refers to, as far as they have been read.
@@ -146,7 +145,6 @@ func (c *checker) checkTask(t *graph.Node, workspaces map[string]crds.PipelineWo
 	return nil
 }
 
-// checkTaskWorkspaces rejects a missing or optional pipeline workspace that the task requires.
 func (c *checker) checkTaskWorkspaces(t *graph.Node, spec *crds.TaskSpec, ofPipeline map[string]crds.PipelineWorkspaceDeclaration) *failure.Failure {
 	ofTask := runinfo.ByName(spec.Workspaces, func(w crds.WorkspaceDeclaration) string { return w.Name })
 	for _, w := range t.Workspaces {
@@ -184,7 +182,6 @@ func (c *checker) checkResults(spec *crds.PipelineSpec) *failure.Failure {
 	return nil
 }
 
-// checkNested checks that the Pipeline which a task refers to is available.
 func (c *checker) checkNested(t *graph.Node) *failure.Failure {
 	if ref := t.PipelineRef; ref != nil && ref.Resolver != "" && !c.options.CanResolve(ref.Resolver) {
 		return c.invalidSpec("pipeline task %q: pipelineRef.resolver: %s", t.Name, ResolverDisabled(ref.Resolver, crds.KindPipeline))
@@ -204,7 +201,6 @@ func AncestorKey(ref *crds.PipelineRef, namespace string) (types.NamespacedName,
 	return runinfo.PipelineKey(ref, namespace)
 }
 
-// checkNesting rejects a pipeline that runs itself or is nested too deeply.
 func (c *checker) checkNesting(spec *crds.PipelineSpec) *failure.Failure {
 	enclosing := c.definitions.Ancestors
 	if self, err := AncestorKey(runinfo.PipelineRef(c.run), c.run.Namespace); err == nil {

@@ -1,5 +1,4 @@
-// Package children builds the objects that a PipelineRun creates: a TaskRun, CustomRun or
-// nested PipelineRun for each task, and the PVCs that they share.
+// Package children builds the child runs of a PipelineRun and the PVCs that they share.
 package children
 
 import (
@@ -34,7 +33,7 @@ type Config struct {
 	Release        string
 	DefaultTimeout time.Duration // zero means no limit
 	Coschedule     Coschedule
-	Inherit        func(labels, annotations map[string]string, parent metav1.Object) // concurrency.Inherit
+	Inherit        func(labels, annotations map[string]string, parent metav1.Object) // set to concurrency.Inherit
 }
 
 // A Request identifies the child to build.
@@ -51,10 +50,10 @@ type Builder struct {
 	config *Config
 
 	// These fields are computed on first use.
-	overrides map[string]crds.PipelineTaskRunSpec // spec.taskRunSpecs, by task
-	merged    map[string]crds.PipelineTaskRunSpec // results of runSpec; "" for tasks without an override
-	claimVars *variables.Set
-	combines  *bool // result of CombinesClaims
+	overrides      map[string]crds.PipelineTaskRunSpec // spec.taskRunSpecs, by task
+	merged         map[string]crds.PipelineTaskRunSpec // cached results of runSpec, by task; "" for tasks without an override
+	claimVars      *variables.Set
+	combinesClaims *bool // cached result of CombinesClaims
 }
 
 // NewBuilder returns a Builder for the run of s.
@@ -81,7 +80,7 @@ func (b *Builder) TaskRun(req Request) (_ *crds.TaskRun, err error) {
 			ManagedBy:          b.scope.Run.Spec.ManagedBy,
 		},
 	}
-	if _, ok := tr.Labels[defaulting.LabelManagedBy]; !ok { // as admission would
+	if _, ok := tr.Labels[defaulting.LabelManagedBy]; !ok { // apply admission's default
 		tr.Labels[defaulting.LabelManagedBy] = defaulting.Defaults{ManagedBy: b.config.ManagedByLabel}.Manager()
 	}
 	if b.config.Release != "" {
@@ -103,7 +102,7 @@ func (b *Builder) TaskRun(req Request) (_ *crds.TaskRun, err error) {
 		}
 	}
 	tr.Spec.Workspaces = b.workspaces(v, workspaces)
-	b.place(&tr.ObjectMeta, workspaces)
+	b.assignPlacement(&tr.ObjectMeta, workspaces)
 	b.annotateClaims(tr.Annotations, tr.Spec.Workspaces)
 	tr.Spec, err = variables.Seal(&tr.ObjectMeta, tr.Spec)
 	return tr, err
@@ -155,7 +154,7 @@ func (b *Builder) CustomRun(req Request) (_ *crds.CustomRun, err error) {
 			APIVersion: t.TaskSpec.APIVersion, Kind: t.TaskSpec.Kind, Metadata: t.TaskSpec.Metadata, Spec: t.TaskSpec.Spec,
 		}
 	}
-	b.place(&cr.ObjectMeta, t.Workspaces)
+	b.assignPlacement(&cr.ObjectMeta, t.Workspaces)
 	cr.Spec, err = variables.Seal(&metav1.ObjectMeta{}, cr.Spec) // a custom controller does not read the annotation
 	return cr, err
 }
@@ -178,13 +177,13 @@ func (b *Builder) PipelineRun(req Request) (_ *crds.PipelineRun, err error) {
 			ManagedBy:       b.scope.Run.Spec.ManagedBy,
 		},
 	}
-	b.place(&pr.ObjectMeta, t.Workspaces)
+	b.assignPlacement(&pr.ObjectMeta, t.Workspaces)
 	b.annotateClaims(pr.Annotations, pr.Spec.Workspaces)
 	if runinfo.HasLegacyParams(b.scope.Run) {
 		pr.Annotations[runinfo.AnnotationLegacyParams] = "true"
 	}
 	if spec := t.PipelineSpec; spec != nil {
-		defaults := variables.Values(spec.Params, nil) // unlike a task's, these override the outer pipeline
+		defaults := variables.Values(spec.Params, nil) // unlike a task's defaults, these override the outer pipeline's params
 		for _, param := range b.scope.Inherited(expand.References(spec), spec.Params, pr.Spec.Params) {
 			if _, ok := defaults[param.Name]; !ok {
 				pr.Spec.Params = append(pr.Spec.Params, param)
@@ -229,8 +228,7 @@ func (b *Builder) metadata(req Request, override crds.PipelineTaskRunSpec, kind 
 	}
 }
 
-// isParentOnly reports whether a run's annotation is withheld from its children.
-// Tekton Chains would skip a child that had its annotations from the start.
+// isParentOnly matches annotations that children must not inherit, such as those of Tekton Chains.
 func isParentOnly(annotation string) bool {
 	return !resolution.IsInheritable(annotation) || annotation == runinfo.AnnotationStatusMessage || crds.IsReservedAnnotation(annotation)
 }

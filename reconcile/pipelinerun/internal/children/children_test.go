@@ -10,7 +10,7 @@ import (
 
 // What the runs of the tasks are given is put together once for all of a plan's: a copy of
 // the pod template for each of two hundred would be two hundred.
-func TestThePodTemplateIsPutTogetherOnceInAPlan(t *testing.T) {
+func TestPodTemplateIsMergedOncePerPlan(t *testing.T) {
 	class := "nvidia"
 	d := &Builder{scope: &scope.Scope{Run: &crds.PipelineRun{Spec: crds.PipelineRunSpec{
 		TaskRunTemplate: crds.PipelineTaskRunTemplate{PodTemplate: &crds.PodTemplate{NodeSelector: map[string]string{"zone": "a"}}},

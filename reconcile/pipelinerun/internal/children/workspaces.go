@@ -25,8 +25,7 @@ import (
 // annotationClaims lists, with commas, the child's PVCs that its pipeline created.
 const annotationClaims = "millrace.dev/pipeline-claims"
 
-// Coschedule holds the settings, keys and functions of package coschedule, which planning
-// cannot import because it uses a client.
+// Coschedule passes in parts of package coschedule, which uses a client and cannot be imported.
 type Coschedule struct {
 	Disabled, PerRun bool
 
@@ -38,8 +37,7 @@ type Coschedule struct {
 	Assistant     func(run *crds.PipelineRun, owner metav1.OwnerReference, claims []string) *appsv1.StatefulSet
 }
 
-// TemplateClaimName returns the name of the PVC for a volumeClaimTemplate. A rerun or a run
-// taken over from Tekton has recorded an existing PVC.
+// TemplateClaimName returns the PVC for a volumeClaimTemplate, preferring one that the run adopted.
 func (c *Coschedule) TemplateClaimName(run *crds.PipelineRun, b crds.WorkspaceBinding) string {
 	return cmp.Or(run.Status.Annotations[rerun.AnnotationClaimOf+b.Name], c.ClaimName(run.UID, b))
 }
@@ -80,9 +78,8 @@ func (b *Builder) Assistant() *appsv1.StatefulSet {
 	return b.config.Coschedule.Assistant(run, runinfo.OwnerReference(run), slices.DeleteFunc(b.allClaims(), expand.HasVariables))
 }
 
-// place assigns a child to an affinity assistant or a coscheduling group. The children of a
-// nested run share that run's assignment.
-func (b *Builder) place(child *metav1.ObjectMeta, workspaces []crds.WorkspacePipelineTaskBinding) {
+// assignPlacement assigns a child to an assistant or a coscheduling group. A nested run passes on its own.
+func (b *Builder) assignPlacement(child *metav1.ObjectMeta, workspaces []crds.WorkspacePipelineTaskBinding) {
 	c, run := &b.config.Coschedule, b.scope.Run
 	delete(child.Labels, c.LabelGroup)
 	if !runinfo.IsNested(run) {
@@ -142,16 +139,16 @@ func (b *Builder) allClaims() []string {
 // CombinesClaims reports whether any task mounts two PVCs. A pod can be in only one group,
 // so all pods with a PVC then form one group.
 func (b *Builder) CombinesClaims() bool {
-	if b.combines == nil {
-		b.combines = new(len(b.allClaims()) > 1 && slices.ContainsFunc(b.scope.Graph.Nodes, func(t graph.Node) bool {
+	if b.combinesClaims == nil {
+		b.combinesClaims = new(len(b.allClaims()) > 1 && slices.ContainsFunc(b.scope.Graph.Nodes, func(t graph.Node) bool {
 			workspaces := t.Workspaces
 			if t.TaskSpec != nil && !runinfo.IsCustomTask(t.PipelineTask) {
-				workspaces, _ = b.embeddedWorkspaces(&t, &t.TaskSpec.TaskSpec) // the task fails when it is created
+				workspaces, _ = b.embeddedWorkspaces(&t, &t.TaskSpec.TaskSpec) // an error surfaces when the child is built
 			}
 			return len(b.ClaimNames(workspaces)) > 1
 		}))
 	}
-	return *b.combines
+	return *b.combinesClaims
 }
 
 // workspaces returns a child's bindings, omitting those that the run does not provide.
@@ -171,7 +168,7 @@ func (b *Builder) bind(v variables.Set, binding crds.WorkspaceBinding, name, sub
 		binding.PersistentVolumeClaim = &corev1.PersistentVolumeClaimVolumeSource{ClaimName: b.config.Coschedule.TemplateClaimName(b.scope.Run, binding)}
 		binding.VolumeClaimTemplate = nil
 	}
-	if replaced, err := variables.Apply(v, binding); err == nil { // on error the budget is spent, which the caller checks
+	if replaced, err := variables.Apply(v, binding); err == nil { // an error means that the budget is spent, which the caller checks
 		binding = replaced
 	}
 	binding.Name = name
@@ -184,8 +181,7 @@ func (b *Builder) bind(v variables.Set, binding crds.WorkspaceBinding, name, sub
 	return binding
 }
 
-// embeddedWorkspaces returns the pipeline task's workspaces, followed by the others
-// that its embedded task refers to or requires.
+// embeddedWorkspaces adds the workspaces that an embedded task refers to or requires.
 func (b *Builder) embeddedWorkspaces(t *graph.Node, spec *crds.TaskSpec) ([]crds.WorkspacePipelineTaskBinding, error) {
 	used, optional, legacy := map[string]bool{}, map[string]bool{}, runinfo.IsLegacy(b.scope.Run)
 	containers := &crds.TaskSpec{Steps: spec.Steps, Sidecars: spec.Sidecars, StepTemplate: spec.StepTemplate}

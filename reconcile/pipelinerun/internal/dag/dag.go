@@ -59,7 +59,7 @@ func (d *DAG) Load(in Input) *failure.Failure {
 	if err != nil {
 		return failure.Invalid("%v; create the rerun again", err)
 	}
-	d.Rerun, d.Results = plan, maps.Clone(d.Results) // reuse adds to Results
+	d.Rerun, d.Results = plan, maps.Clone(d.Results) // cloned because reused children are added
 	return nil
 }
 
@@ -95,9 +95,8 @@ func (d *DAG) PipelineTimedOut() bool {
 	})
 }
 
-// TasksTimedOut reports whether timeouts.tasks expired before the run completed. As in Tekton,
-// that includes the time spent in finally. The condition records the timeout, so a run that
-// completed in time does not fail because the controller noticed late.
+// TasksTimedOut reports whether timeouts.tasks expired before the run, including finally,
+// completed. A run that completed in time does not fail because the controller noticed late.
 func (d *DAG) TasksTimedOut() bool {
 	return d.Expired.Tasks && (d.Scope.Run.Succeeded().Reason == string(crds.PipelineRunReasonTimeoutRunningFinally) ||
 		slices.ContainsFunc(d.Tasks, func(t *Task) bool {

@@ -43,7 +43,7 @@ func (d *DAG) Evaluate() *failure.Failure {
 // evaluateTask requires that the task's dependencies have been evaluated. It detects an Invalid
 // task even in a stopping run, so that a later failure does not change why the run ends.
 func (d *DAG) evaluateTask(t *Task) *failure.Failure {
-	if f := d.reuse(t); f != nil {
+	if f := d.applyReuse(t); f != nil {
 		return f
 	}
 	switch {
@@ -51,7 +51,7 @@ func (d *DAG) evaluateTask(t *Task) *failure.Failure {
 		return nil
 	case len(t.Runs) > 0: // children exist but are not recorded
 		t.State = Ready
-		if d.StopReason(t) != "" || d.Expired.Pipeline || d.Expired.Tasks && !t.Final { // the missing ones will not be created
+		if d.StopReason(t) != "" || d.Expired.Pipeline || d.Expired.Tasks && !t.Final { // the missing children will not be created
 			t.Recorded, t.State = true, t.stateFromRuns()
 		}
 		return nil
@@ -76,7 +76,6 @@ func (d *DAG) evaluateTask(t *Task) *failure.Failure {
 	return nil
 }
 
-// evaluateUnblocked evaluates a task whose dependencies are all done.
 func (d *DAG) evaluateUnblocked(t *Task) *failure.Failure {
 	if t.Final {
 		d.setStatuses()
@@ -104,9 +103,8 @@ func (d *DAG) evaluateUnblocked(t *Task) *failure.Failure {
 	return nil
 }
 
-// whenHolds evaluates a task's when expressions. It returns true if the unresolved references
-// must decide instead. If any result is missing, Tekton substitutes none and compares the
-// references as strings, so "in" skips the task and the tasks that follow it still run.
+// whenHolds returns true if the unresolved references must decide instead. If a result is missing,
+// Tekton compares all references as literal strings, so "in" skips only this task.
 func (d *DAG) whenHolds(t *Task, unresolved []reference.Task) (holds bool, f *failure.Failure) {
 	switch {
 	case len(t.When) == 0, t.Final && len(unresolved) > 0:
@@ -121,7 +119,6 @@ func (d *DAG) whenHolds(t *Task, unresolved []reference.Task) (holds bool, f *fa
 	return holds, f
 }
 
-// evaluateWhen reports whether all when expressions hold, and returns them with variables replaced.
 func evaluateWhen(v variables.Set, t *Task) (holds bool, expanded crds.WhenExpressions, f *failure.Failure) {
 	expanded, err := expand.When(v, t.When)
 	if err != nil {
@@ -129,7 +126,7 @@ func evaluateWhen(v variables.Set, t *Task) (holds bool, expanded crds.WhenExpre
 	}
 	holds = true
 	for _, w := range expanded {
-		ok, err := allows(w)
+		ok, err := expressionHolds(w)
 		if err != nil {
 			return false, nil, celFailed(t, err)
 		}
@@ -138,7 +135,7 @@ func evaluateWhen(v variables.Set, t *Task) (holds bool, expanded crds.WhenExpre
 	return holds, expanded, nil
 }
 
-func allows(w crds.WhenExpression) (bool, error) {
+func expressionHolds(w crds.WhenExpression) (bool, error) {
 	if w.CEL != "" {
 		return expression.Evaluate(w.CEL)
 	}
@@ -202,9 +199,8 @@ func (d *DAG) handleUnresolved(t *Task, unresolved []reference.Task) {
 	}
 }
 
-// checkResultUse fails the run if an unstarted task reads past the end of an array result or
-// passes a result to a param of another type. As in Tekton, that happens as soon as all of
-// the task's results exist, and finally does not run.
+// checkResultUse fails the run, without finally, if a task indexes past the end of a result or
+// passes it to a param of another type. As in Tekton, it waits for all of the task's results.
 func (d *DAG) checkResultUse(t *Task) *failure.Failure {
 	mistyped := d.Scope.Run.Status.Annotations[runinfo.AnnotationMistyped+t.Name]
 	if mistyped == "" && !slices.ContainsFunc(t.Refs, isIndexed) && !slices.ContainsFunc(t.WhenRefs, isIndexed) {
@@ -225,15 +221,14 @@ func (d *DAG) checkResultUse(t *Task) *failure.Failure {
 	return nil
 }
 
-// isIndexed reports whether r ends in an array index.
 func isIndexed(r reference.Task) bool {
 	name, closed := strings.CutSuffix(r.Name, "]")
 	return r.Kind == reference.Result && closed && strings.HasSuffix(strings.TrimRight(name, "0123456789"), "[")
 }
 
-// reuse gives a task its reused children, under the names that new ones would have.
+// applyReuse gives a task its reused children, under the names that new ones would have.
 // It waits for an ignored failure upstream that runs again, so that later tasks do too.
-func (d *DAG) reuse(t *Task) *failure.Failure {
+func (d *DAG) applyReuse(t *Task) *failure.Failure {
 	if len(d.Rerun.Reused[t.Name]) == 0 || t.reused != nil {
 		return nil
 	}

@@ -7,9 +7,8 @@ import (
 	"millrace/crds/graph"
 )
 
-// An Index matches status.childReferences to children and tasks. It only saves time: it is
-// updated in place, so a reconcile after one of 200 children completes skips the other 199.
-// It is not safe for concurrent use.
+// An Index matches status.childReferences to children and tasks. It is updated in place, so a
+// reconcile revisits only the children that changed. It is not safe for concurrent use.
 type Index struct {
 	spec     *crds.PipelineSpec
 	graph    *graph.Graph
@@ -20,16 +19,15 @@ type Index struct {
 	childOf      []*Child // for each reference, its child, or nil
 	tasks        []Task
 	hasDuplicate bool   // two references name one child, which only another writer can cause
-	scratch      []Task // backs the latest DAG
+	scratch      []Task // storage for the tasks of the latest DAG
 }
 
 // maxIncremental is the number of changes above which a rebuild is faster than an update.
 const maxIncremental = 16
 
-// Update returns the index for its arguments, modifying x if it can. x may be nil. It returns
-// nil if the pipeline's graph is invalid.
+// Update returns an up-to-date index, or nil if the graph is invalid. It may modify x, if not nil.
 func (x *Index) Update(spec *crds.PipelineSpec, refs []crds.ChildStatusReference, children []*Child) *Index {
-	if x.matches(spec, refs, children) || x.amend(spec, refs, children) {
+	if x.matches(spec, refs, children) || x.applyChanges(spec, refs, children) {
 		return x
 	}
 	x, _ = x.rebuild(spec, refs, children)
@@ -73,7 +71,6 @@ func hasPrefix[T any](list, prefix []T) bool {
 
 func idOf(ref *crds.ChildStatusReference) ChildID { return ChildID{ref.Kind, ref.Name} }
 
-// rebuild returns a new index, which shares the graph of x if the pipeline is the same.
 func (x *Index) rebuild(spec *crds.PipelineSpec, refs []crds.ChildStatusReference, children []*Child) (*Index, *graph.Fault) {
 	if x != nil && x.spec == spec {
 		return newIndex(spec, x.graph, refs, children), nil
@@ -107,7 +104,7 @@ func newIndex(spec *crds.PipelineSpec, g *graph.Graph, refs []crds.ChildStatusRe
 		if task.Runs == nil {
 			task.Runs = runs[ref : ref : ref+1]
 		}
-		task.Runs, task.Recorded = append(task.Runs, x.run(ref)), true
+		task.Runs, task.Recorded = append(task.Runs, x.runAt(ref)), true
 	}
 	for i := range x.tasks {
 		if task := &x.tasks[i]; task.Recorded {
@@ -117,9 +114,8 @@ func newIndex(spec *crds.PipelineSpec, g *graph.Graph, refs []crds.ChildStatusRe
 	return x
 }
 
-// amend applies new references and changed children. If it returns false, the index is
-// unusable except as the receiver of rebuild.
-func (x *Index) amend(spec *crds.PipelineSpec, refs []crds.ChildStatusReference, children []*Child) bool {
+// applyChanges applies new references and changed children. If it returns false, x must be rebuilt.
+func (x *Index) applyChanges(spec *crds.PipelineSpec, refs []crds.ChildStatusReference, children []*Child) bool {
 	if x == nil || x.hasDuplicate || x.spec != spec || !hasPrefix(refs, x.refs) || len(refs)-len(x.refs) > maxIncremental {
 		return false
 	}
@@ -129,16 +125,15 @@ func (x *Index) amend(spec *crds.PipelineSpec, refs []crds.ChildStatusReference,
 		}
 		x.refs, x.childOf = refs[:ref+1], append(x.childOf, nil)
 		if task := x.taskOf(ref); task != nil {
-			task.Runs, task.Recorded = append(task.Runs, x.run(ref)), true
+			task.Runs, task.Recorded = append(task.Runs, x.runAt(ref)), true
 			task.State = task.stateFromRuns()
 		}
 	}
-	return x.amendChildren(children)
+	return x.applyChildChanges(children)
 }
 
-// amendChildren walks the old and new children together and looks up only those that changed.
-// It returns false if there are too many changes or a child has disappeared.
-func (x *Index) amendChildren(children []*Child) bool {
+// applyChildChanges returns false if too many children have changed or one has disappeared.
+func (x *Index) applyChildChanges(children []*Child) bool {
 	before, refOfBefore := x.children, x.refOf
 	x.children, x.refOf = children, make([]int, len(children))
 	old, changes, kept := 0, 0, 0
@@ -190,7 +185,6 @@ func (x *Index) findRef(id ChildID) int {
 	return -1
 }
 
-// taskOf returns nil if the reference names no task of the pipeline.
 func (x *Index) taskOf(ref int) *Task {
 	if i, ok := x.graph.Find(x.refs[ref].PipelineTaskName); ok {
 		return &x.tasks[i]
@@ -198,6 +192,6 @@ func (x *Index) taskOf(ref int) *Task {
 	return nil
 }
 
-func (x *Index) run(ref int) Run {
+func (x *Index) runAt(ref int) Run {
 	return Run{ChildStatusReference: &x.refs[ref], Child: x.childOf[ref], stored: true}
 }

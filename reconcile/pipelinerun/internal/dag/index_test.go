@@ -14,7 +14,7 @@ import (
 
 // Whatever children come, change and go, and whatever is written down of them, what is
 // brought up to date is what would be found by a look at all.
-func TestATallyKnowsWhatHasChangedSince(t *testing.T) {
+func TestUpdatedIndexMatchesARebuiltOne(t *testing.T) {
 	const seeds, rounds = 60, 120
 	amended := 0
 	for seed := range uint64(seeds) {

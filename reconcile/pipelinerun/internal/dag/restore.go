@@ -41,9 +41,8 @@ func (d *DAG) loadRejections() {
 	}
 }
 
-// adoptUnrecorded assigns to their tasks the children that status.childReferences lacks, as
-// after a crash between the create and the status write. A task that was recorded or skipped
-// while the cache lacked such a child gets it too.
+// adoptUnrecorded assigns the children that status.childReferences lacks, as after a crash, to
+// their tasks. That includes a task that was recorded or skipped while the cache was stale.
 func (d *DAG) adoptUnrecorded() {
 	candidates := d.index.unrecorded()
 	for _, t := range d.Tasks {
@@ -65,14 +64,14 @@ func (d *DAG) adoptUnrecorded() {
 	}
 }
 
-// unrecorded holds the children that no reference names, by their own name and by task label.
-type unrecorded struct {
+// unrecordedChildren holds the children that no reference names, by their own name and by task label.
+type unrecordedChildren struct {
 	byName map[ChildID]*Child
 	byTask map[ChildID][]*Child
 }
 
-func (x *Index) unrecorded() unrecorded {
-	u := unrecorded{map[ChildID]*Child{}, map[ChildID][]*Child{}}
+func (x *Index) unrecorded() unrecordedChildren {
+	u := unrecordedChildren{map[ChildID]*Child{}, map[ChildID][]*Child{}}
 	for i, c := range x.children {
 		if x.refOf[i] < 0 {
 			task := ChildID{c.Kind, c.PipelineTask}
@@ -84,9 +83,8 @@ func (x *Index) unrecorded() unrecorded {
 }
 
 // forTask returns a task's unrecorded children. A user's copy of a child has the same label and
-// owner, so the label alone counts only while the task is neither recorded nor skipped and its
-// only child has not been found by name.
-func (u unrecorded) forTask(t *Task, s *scope.Scope) []*Child {
+// owner, so a match by label alone counts only if the task may still lack children.
+func (u unrecordedChildren) forTask(t *Task, s *scope.Scope) []*Child {
 	labelled, unlabelled := u.byTask[ChildID{t.Kind(), t.Name}], u.byTask[ChildID{t.Kind(), ""}]
 	if len(labelled)+len(unlabelled) == 0 {
 		return nil
@@ -95,9 +93,9 @@ func (u unrecorded) forTask(t *Task, s *scope.Scope) []*Child {
 		return nil // the task's only child is recorded
 	}
 	n := s.MaxChildren(t.Node)
-	found := u.named(t, s.Run, n)
+	found := u.withExpectedNames(t, s.Run, n)
 	if len(found) == 0 && !t.Recorded && t.DynamicMatrix {
-		found = u.named(t, s.Run, 1) // n is only an upper bound
+		found = u.withExpectedNames(t, s.Run, 1) // n is only an upper bound
 	}
 	if t.Recorded || t.State == Skipped || n == 1 && len(found) > 0 {
 		return found
@@ -110,8 +108,8 @@ func (u unrecorded) forTask(t *Task, s *scope.Scope) []*Child {
 	return found
 }
 
-// named returns the children that have the names of a task's n children, even without the label.
-func (u unrecorded) named(t *Task, run *crds.PipelineRun, n int) (found []*Child) {
+// withExpectedNames returns the children that have the names of a task's n children, even without the label.
+func (u unrecordedChildren) withExpectedNames(t *Task, run *crds.PipelineRun, n int) (found []*Child) {
 	for i := range n {
 		if c := u.byName[ChildID{t.Kind(), runinfo.ChildName(run, t.Name, i, n)}]; c != nil && c.MayBelongTo(t.Name) {
 			found = append(found, c)

@@ -29,7 +29,7 @@ func TaskRunResults(run *crds.TaskRun) []crds.TaskRunResult {
 func artifactJSON[T *crds.Artifacts | []crds.ArtifactValue](value T) string {
 	raw, err := json.Marshal(value)
 	if err != nil {
-		panic(err) // strings and booleans only
+		panic(err) // strings and booleans always encode
 	}
 	return string(raw)
 }
@@ -37,13 +37,11 @@ func artifactJSON[T *crds.Artifacts | []crds.ArtifactValue](value T) string {
 // NeededResults returns the children whose results the caller must add to Input.Results.
 func (d *DAG) NeededResults() []string { return slices.Sorted(maps.Keys(d.needed)) }
 
-// loadInputs calls LoadResults for a task and for the run's workspace bindings.
 func (d *DAG) loadInputs(t *Task) bool {
 	return d.LoadResults(slices.Concat(t.WhenRefs, t.Refs, d.Scope.BindingRefs()))
 }
 
-// LoadResults defines the variables for refs. It returns false if some children's results
-// have not been read; see NeededResults.
+// LoadResults defines the variables for refs. It returns false if it needs more results.
 func (d *DAG) LoadResults(refs []reference.Task) bool {
 	loaded := true
 	for _, r := range refs {
@@ -86,8 +84,7 @@ func (d *DAG) loadTaskResults(t *Task) bool {
 	return loaded
 }
 
-// setResults defines a task's results. Those of a matrix become arrays, ordered by child name
-// ("-10" before "-2") as in Tekton.
+// setResults turns a matrix's results into arrays, in the children's name order as in Tekton.
 func (d *DAG) setResults(t *Task) {
 	if t.Matrix == nil {
 		for _, r := range t.Runs {
@@ -150,7 +147,7 @@ func (d *DAG) setStatuses() {
 	for _, t := range d.Order {
 		status, reason := "None", ""
 		if len(t.Runs) > 0 {
-			reason = t.reason()
+			reason = t.childReason()
 		}
 		switch {
 		case t.State == Succeeded:
@@ -172,7 +169,6 @@ func (d *DAG) IsResultMissing(r reference.Task) bool {
 	return r.Kind == reference.Result && !d.Scope.Vars.Known(expand.ResultName(r))
 }
 
-// unresolved returns the references that have no value.
 func (d *DAG) unresolved(refs []reference.Task) []reference.Task {
 	var missing []reference.Task
 	for _, r := range refs {

@@ -14,14 +14,13 @@ import (
 	"millrace/reconcile/pipelinerun/internal/runinfo"
 )
 
-// A Child summarizes a TaskRun, CustomRun or nested PipelineRun. The cache can produce it
-// without decoding the object.
+// A Child summarizes a TaskRun, CustomRun or nested PipelineRun.
 type Child struct {
 	Kind         string
 	Name         string
 	UID          types.UID              // empty if the child was just created
-	Version      string                 // resourceVersion
-	PipelineTask string                 // label tekton.dev/pipelineTask
+	Version      string                 // metadata.resourceVersion
+	PipelineTask string                 // value of the label tekton.dev/pipelineTask
 	Status       corev1.ConditionStatus // status of the Succeeded condition
 	Reason       string                 // reason of the Succeeded condition
 	Cancelled    bool                   // spec.status requests cancellation
@@ -75,8 +74,8 @@ const (
 	Ignored                // failed, with onError: continue
 	Cancelled              // a child was cancelled
 	TimedOut               // a child was cancelled by one of the run's timeouts
-	Skipped                // it will not run
-	Invalid                // it refers to a result that was not emitted
+	Skipped                // the task will not run
+	Invalid                // the task refers to a result that was not emitted
 )
 
 // Done reports whether the task has finished or will never run.
@@ -95,10 +94,10 @@ type Task struct {
 	State         State
 	Runs          []Run                // in creation order
 	Recorded      bool                 // Runs is complete and belongs in status.childReferences
-	SkipReason    crds.SkippingReason  // set if Skipped
-	EvaluatedWhen crds.WhenExpressions // When, with variables replaced
+	SkipReason    crds.SkippingReason  // set if the state is Skipped
+	EvaluatedWhen crds.WhenExpressions // the when expressions, with variables replaced
 	Problem       string               // why the task is Invalid
-	Rejection     *failure.Failure     // see Reject
+	Rejection     *failure.Failure     // why the children cannot be created
 
 	reused          []Run // taken from the source of a rerun
 	resultsLoaded   bool  // the task's results are in Scope.Vars
@@ -110,7 +109,7 @@ type Run struct {
 	*crds.ChildStatusReference
 
 	Child  *Child // nil if the child was deleted or is about to be created
-	stored bool   // status.childReferences needs no new entry
+	stored bool   // the reference is already in the status, or is for a reused child
 }
 
 // Kind returns the kind of the task's children.
@@ -130,9 +129,8 @@ func (t *Task) IgnoresFailure() bool {
 	return t.OnError == crds.PipelineTaskContinue || t.continueOnError
 }
 
-// Reject records that the task's children cannot be created, and returns f. It is for causes
-// that Tekton tolerates, such as a limit or a taken name, so it fails only the task: running
-// tasks complete and finally runs.
+// Reject records that the task's children cannot be created, and returns f. Only the task fails, so
+// running tasks complete and finally runs, as they would in Tekton.
 func (t *Task) Reject(f *failure.Failure) *failure.Failure {
 	t.Rejection = f
 	return f
@@ -193,8 +191,8 @@ func (t *Task) skip(reason crds.SkippingReason) {
 	}
 }
 
-// reason returns the reason of the first child that did not succeed, or else of the first child.
-func (t *Task) reason() string {
+// childReason returns the reason of the first child that did not succeed, or else of the first child.
+func (t *Task) childReason() string {
 	i := slices.IndexFunc(t.Runs, func(r Run) bool { return t.stateOf(r.Child) != Succeeded })
 	if c := t.Runs[max(i, 0)].Child; c != nil {
 		return c.Reason

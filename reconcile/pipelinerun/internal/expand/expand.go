@@ -1,5 +1,4 @@
-// Package expand finds and replaces $(...) variables in the fields of a pipeline.
-// The replacing functions return copies.
+// Package expand finds $(...) variables in the fields of a pipeline, and replaces them in copies.
 package expand
 
 import (
@@ -173,7 +172,7 @@ func Confine(subPath string) string {
 	segments := strings.Split(subPath, "/")
 	for i, segment := range segments {
 		if plain := variables.Plain(segment); plain == "" || plain == "." || plain == ".." {
-			segments[i] = plain // path.Clean does not recognize a marked segment
+			segments[i] = plain // path.Clean would not recognize a segment that is marked as result text
 		}
 	}
 	return strings.TrimPrefix(path.Clean("/"+strings.Join(segments, "/")), "/")

@@ -33,7 +33,7 @@ func Combinations(v variables.Set, t *crds.PipelineTask, limit int, legacy bool)
 			if contradicts(combination, extra) {
 				continue
 			}
-			if !charge(v, extra) {
+			if !chargeBudget(v, extra) {
 				return nil, failure.Invalid("%v", v.Overspent())
 			}
 			extended = true
@@ -106,15 +106,15 @@ func crossProduct(v variables.Set, t *crds.PipelineTask, limit int) ([]map[strin
 			product[n][param.Name] = values[i][rest%len(values[i])]
 			rest /= len(values[i])
 		}
-		if !charge(v, product[n]) {
+		if !chargeBudget(v, product[n]) {
 			return nil, failure.Invalid("%v", v.Overspent())
 		}
 	}
 	return product, nil
 }
 
-// charge counts a combination against the substitution budget, which bounds memory use.
-func charge(v variables.Set, params map[string]string) bool {
+// chargeBudget counts a combination against the substitution budget, which bounds memory use.
+func chargeBudget(v variables.Set, params map[string]string) bool {
 	size := 0
 	for name, value := range params {
 		size += len(name) + len(value)

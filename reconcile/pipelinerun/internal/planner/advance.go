@@ -24,23 +24,23 @@ import (
 // advance plans the next step of a run that has started.
 func (p *planner) advance() Plan {
 	if f := p.load(p.Run.Status.PipelineSpec); f != nil {
-		return p.fail(f) // valid when it was stored, so another writer has changed it
+		return p.fail(f) // the spec was valid when stored, so another writer has changed it
 	}
 	if missing := p.dag.Restore(); len(missing) > 0 {
 		slices.Sort(missing)
 		return Plan{Why: "recorded children are missing from the cache", Missing: missing}
 	}
 	if p.Run.IsCancelled() {
-		return p.interrupt(p.status().Cancelled(), messageCancelled)
+		return p.interrupt(p.statusBuilder().Cancelled(), messageCancelled)
 	}
 	if plan, ok := p.evaluate(); !ok {
 		return plan
 	}
 	if p.dag.PipelineTimedOut() {
-		return p.interrupt(p.status().PipelineTimedOut(), messageTimedOut)
+		return p.interrupt(p.statusBuilder().PipelineTimedOut(), messageTimedOut)
 	}
 	if len(p.dag.Finally()) == 0 && p.dag.TasksTimedOut() {
-		return p.interrupt(p.status().TasksTimedOut(), messageTimedOut)
+		return p.interrupt(p.statusBuilder().TasksTimedOut(), messageTimedOut)
 	}
 	return p.schedule()
 }
@@ -72,7 +72,7 @@ func (p *planner) schedule() Plan {
 		}
 		started[t] = true
 		creates, f := p.startTask(t)
-		if t.Rejection != nil { // stored, because the cause may not last until the run completes
+		if t.Rejection != nil { // store the rejection, because its cause may pass before the run completes
 			return p.annotate("task "+t.Name+" cannot be run", map[string]string{runinfo.AnnotationRejected + t.Name: string(t.Rejection.Reason) + ": " + t.Rejection.Message})
 		}
 		if f != nil {
@@ -82,7 +82,7 @@ func (p *planner) schedule() Plan {
 			plan.Actions, needsVolumes = append(plan.Actions, p.createVolumes()...), false
 		}
 		plan.Actions = append(plan.Actions, creates...)
-		if t.State.Done() { // its unrecorded children have completed, and no watch event will follow
+		if t.State.Done() { // adopted children that have already completed cause no watch event
 			if other, ok := p.evaluate(); !ok {
 				return other
 			}
@@ -97,7 +97,7 @@ func (p *planner) withProgress(plan Plan, blocked runstatus.Blocked, retry time.
 	if plan.createsChild() && !p.Confirmed { // a create has no precondition on the run's version
 		return Plan{Why: "a task is ready but the cached run may be stale", Confirm: true}
 	}
-	status := p.status().Progress(blocked)
+	status := p.statusBuilder().Progress(blocked)
 	if needed := p.dag.NeededResults(); len(needed) > 0 {
 		return Plan{Why: "task results are needed for the pipeline results", Results: needed}
 	}
@@ -107,15 +107,13 @@ func (p *planner) withProgress(plan Plan, blocked runstatus.Blocked, retry time.
 		return Plan{Why: "the run is stopping early and may have uncached children", Kinds: kinds}
 	}
 	plan.Why = runstatus.Summary(p.dag)
-	plan.Actions = append(plan.Actions, p.write("", status).Actions...)
+	plan.Actions = append(plan.Actions, p.writeStatus("", status).Actions...)
 	return plan
 }
 
-// maxRejections is the number of rejected creates after which a reconcile stops trying. The
-// cause is then likely shared, such as a quota or a webhook.
+// maxRejections ends a reconcile's creates: so many rejections share a cause, such as a quota.
 const maxRejections = 3
 
-// startTask plans the missing children of a ready task.
 func (p *planner) startTask(t *dag.Task) (creates []Action, _ *failure.Failure) {
 	f := p.dag.Start(t, func(name string, combination crds.Params) (bool, *failure.Failure) {
 		switch rejection, rejected := p.Rejected[name]; {
@@ -167,7 +165,7 @@ func (p *planner) createVolumes() (actions []Action) {
 // Rejections are the creates that the API server rejected, by object name.
 type Rejections map[string]Rejection
 
-// A Rejection is the error of one create.
+// A Rejection is the API server's error for one create.
 type Rejection struct {
 	Err                error
 	Retryable          bool // time or an administrator may remove the cause
@@ -184,8 +182,7 @@ func (r Rejections) includesVolume(run *crds.PipelineRun, c *children.Coschedule
 	})
 }
 
-// checkRejections fails the run for a permanent rejection. For the others, it returns what to
-// report and when to retry.
+// checkRejections fails the run for a permanent rejection, and schedules a retry for the others.
 func (p *planner) checkRejections() (blocked runstatus.Blocked, retry time.Duration, _ *failure.Failure) {
 	for _, name := range slices.Sorted(maps.Keys(p.Rejected)) {
 		rejection := p.Rejected[name]
@@ -193,7 +190,7 @@ func (p *planner) checkRejections() (blocked runstatus.Blocked, retry time.Durat
 		switch err := rejection.Err; {
 		case apierrors.IsAlreadyExists(err):
 			continue // only the task fails; see startTask
-		case isPVC && !rejection.retriesClaim(p.Run, p.now):
+		case isPVC && !rejection.shouldRetryPVC(p.Run, p.now):
 			return blocked, 0, failure.New(crds.PipelineRunReasonCouldntCreateWorkspacePVC, "Failed to create PVC for PipelineRun %s correctly: PVC creation error for %s: %v", runinfo.Key(p.Run), name, err)
 		case isPVC:
 			blocked.PVCMessage = fmt.Sprintf("Waiting for PVC creation to succeed: PVC creation error, retryable for %s: %v", name, err)
@@ -211,13 +208,11 @@ func createFailed(name string, err error) *failure.Failure {
 	return failure.New(crds.PipelineRunReasonCreateRunFailed, "error creating %s: %v", name, err)
 }
 
-// claimGrace is how long after the run's start a PVC is retried if its rejection may be transient.
-const claimGrace = 5 * time.Second
+const pvcGracePeriod = 5 * time.Second
 
-// retriesClaim reports whether a rejected PVC is retried. As in Tekton, an exhausted quota
-// and a conflict are. A new quota, the controller's own permissions and an unavailable
-// webhook get a grace period.
-func (r Rejection) retriesClaim(run *crds.PipelineRun, now time.Time) bool {
+// shouldRetryPVC retries an exhausted quota and a conflict, as Tekton does. A new quota, missing RBAC
+// permissions and an unavailable webhook are retried for pvcGracePeriod.
+func (r Rejection) shouldRetryPVC(run *crds.PipelineRun, now time.Time) bool {
 	forbidden := func(phrase string) bool {
 		return apierrors.IsForbidden(r.Err) && strings.Contains(r.Err.Error(), phrase)
 	}
@@ -225,7 +220,7 @@ func (r Rejection) retriesClaim(run *crds.PipelineRun, now time.Time) bool {
 		return true
 	}
 	transient := forbidden("status unknown for quota") || forbidden("cannot create resource") || apierrors.IsUnauthorized(r.Err) || r.WebhookUnavailable
-	return transient && !runinfo.HasElapsed(run.Status.StartTime, claimGrace, now)
+	return transient && !runinfo.HasElapsed(run.Status.StartTime, pvcGracePeriod, now)
 }
 
 // retryDelay grows with the time since the run's condition last changed.

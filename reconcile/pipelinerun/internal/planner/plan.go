@@ -15,8 +15,7 @@ import (
 	"millrace/reconcile/internal/pure"
 )
 
-// A Plan is the next step for a run. The reconciler performs the actions in order and then
-// the lookups. If there were lookups, it plans again at once.
+// A Plan is the next step for a run: actions, then lookups. After lookups, Next is called again.
 type Plan struct {
 	Why     string        // the reason for the plan, for logs and traces
 	Actions []Action      // idempotent writes
@@ -95,11 +94,8 @@ func (p Plan) String() string {
 	return out.String()
 }
 
-// An Action is one idempotent API write.
-type Action interface {
-	fmt.Stringer
-	action()
-}
+// An Action is one idempotent API write. It has one of the types below.
+type Action interface{ String() string }
 
 // PatchMetadata adds labels and annotations to the run.
 type PatchMetadata struct {
@@ -156,19 +152,6 @@ type DeleteObject struct {
 	Kind, Name string
 	Unprotect  bool // also remove the pvc-protection finalizer
 }
-
-func (PatchMetadata) action()     {}
-func (PatchStatus) action()       {}
-func (CreateTaskRun) action()     {}
-func (CreateCustomRun) action()   {}
-func (CreatePipelineRun) action() {}
-func (CreateClaim) action()       {}
-func (CreateRequest) action()     {}
-func (CreatePin) action()         {}
-func (CreateAssistant) action()   {}
-func (ShareClaim) action()        {}
-func (CancelChild) action()       {}
-func (DeleteObject) action()      {}
 
 func (a PatchMetadata) String() string     { return pure.DescribeMetadata(a.Labels, a.Annotations) }
 func (a PatchStatus) String() string       { return pure.DescribeStatus(a.Status.Conditions) }

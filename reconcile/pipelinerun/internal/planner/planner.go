@@ -40,7 +40,7 @@ type Observation struct {
 	Gone           map[string]bool                 // children that the API server no longer has
 	Results        map[string][]crds.TaskRunResult // by child name; empty for a deleted child
 	Rejected       Rejections                      // creates that failed in this reconcile
-	Index          *dag.Index                      // optional; saves time
+	Index          *dag.Index                      // optional; reusing it avoids matching the children again
 
 	// These fields matter only until the run has started.
 	Pipeline    *crds.Pipeline     // from spec.pipelineRef
@@ -74,14 +74,12 @@ type Config struct {
 	Concurrency Concurrency
 }
 
-// A planner computes one plan.
 type planner struct {
 	Observation
 
 	now    time.Time
 	config *Config
 
-	// load sets these fields.
 	dag     *dag.DAG
 	builder *children.Builder
 }
@@ -103,14 +101,14 @@ func Next(o Observation, now time.Time, config *Config) Plan {
 	case rerun.NeedsRequester(run):
 		return recordRequester(run, o.Snapshot)
 	case run.IsCancelled() && !run.HasStarted(), p.leavesQueue():
-		return p.withMetadata(p.failUnstarted(p.status().Cancelled()))
+		return p.withMetadata(p.failUnstarted(p.statusBuilder().Cancelled()))
 	case o.Snapshot != nil && !rerun.IsRerun(run):
 		return p.storeSnapshot()
 	case run.IsPending() && !run.HasStarted():
 		pending := runstatus.Ongoing(crds.PipelineRunReasonPending, fmt.Sprintf("PipelineRun %q is pending", run.Name))
-		return p.withMetadata(p.write("spec.status keeps the run from starting", p.status().WithCondition(pending)))
+		return p.withMetadata(p.writeStatus("spec.status keeps the run from starting", p.statusBuilder().WithCondition(pending)))
 	case run.Status.PipelineSpec == nil && o.Wait != nil:
-		return p.queued()
+		return p.waitInQueue()
 	case run.Status.PipelineSpec == nil:
 		return p.withMetadata(p.start())
 	case o.Takeover != nil && runinfo.IsLegacy(run):
@@ -136,7 +134,7 @@ func (p *planner) load(spec *crds.PipelineSpec) *failure.Failure {
 	return p.dag.Load(dag.Input{Scope: s, Expired: expired, Results: p.Results, Gone: p.Gone})
 }
 
-func (p *planner) status() *runstatus.Builder {
+func (p *planner) statusBuilder() *runstatus.Builder {
 	b := &runstatus.Builder{Run: p.Run, DAG: p.dag, Now: p.now, DefaultTimeout: p.config.DefaultTimeout, Verification: p.Lookup.Condition}
 	if note := p.Run.Annotations[runinfo.AnnotationStatusMessage]; note != "" && p.config.Concurrency.Joined(p.Run) {
 		b.CancelNote = note
@@ -144,8 +142,8 @@ func (p *planner) status() *runstatus.Builder {
 	return b
 }
 
-// write plans to store status, unless it is unchanged.
-func (p *planner) write(why string, status crds.PipelineRunStatus) Plan {
+// writeStatus plans to store status, unless it is unchanged.
+func (p *planner) writeStatus(why string, status crds.PipelineRunStatus) Plan {
 	if runstatus.Equal(p.Run.Status, status) {
 		return Plan{Why: why}
 	}
@@ -157,7 +155,7 @@ func (p *planner) write(why string, status crds.PipelineRunStatus) Plan {
 func (p *planner) annotate(why string, annotations map[string]string) Plan {
 	status := p.Run.Status
 	status.Annotations = pure.Merged(status.Annotations, annotations)
-	plan := p.write(why, status)
+	plan := p.writeStatus(why, status)
 	plan.Requeue = time.Millisecond
 	return plan
 }
@@ -177,8 +175,7 @@ func (p *planner) withMetadata(plan Plan) Plan {
 	return plan
 }
 
-// inheritedMetadata returns the labels and annotations that the run has yet to inherit from its
-// Pipeline. A pending run gets only the Pipeline's name, because the rest may change.
+// inheritedMetadata gives a pending run only the Pipeline's name, because the rest may change.
 func (p *planner) inheritedMetadata() PatchMetadata {
 	patch := PatchMetadata{Labels: map[string]string{}}
 	if p.Pipeline != nil && !p.Run.IsPending() {
@@ -201,23 +198,21 @@ func pipelineLabel(run *crds.PipelineRun, pipeline *crds.Pipeline) string {
 	}
 }
 
-// Concurrency holds the functions of package concurrency, which planning cannot import
-// because it uses a client.
+// Concurrency passes in parts of package concurrency, which uses a client and cannot be imported.
 type Concurrency struct {
 	Joined      func(run metav1.Object) bool
 	Join        func(kind string, run metav1.Object, arrival string, vars func() variables.Set, now time.Time) (labels, annotations map[string]string, err error)
 	WithArrival func(statusAnnotations map[string]string, arrival string) map[string]string
 }
 
-// Wait mirrors concurrency.Wait.
+// A Wait is a concurrency.Wait: why a run is queued, and when to check again.
 type Wait struct {
 	Message string
 	Retry   time.Duration
 }
 
-// join plans to add a valid run to its concurrency group. started is the scope that the run
-// will have once it has started. ok is false if there is no group to join.
-func (p *planner) join(started *scope.Scope) (plan Plan, ok bool) {
+// joinGroup plans to add a valid run to its concurrency group. ok is false if it need not join.
+func (p *planner) joinGroup(started *scope.Scope) (plan Plan, ok bool) {
 	labels, annotations, err := p.config.Concurrency.Join(crds.KindPipelineRun, started.Run, p.Arrival, func() variables.Set { return started.Vars }, p.now)
 	if err != nil {
 		return p.failUnstarted(failure.Invalid("PipelineRun %s can't be Run: %v", runinfo.Key(p.Run), err)), true
@@ -230,16 +225,15 @@ func (p *planner) join(started *scope.Scope) (plan Plan, ok bool) {
 	return Plan{Why: "the run joins its concurrency group", Actions: []Action{patch}, Requeue: time.Millisecond}, true
 }
 
-// leavesQueue reports whether a queued run was stopped gracefully. It has no slot, and
-// no task that finally could clean up after.
+// leavesQueue reports whether a queued run was stopped gracefully. It has nothing to clean up.
 func (p *planner) leavesQueue() bool {
 	return p.Run.Status.PipelineSpec == nil && runinfo.IsEndingGracefully(p.Run) && p.config.Concurrency.Joined(p.Run)
 }
 
-func (p *planner) queued() Plan {
+func (p *planner) waitInQueue() Plan {
 	plan := Plan{Why: "the run waits for its concurrency group"}
 	if p.Wait.Message != "" {
-		plan = p.write(plan.Why, p.status().WithCondition(runstatus.Ongoing(crds.ReasonQueued, p.Wait.Message)))
+		plan = p.writeStatus(plan.Why, p.statusBuilder().WithCondition(runstatus.Ongoing(crds.ReasonQueued, p.Wait.Message)))
 	}
 	plan.Requeue = p.Wait.Retry
 	return plan

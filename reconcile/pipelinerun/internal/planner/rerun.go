@@ -13,10 +13,9 @@ import (
 	"millrace/reconcile/resolution"
 )
 
-// A Snapshot is what a rerun takes from its source. It is read once, even if the rerun is
-// pending or will be queued.
+// A Snapshot is what a rerun takes from its source, once, even if it is pending or queued.
 type Snapshot struct {
-	Annotations map[string]string               // for the rerun's status
+	Annotations map[string]string               // status annotations to store in the rerun
 	Claims      []*metav1.PartialObjectMetadata // the source's PVCs from templates
 	Pinned      *resolution.Document            // the source's remote Pipeline
 	Failure     *failure.Failure                // why the source cannot be reused

@@ -23,9 +23,8 @@ import (
 	"millrace/reconcile/resolution"
 )
 
-// start validates a run and stores its substituted pipeline before it creates any child.
-// After a crash the run therefore has the same pipeline, start time and child names, even
-// if the Pipeline was edited.
+// start validates a run and stores its substituted pipeline before it creates any child. After a
+// crash the run therefore has the same pipeline and start time, even if the Pipeline was edited.
 func (p *planner) start() Plan {
 	if p.Lookup.Pending {
 		return p.awaitResolver(crds.PipelineRunReasonResolvingPipelineRef, "pipeline", p.Lookup)
@@ -41,7 +40,7 @@ func (p *planner) start() Plan {
 		return started.failUnstarted(f)
 	}
 	s := started.dag.Scope
-	if plan := lookups(s, p.Definitions, p.config.Check.CanResolve); plan.HasLookups() {
+	if plan := definitionLookups(s, p.Definitions, p.config.Check.CanResolve); plan.HasLookups() {
 		return plan
 	}
 	if pending, f := check.Resolved(s, p.Definitions); f != nil {
@@ -52,7 +51,7 @@ func (p *planner) start() Plan {
 	if f := check.Tasks(s, p.Definitions, p.config.Check); f != nil {
 		return started.failUnstarted(f)
 	}
-	if plan, ok := p.join(s); ok {
+	if plan, ok := p.joinGroup(s); ok {
 		return plan
 	}
 	maps.Copy(started.Run.Status.Annotations, check.MistypedResults(s, p.Definitions))
@@ -61,7 +60,7 @@ func (p *planner) start() Plan {
 	}
 	plan := started.advance()
 	plan.Why = "the run has not started"
-	plan.Actions = slices.Concat(started.pins(), []Action{PatchStatus{started.Run.Status}}, plan.Actions)
+	plan.Actions = slices.Concat(started.createPins(), []Action{PatchStatus{started.Run.Status}}, plan.Actions)
 	return plan
 }
 
@@ -69,7 +68,7 @@ func (p *planner) start() Plan {
 func (p *planner) startedRun(spec *crds.PipelineSpec) *crds.PipelineRun {
 	run, inherited, placement := *p.Run, p.inheritedMetadata(), &p.config.Children.Coschedule
 	run.Labels, run.Annotations = pure.Merged(run.Labels, inherited.Labels), pure.Merged(run.Annotations, inherited.Annotations)
-	run.Status = p.status().WithCondition(runstatus.Ongoing(crds.PipelineRunReasonStarted, ""))
+	run.Status = p.statusBuilder().WithCondition(runstatus.Ongoing(crds.PipelineRunReasonStarted, ""))
 	run.Status.StartTime = pure.StartTime(p.now, run.CreationTimestamp)
 	run.Status.PipelineSpec = spec
 	run.Status.Provenance = provenance(&p.Observation, p.config)
@@ -114,33 +113,33 @@ func pipelineSpec(o *Observation, config *Config) (*crds.PipelineSpec, *failure.
 	case errors.Is(o.Lookup.Err, resolution.ErrInvalid):
 		return nil, failure.Invalid("Failed dryRunValidation for PipelineRun %s: %v", run.Name, o.Lookup.Err)
 	case rerun.IsRerun(run) && o.Lookup.Err != nil:
-		return nil, unresolved(run, "%v", o.Lookup.Err)
+		return nil, pipelineUnavailable(run, "%v", o.Lookup.Err)
 	case rerun.IsRerun(run):
 		return &o.Pipeline.Spec, nil
 	case ref == nil && run.Spec.PipelineSpec == nil:
-		return nil, unresolved(run, "PipelineRun %s not providing PipelineRef or PipelineSpec", run.Name)
+		return nil, pipelineUnavailable(run, "PipelineRun %s not providing PipelineRef or PipelineSpec", run.Name)
 	case ref == nil:
 		return run.Spec.PipelineSpec, nil
 	case run.Spec.PipelineSpec != nil:
 		return nil, failure.Invalid("spec.pipelineRef and spec.pipelineSpec are both set; remove one of them")
 	case ref.Resolver != "" && !config.Check.CanResolve(ref.Resolver):
-		return nil, unresolved(run, "spec.pipelineRef.resolver: %s", check.ResolverDisabled(ref.Resolver, crds.KindPipeline))
+		return nil, pipelineUnavailable(run, "spec.pipelineRef.resolver: %s", check.ResolverDisabled(ref.Resolver, crds.KindPipeline))
 	case refErr != nil:
-		return nil, unresolved(run, "error requesting remote resource: %v", refErr)
+		return nil, pipelineUnavailable(run, "error requesting remote resource: %v", refErr)
 	case ref.Resolver == "" && len(ref.Params) > 0:
 		return nil, failure.Invalid("spec.pipelineRef.params requires a resolver; set pipelineRef.resolver, or move pipeline params to spec.params")
 	case ref.Resolver == "" && ref.Name == "":
-		return nil, unresolved(run, "PipelineRun %s not providing PipelineRef or PipelineSpec: spec.pipelineRef has no name", run.Name)
+		return nil, pipelineUnavailable(run, "PipelineRun %s not providing PipelineRef or PipelineSpec: spec.pipelineRef has no name", run.Name)
 	case o.Lookup.Err != nil:
-		return nil, unresolved(run, "error when listing pipelines for pipelineRun %s: %v", run.Name, o.Lookup.Err)
+		return nil, pipelineUnavailable(run, "error when listing pipelines for pipelineRun %s: %v", run.Name, o.Lookup.Err)
 	case o.Pipeline == nil:
-		return nil, unresolved(run, "the Pipeline has not been fetched")
+		return nil, pipelineUnavailable(run, "the Pipeline has not been fetched")
 	default:
 		return &o.Pipeline.Spec, nil
 	}
 }
 
-func unresolved(run *crds.PipelineRun, format string, args ...any) *failure.Failure {
+func pipelineUnavailable(run *crds.PipelineRun, format string, args ...any) *failure.Failure {
 	return failure.New(crds.PipelineRunReasonCouldntGetPipeline, "Error retrieving pipeline for pipelinerun %s: %s", runinfo.Key(run), fmt.Sprintf(format, args...))
 }
 
@@ -153,9 +152,8 @@ func provenance(o *Observation, config *Config) *crds.Provenance {
 	return resolution.Provenance(config.Provenance, o.Lookup.Source, crds.KindPipeline, o.Pipeline, o.Pipeline.Spec)
 }
 
-// lookups plans to read the referenced Tasks and Pipelines that have not been read. They are
-// needed once, for validation and to pin the remote ones.
-func lookups(s *scope.Scope, known check.Definitions, canResolve func(string) bool) Plan {
+// definitionLookups plans to read the unread Tasks and Pipelines, for validation and pinning.
+func definitionLookups(s *scope.Scope, known check.Definitions, canResolve func(string) bool) Plan {
 	plan := Plan{Why: "the pipeline refers to Tasks or Pipelines"}
 	tasks, pipelines := map[string]bool{}, map[types.NamespacedName]bool{}
 	for _, t := range s.Graph.Nodes {
@@ -192,7 +190,7 @@ func remoteRefOf(t *crds.PipelineTask, canResolve func(string) bool) (RemoteRef,
 // awaitResolver waits for lookups and creates the ResolutionRequests that they need.
 func (p *planner) awaitResolver(reason crds.PipelineRunReason, subject string, pending ...resolution.Outcome) Plan {
 	if !p.Run.HasStarted() && resolution.Overdue(pending, runinfo.TimeoutsOf(p.Run, p.config.DefaultTimeout).Pipeline, p.now) {
-		return p.failUnstarted(p.status().PipelineTimedOut())
+		return p.failUnstarted(p.statusBuilder().PipelineTimedOut())
 	}
 	why := "a resolver fetches the " + subject
 	if quiet := resolution.QuietAll(pending, p.now); quiet > 0 {
@@ -206,9 +204,9 @@ func (p *planner) awaitResolver(reason crds.PipelineRunReason, subject string, p
 	if blocked.Message != "" {
 		message += "; " + blocked.Message
 	}
-	status := p.status().WithCondition(runstatus.Ongoing(reason, message))
+	status := p.statusBuilder().WithCondition(runstatus.Ongoing(reason, message))
 	status.Annotations = p.config.Concurrency.WithArrival(status.Annotations, p.Arrival)
-	plan := p.write(why, status)
+	plan := p.writeStatus(why, status)
 	if blocked.Message != "" {
 		plan.Requeue = retry
 		return plan
@@ -220,19 +218,19 @@ func (p *planner) awaitResolver(reason crds.PipelineRunReason, subject string, p
 	return plan
 }
 
-// pins plans one pin for each distinct remote reference that is not pinned yet.
-func (p *planner) pins() []Action {
+// createPins plans one pin for each distinct remote reference that is not pinned yet.
+func (p *planner) createPins() []Action {
 	if !p.config.CanPin {
 		return nil
 	}
 	var actions []Action
-	var planned []*resolution.Document // tasks with the same reference share one
+	var planned []*resolution.Document // tasks with the same reference share a Document
 	add := func(ref crds.ResolverRef, outcome resolution.Outcome) {
 		if doc := outcome.Document; doc != nil && !outcome.Pinned && !slices.Contains(planned, doc) {
 			actions, planned = append(actions, newPin(p.Run, ref, *doc, p.now)), append(planned, doc)
 		}
 	}
-	if ref := runinfo.PipelineRef(p.Run); ref != nil && !runinfo.IsNested(p.Run) { // a nested run cannot be rerun
+	if ref := runinfo.PipelineRef(p.Run); ref != nil && !runinfo.IsNested(p.Run) { // a nested run cannot be rerun, so it needs no pin of its Pipeline
 		add(ref.ResolverRef, p.Lookup)
 	}
 	for _, t := range p.dag.Tasks {

@@ -20,24 +20,23 @@ const (
 	messageTimedOut  = "TaskRun cancelled " + TimedOutSuffix
 )
 
-// endChild plans to stop a child, unless it has completed or is already stopping. A nested
-// PipelineRun gets the spec.status as, unless its own is at least as urgent.
-func endChild(c *dag.Child, as crds.PipelineRunSpecStatus, message string) []Action {
+// endChild skips a child that is done or stopping, unless specStatus would stop it sooner.
+func endChild(c *dag.Child, specStatus crds.PipelineRunSpecStatus, message string) []Action {
 	if c == nil || c.Done() || c.Cancelled || c.Deleting {
 		return nil
 	}
 	a := CancelChild{Kind: c.Kind, Name: c.Name, UID: c.UID, Version: c.Version, Message: c.Kind + strings.TrimPrefix(message, crds.KindTaskRun)}
 	if c.Kind == crds.KindPipelineRun {
-		if urgency(c.SpecStatus) >= urgency(as) {
+		if urgency(c.SpecStatus) >= urgency(specStatus) {
 			return nil
 		}
-		a.As = as
+		a.As = specStatus
 	}
 	return []Action{a}
 }
 
-func urgency(as crds.PipelineRunSpecStatus) int {
-	switch as {
+func urgency(specStatus crds.PipelineRunSpecStatus) int {
+	switch specStatus {
 	case crds.PipelineRunSpecStatusCancelled:
 		return 3
 	case crds.PipelineRunSpecStatusCancelledRunFinally:
@@ -64,8 +63,7 @@ func cancelAll(all []*dag.Child, message string) (plan Plan) {
 	return plan
 }
 
-// cancelStoppedTasks plans to stop the children that a tasks or finally timeout, or a graceful
-// cancel or stop, applies to. The run itself continues.
+// cancelStoppedTasks stops children for a tasks or finally timeout, or a graceful cancel or stop.
 func cancelStoppedTasks(d *dag.DAG) (actions []Action) {
 	run := d.Scope.Run
 	for _, t := range d.Tasks {
@@ -78,7 +76,7 @@ func cancelStoppedTasks(d *dag.DAG) (actions []Action) {
 				actions = append(actions, endChild(r.Child, crds.PipelineRunSpecStatusCancelled, messageTimedOut)...)
 			case !t.Final && run.IsGracefullyCancelled():
 				actions = append(actions, endChild(r.Child, run.Spec.Status, messageCancelled)...)
-			case !t.Final && run.IsGracefullyStopped() && t.Kind() == crds.KindPipelineRun: // keeps its remaining tasks from starting
+			case !t.Final && run.IsGracefullyStopped() && t.Kind() == crds.KindPipelineRun: // keeps the nested run's remaining tasks from starting
 				actions = append(actions, endChild(r.Child, run.Spec.Status, messageCancelled)...)
 			}
 		}
@@ -93,19 +91,19 @@ func (p *planner) interrupt(f *failure.Failure, childMessage string) Plan {
 		return Plan{Why: "the run is stopping and may have uncached children", Kinds: kinds}
 	}
 	p.dag.RecordAll()
-	status := p.status().Interrupted(f, p.Children)
+	status := p.statusBuilder().Interrupted(f, p.Children)
 	if needed := p.dag.NeededResults(); len(needed) > 0 {
 		return Plan{Why: "task results are needed for the pipeline results", Results: needed}
 	}
 	plan := cancelAll(p.Children, childMessage)
-	plan.Why, plan.Actions = "the run is stopping: "+string(f.Reason), append(plan.Actions, p.write("", status).Actions...)
+	plan.Why, plan.Actions = "the run is stopping: "+string(f.Reason), append(plan.Actions, p.writeStatus("", status).Actions...)
 	return plan
 }
 
 // unlistedKinds returns the kinds of children to list from the API server before a run ends
 // early. A previous leader may have created a child that neither the status nor the cache shows.
 func (p *planner) unlistedKinds() (kinds []string) {
-	started := p.Run.HasStarted() || p.Unreadable != nil && len(p.Run.Status.Conditions) > 0 // startTime was not decoded
+	started := p.Run.HasStarted() || p.Unreadable != nil && len(p.Run.Status.Conditions) > 0 // an unreadable run has no decoded startTime
 	if p.ChildrenListed || !started {
 		return nil
 	}
@@ -134,17 +132,16 @@ func (p *planner) fail(f *failure.Failure) (plan Plan) {
 	if !leavesChildrenRunning(&p.Observation, f.Reason) {
 		plan = cancelAll(p.Children, messageCancelled)
 	}
-	plan.Why, plan.Actions = "the run fails: "+string(f.Reason), append(plan.Actions, p.write("", p.status().Failed(f, refs)).Actions...)
+	plan.Why, plan.Actions = "the run fails: "+string(f.Reason), append(plan.Actions, p.writeStatus("", p.statusBuilder().Failed(f, refs)).Actions...)
 	return plan
 }
 
 // failUnstarted completes a run that has created no child.
 func (p *planner) failUnstarted(f *failure.Failure) Plan {
-	return p.write("the run fails: "+string(f.Reason), p.status().Failed(f, p.Run.Status.ChildReferences))
+	return p.writeStatus("the run fails: "+string(f.Reason), p.statusBuilder().Failed(f, p.Run.Status.ChildReferences))
 }
 
-// leavesChildrenRunning reports whether a run that fails for this reason lets its running
-// children complete, as Tekton does.
+// leavesChildrenRunning reports whether, as in Tekton, this failure lets running children finish.
 func leavesChildrenRunning(o *Observation, reason crds.PipelineRunReason) bool {
 	switch reason {
 	case crds.PipelineRunReasonCELEvaluationFailed, crds.PipelineRunReasonCreateRunFailed, crds.PipelineRunReasonFailedValidation:
@@ -186,7 +183,7 @@ func (p *planner) withCleanup(plan Plan) Plan {
 	for _, name := range runinfo.Assistants(p.Run) {
 		deletions = append(deletions, DeleteObject{Kind: KindStatefulSet, Name: name})
 	}
-	// A stopped run does not wait for its children, and nothing would unprotect the PVC later.
+	// A stopped run does not wait for its children, and nothing would remove the finalizer later.
 	timedOut := p.dag != nil && (p.dag.Expired.Pipeline || p.dag.Expired.Tasks)
 	unprotect := !p.HasRunningChildren() || p.Run.IsCancelled() || timedOut
 	c := &p.config.Children.Coschedule

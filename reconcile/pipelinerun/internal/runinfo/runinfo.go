@@ -29,7 +29,7 @@ const (
 // Annotations that a parent sets on a nested PipelineRun.
 const (
 	AnnotationStatusMessage = "millrace.dev/status-message" // like a TaskRun's spec.statusMessage
-	AnnotationLegacyParams  = "millrace.dev/legacy-params"  // see HasLegacyParams
+	AnnotationLegacyParams  = "millrace.dev/legacy-params"  // the parent is a legacy run; see HasLegacyParams
 )
 
 // Status annotations of a PipelineRun.
@@ -106,7 +106,7 @@ func ChildName(run *crds.PipelineRun, task string, combination, combinations int
 	if strings.HasSuffix(name, index) || IsLegacy(run) {
 		return name
 	}
-	// Truncation removed the index.
+	// Truncation removed the index, so make room for it.
 	room := pure.MaxName - len("-"+strconv.Itoa(combinations))
 	return base[:min(len(base), room)] + index
 }
@@ -139,8 +139,7 @@ func QualifiedPipelineName(run *crds.PipelineRun) string {
 	return run.Namespace + "/" + PipelineName(run)
 }
 
-// PipelineRef returns spec.pipelineRef with params and context replaced in the resolver's
-// params. The pipeline's name and defaults are not known yet.
+// PipelineRef returns spec.pipelineRef with the run's params and context in the resolver's params.
 func PipelineRef(run *crds.PipelineRun) *crds.PipelineRef {
 	ref := run.Spec.PipelineRef
 	if ref == nil || len(ref.Params) == 0 {
@@ -156,8 +155,7 @@ func PipelineRef(run *crds.PipelineRun) *crds.PipelineRef {
 	return expand.PipelineRef(v, spec.PipelineRef)
 }
 
-// PipelineKey returns the key of the Pipeline object that ref names. The key is empty if
-// ref is nil or remote.
+// PipelineKey returns the key of the Pipeline that ref names, or an empty key if it is remote.
 func PipelineKey(ref *crds.PipelineRef, namespace string) (types.NamespacedName, error) {
 	switch {
 	case ref == nil:
@@ -177,8 +175,7 @@ func NestedPipelineKey(t *crds.PipelineTask, namespace string) (types.Namespaced
 	return key, err == nil && key.Name != "" && !expand.HasVariables(key.String()) && t.PipelineRef.Resolver == ""
 }
 
-// LocalTaskName returns the Task in the run's namespace that t names. It returns "" if there
-// is none or the name contains variables.
+// LocalTaskName returns the Task that t names without a resolver or variables, or "".
 func LocalTaskName(t *crds.PipelineTask) string {
 	if t.TaskRef == nil || IsCustomTask(t) || t.TaskRef.Resolver != "" || expand.HasVariables(t.TaskRef.Name) {
 		return ""

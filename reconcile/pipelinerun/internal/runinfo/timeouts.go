@@ -13,8 +13,7 @@ import (
 // Timeouts are the time limits of a run. Zero means no limit.
 type Timeouts struct{ Pipeline, Tasks, Finally time.Duration }
 
-// TimeoutsOf returns a run's timeouts. If only one of tasks and finally is set, the other
-// gets the rest of the pipeline's timeout.
+// TimeoutsOf returns a run's timeouts. If only tasks or finally is set, the other gets the rest.
 func TimeoutsOf(run *crds.PipelineRun, defaultTimeout time.Duration) Timeouts {
 	t := Timeouts{Pipeline: frozen.Timeout(run.Status.Annotations, run.Status.PipelineSpec != nil, defaultTimeout)}
 	given := run.Spec.Timeouts

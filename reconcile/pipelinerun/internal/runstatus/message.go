@@ -37,13 +37,13 @@ func (b *Builder) TasksTimedOut() *failure.Failure {
 	return failure.New(crds.PipelineRunReasonTimedOut, "PipelineRun %q failed due to tasks failed to finish within %q", b.Run.Name, runinfo.TimeoutsOf(b.Run, b.DefaultTimeout).Tasks)
 }
 
-// counts holds the number of tasks, not children, in each state.
-type counts struct {
+// taskCounts holds the number of tasks, not children, in each state.
+type taskCounts struct {
 	succeeded, failed, ignored, cancelled, skipped, skippedByTimeout, invalid, incomplete int
 }
 
-func count(d *dag.DAG) counts {
-	var n counts
+func countTasks(d *dag.DAG) taskCounts {
+	var n taskCounts
 	for _, t := range d.Tasks {
 		switch t.State {
 		case dag.Succeeded:
@@ -72,15 +72,15 @@ func isTimeout(reason crds.SkippingReason) bool {
 	return reason == crds.SkippingReasonPipelineTimedOut || reason == crds.SkippingReasonTasksTimedOut || reason == crds.SkippingReasonFinallyTimedOut
 }
 
-func (n counts) completed() int { return n.succeeded + n.failed + n.ignored + n.cancelled }
+func (n taskCounts) completed() int { return n.succeeded + n.failed + n.ignored + n.cancelled }
 
 // Summary describes the progress of the tasks, for logs and traces.
 func Summary(d *dag.DAG) string {
-	n := count(d)
+	n := countTasks(d)
 	return fmt.Sprintf("%d tasks of %d are done, %d were skipped", n.completed()+n.invalid, len(d.Tasks), n.skipped)
 }
 
-func (b *Builder) running(n counts, blocked Blocked) crds.Condition {
+func (b *Builder) runningCondition(n taskCounts, blocked Blocked) crds.Condition {
 	reason := crds.PipelineRunReasonRunning
 	switch {
 	case blocked.PVCMessage != "":
@@ -102,8 +102,7 @@ func (b *Builder) running(n counts, blocked Blocked) crds.Condition {
 	return Ongoing(reason, message)
 }
 
-// outcome returns the condition of a run whose tasks are all done.
-func (b *Builder) outcome(n counts) crds.Condition {
+func (b *Builder) finalCondition(n taskCounts) crds.Condition {
 	failures := fmt.Sprintf("Failed: %d", n.failed+n.ignored)
 	if n.ignored > 0 {
 		failures += fmt.Sprintf(" (Ignored: %d)", n.ignored)

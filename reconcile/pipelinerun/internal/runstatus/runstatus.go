@@ -69,7 +69,7 @@ func (b *Builder) WithCondition(condition crds.Condition) crds.PipelineRunStatus
 func (b *Builder) setCondition(status crds.PipelineRunStatus, condition crds.Condition) crds.PipelineRunStatus {
 	status.Conditions = slices.Clone(status.Conditions)
 	status.Conditions.Set(condition, b.Now)
-	if verified := b.Verification; verified != nil { // second, because tkn reads only the first
+	if verified := b.Verification; verified != nil { // set second, because tkn reads only the first condition
 		status.Conditions.Set(*verified, b.Now)
 	}
 	return status
@@ -84,9 +84,9 @@ func (b *Builder) Progress(blocked Blocked) crds.PipelineRunStatus {
 	}
 	status.ChildReferences = b.DAG.AppendReferences(status.ChildReferences)
 	status.SkippedTasks = b.skippedTasks()
-	n := count(b.DAG)
+	n := countTasks(b.DAG)
 	if n.incomplete > 0 {
-		return b.setCondition(status, b.withReuse(b.running(n, blocked), nil))
+		return b.setCondition(status, b.withReuse(b.runningCondition(n, blocked), nil))
 	}
 	// Tekton reports a stopped run's reason for every skipped task. The original reasons
 	// were needed until now, because they decide which tasks can run.
@@ -100,7 +100,7 @@ func (b *Builder) Progress(blocked Blocked) crds.PipelineRunStatus {
 	if f != nil {
 		return b.complete(status, conditionOf(f), withheld)
 	}
-	return b.complete(status, b.withReuse(b.outcome(n), withheld), withheld)
+	return b.complete(status, b.withReuse(b.finalCondition(n), withheld), withheld)
 }
 
 // Interrupted returns the final status of a run that is cancelled or has timed out. It is
@@ -146,7 +146,7 @@ func (b *Builder) complete(status crds.PipelineRunStatus, condition crds.Conditi
 	maps.DeleteFunc(status.Annotations, func(key, _ string) bool {
 		return strings.HasPrefix(key, runinfo.AnnotationRejected) || strings.HasPrefix(key, runinfo.AnnotationMistyped)
 	})
-	if b.DAG != nil { // until now references were only appended, which keeps patches small
+	if b.DAG != nil { // sort only at the end, because appending keeps patches small
 		status.ChildReferences = b.DAG.SortReferences(status.ChildReferences)
 	}
 	return status
@@ -180,7 +180,7 @@ func (b *Builder) results() (results, withheld []crds.PipelineRunResult, _ *fail
 		}
 		result := crds.PipelineRunResult{Name: declared.Name, Value: vars.Param(written)}
 		name, _ := reference.Whole(written.StringVal)
-		if text, isString := vars.Strings[name]; isString { // even if a CustomRun wrote a JSON array
+		if text, isString := vars.Strings[name]; isString { // a string stays a string, even if a CustomRun wrote a JSON array
 			result.Value = crds.NewString(variables.Plain(text))
 		}
 		if b.withholds(declared.Name, refs) {

@@ -26,14 +26,14 @@ func (s *Scope) Substitute() (*crds.PipelineSpec, error) {
 	if rerun.IsRerun(s.Run) {
 		return s.Spec, nil // already substituted by the source run
 	}
-	first := s.storable(s.params)
+	first := s.storableEnvironment(s.params)
 	later := first
 	if s.Run.Spec.PipelineRef != nil {
 		// Tekton substitutes a referenced Pipeline's stored spec again on every reconcile, so
 		// a run's value that refers to another param is expanded for all but the first tasks.
-		later = s.storable(expand.Values(s.Vars, s.params))
+		later = s.storableEnvironment(expand.Values(s.Vars, s.params))
 	}
-	contextOnly := s.storable(nil)
+	contextOnly := s.storableEnvironment(nil)
 	spec := *s.Spec
 	spec.Tasks, spec.Finally = nil, nil
 	for _, t := range s.Graph.Nodes {
@@ -48,7 +48,7 @@ func (s *Scope) Substitute() (*crds.PipelineSpec, error) {
 		if runinfo.HasLegacyParams(s.Run) {
 			out.TaskSpec = t.TaskSpec // the second pass applies the legacy precedence
 		}
-		if t.Matrix != nil { // params in its display name are those of each combination
+		if t.Matrix != nil { // the display name uses each combination's params
 			env = contextOnly
 		}
 		out.DisplayName = env.vars.Text(t.DisplayName)
@@ -61,9 +61,9 @@ func (s *Scope) Substitute() (*crds.PipelineSpec, error) {
 	return &spec, s.Vars.Overspent()
 }
 
-// storable omits the params that the second pass would wrongly expand if their values were
+// storableEnvironment omits the params that the second pass would wrongly expand if their values were
 // stored. References to them stay in the spec until then.
-func (s *Scope) storable(values map[string]crds.ParamValue) environment {
+func (s *Scope) storableEnvironment(values map[string]crds.ParamValue) environment {
 	env := environment{s.contextVariables(), maps.Clone(values)}
 	maps.DeleteFunc(env.params, func(_ string, value crds.ParamValue) bool {
 		return expand.AnyString(value, expand.HasResultText) || expand.AnyString(value, expand.HasParamReference)
@@ -83,7 +83,7 @@ func (env environment) substituteTask(t crds.PipelineTask) (_ crds.PipelineTask,
 	for i, w := range t.Workspaces {
 		t.Workspaces[i].SubPath = expand.SubPath(v, w.SubPath)
 	}
-	if when, err := expand.When(v, t.When); err == nil { // otherwise evaluation reports the error
+	if when, err := expand.When(v, t.When); err == nil { // on error, evaluating the expression reports it later
 		t.When = when
 	}
 	if t.Matrix != nil {
@@ -117,7 +117,7 @@ func (env environment) propagate(spec crds.TaskSpec, taskParams crds.Params) (cr
 		return out, err
 	}
 	out.Description, out.Params, out.Results = spec.Description, spec.Params, spec.Results
-	for i, step := range spec.Steps { // these two fields are not plain strings
+	for i, step := range spec.Steps { // Apply does not expand a step's params and when expressions
 		out.Steps[i].Params = expand.Params(v, step.Params)
 		if out.Steps[i].When, err = expand.When(v, step.When); err != nil {
 			return out, err

@@ -47,7 +47,7 @@ var crafted = map[string]func(n int, run *crds.PipelineRun, spec *crds.PipelineS
 
 // Whatever a run is made of, its first plan takes work that grows with its size. It is
 // the work of the thread that is measured, so that a busy machine does not matter.
-func TestACraftedRunDoesNotKeepAWorker(t *testing.T) {
+func TestCraftedRunIsPlannedInLinearTime(t *testing.T) {
 	for name, craft := range crafted {
 		t.Run(name, func(t *testing.T) {
 			runtime.LockOSThread()
@@ -76,7 +76,7 @@ func TestACraftedRunDoesNotKeepAWorker(t *testing.T) {
 }
 
 // What a matrix gives all its runs together is limited as all that is put in for values.
-func TestAMatrixThatDoesNotFitIntoMemoryIsRefused(t *testing.T) {
+func TestMatrixOverTheMemoryBudgetIsRejected(t *testing.T) {
 	wide := &crds.Matrix{Params: crds.Params{{Name: "p", Value: crds.NewArray(strings.Split(strings.Repeat("a,", 255)+"a", ",")...)}}}
 	included := &crds.Matrix{Params: wide.Params}
 	product := &crds.Matrix{Params: slices.Clone(wide.Params)}

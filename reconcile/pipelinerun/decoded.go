@@ -9,9 +9,8 @@ import (
 	"millrace/reconcile/pipelinerun/internal/dag"
 )
 
-// decodedRuns caches running PipelineRuns as their last reconcile left them, so that a large
-// run is not decoded again each time a child completes. It only saves time. A reconcile takes
-// its entry out of the map, so no two workers share one.
+// decodedRuns saves decoding a large PipelineRun again each time a child completes. A reconcile
+// takes its entry out of the map, so no two workers share one.
 type decodedRuns struct {
 	mu   sync.Mutex
 	runs map[types.NamespacedName]decodedRun
@@ -21,8 +20,8 @@ type decodedRun struct {
 	run            *crds.PipelineRun
 	index          *dag.Index
 	childSnapshots []childSnapshot
-	confirmed      bool            // still valid, because any other write changes the version
-	gone           map[string]bool // a recreated child shows up in the cache
+	confirmed      bool            // Observation.Confirmed; valid until the version changes
+	gone           map[string]bool // Observation.Gone; the cache overrides it for a recreated child
 }
 
 // take removes a run's entry, and returns it if the UID and version match.

@@ -30,7 +30,7 @@ import (
 // nothing but what the server has.
 //
 //	make no change to a golden file that you cannot explain
-func TestPlanStories(t *testing.T) {
+func TestPlanGoldenFiles(t *testing.T) {
 	files, err := filepath.Glob("testdata/plans/*.yaml")
 	if err != nil || len(files) == 0 {
 		t.Fatal("no stories", err)

@@ -14,7 +14,7 @@ import (
 // Whoever copies a run of a task, to try it again by hand, copies its label and its owner.
 // A task that was written down, or passed over, has its runs: what becomes of the copy is
 // nothing to it, nor to the pipeline.
-func TestACopyOfARunIsNoRunOfItsTask(t *testing.T) {
+func TestCopiedChildIsNotAdopted(t *testing.T) {
 	const (
 		one  = `{name: a, taskSpec: {steps: [{image: x}]}}`
 		skip = `{name: a, when: [{input: x, operator: in, values: [y]}], taskSpec: {steps: [{image: x}]}}`
@@ -65,7 +65,7 @@ func TestACopyOfARunIsNoRunOfItsTask(t *testing.T) {
 
 // What a matrix takes from no other task says how many runs there are, whatever the task is
 // given besides.
-func TestACopyIsNoRunOfAMatrixBesideAResult(t *testing.T) {
+func TestCopiedChildIsNotAdoptedByAMatrixTaskWithResultParams(t *testing.T) {
 	w := newWorld(t, parse(t, `{metadata: {name: run}, spec: {pipelineSpec: {tasks: [
 		{name: z, taskSpec: {results: [{name: r}], steps: [{image: x}]}},
 		{name: a, params: [{name: q, value: $(tasks.z.results.r)}], matrix: {params: [{name: p, value: [v, w]}]}, taskSpec: {params: [{name: p}, {name: q}], steps: [{image: x}]}}]}}}`))
@@ -84,7 +84,7 @@ func TestACopyIsNoRunOfAMatrixBesideAResult(t *testing.T) {
 // Of a matrix whose second run is refused for now, nothing is written down. Whoever copies
 // the first one meanwhile keeps the task from nothing: neither is the second one taken for
 // made, and gone, when there is room for it, nor the task for one that goes on.
-func TestACopyOfARunKeepsItsTaskFromNothing(t *testing.T) {
+func TestCopiedChildDoesNotBlockItsTask(t *testing.T) {
 	const many = "{kind: PipelineRun, metadata: {name: run}, spec: {pipelineSpec: {tasks: [{name: a, matrix: {params: [{name: p, value: [v, w]}]}, taskSpec: {params: [{name: p}], steps: [{image: x}]}}]}}}"
 	for _, copied := range []string{"run-a", "run-a-2", "run-a-again"} {
 		for _, there := range [][]string{{"run-a-0"}, {"run-a-0", "run-a-1"}} {
@@ -112,7 +112,7 @@ func TestACopyOfARunKeepsItsTaskFromNothing(t *testing.T) {
 }
 
 // What a task lacks is looked for among the children by the name that it would have.
-func TestARunThatWasNotWrittenDownIsFoundByItsName(t *testing.T) {
+func TestUnrecordedChildIsFoundByName(t *testing.T) {
 	w := newWorld(t, parse(t, "{metadata: {name: run}, spec: {pipelineSpec: {tasks: [{name: a, matrix: {params: [{name: p, value: [v, w]}]}, taskSpec: {params: [{name: p}], steps: [{image: x}]}}]}}}"))
 	w.reconcile()
 	for _, label := range []string{"a", ""} {

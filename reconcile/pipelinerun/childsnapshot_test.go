@@ -11,7 +11,7 @@ import (
 
 // Whatever children come, change and go between two looks, what is seen with the help of
 // an earlier sight is what is seen without.
-func TestASightKnowsWhatHasChangedSince(t *testing.T) {
+func TestIncrementalChildSnapshotMatchesAFreshOne(t *testing.T) {
 	s := newServer(t)
 	random := rand.New(rand.NewPCG(1, 2))
 	var seen childSnapshot

@@ -17,10 +17,11 @@ func (c *cluster) comes(resource, kind, name string) {
 		"ownerReferences":[{"controller":true,"kind":"PipelineRun","name":"run","uid":"`+string(c.run().UID)+`"}]}}`))
 }
 
+// Guarantee 5: completion is final and leaves no child behind.
 // The creation of a child is under way when its process dies, and comes to be when the
 // next one has ended the PipelineRun, and has put it away as settled: whoever looks then
 // asks the child to stop, once, and writes nothing else.
-func TestAChildThatComesAfterTheEndIsAskedToStop(t *testing.T) {
+func TestChildCreatedAfterCompletionIsCancelled(t *testing.T) {
 	for kind, resource := range map[string]string{
 		crds.KindTaskRun: crds.ResourceTaskRuns, crds.KindCustomRun: crds.ResourceCustomRuns, crds.KindPipelineRun: crds.ResourcePipelineRuns,
 	} {
@@ -55,7 +56,7 @@ func TestAChildThatComesAfterTheEndIsAskedToStop(t *testing.T) {
 }
 
 // One that has ended when it comes is nobody's concern.
-func TestAChildThatCameAndEndedIsNotLookedAt(t *testing.T) {
+func TestLateCompletedChildIsIgnored(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneTask)
 		c.settle(nil)

@@ -1,6 +1,5 @@
-// Package reuse decides which tasks of a completed PipelineRun a rerun reuses, which it
-// runs, and why. The controller and `millrace rerun` both call Decide, so they agree.
-// The package has no client: the caller supplies the records of the source's children.
+// Package rerun decides which tasks of a completed PipelineRun a rerun reuses. The controller and
+// `millrace rerun` share it, so they agree. It has no client: callers supply the records.
 package rerun
 
 import (
@@ -20,8 +19,8 @@ type Action string
 
 // The actions of a Step.
 const (
-	Reuse  Action = "reuse"  // it keeps its outcome and results
-	Skip   Action = "skip"   // it is skipped, as it was in the source
+	Reuse  Action = "reuse"  // the task keeps its outcome and results
+	Skip   Action = "skip"   // the task is skipped, as it was in the source
 	Run    Action = "run"    // only work that has not succeeded runs
 	Repeat Action = "repeat" // work that succeeded runs again
 )
@@ -44,7 +43,7 @@ func (p Plan) Repeats() []Step {
 	return slices.DeleteFunc(slices.Clone(p.Steps), func(s Step) bool { return s.Action != Repeat })
 }
 
-// An UnavailableError says why a run cannot be the source of a rerun, and what to do.
+// An UnavailableError explains why a run cannot be the source of a rerun, and what to do.
 type UnavailableError string
 
 func (e UnavailableError) Error() string { return string(e) }
@@ -58,14 +57,12 @@ type task struct {
 	Step
 
 	outcome
-	followers []*task // the tasks that depend on it directly
-	// passed: a task downstream has started. built: one has succeeded.
-	passed, built bool
-	// stale: it had succeeded or was skipped, and runs again. So must everything downstream.
-	stale bool
+	dependents                             []*task // the tasks that depend on it directly
+	downstreamStarted, downstreamSucceeded bool
+	stale                                  bool // its earlier success or skip is void, and so is everything downstream
 }
 
-func (t *task) runs() bool { return t.Action == Run || t.Action == Repeat }
+func (t *task) willRun() bool { return t.Action == Run || t.Action == Repeat }
 
 func (t *task) decidef(action Action, format string, args ...any) {
 	t.Step = Step{t.Name, action, fmt.Sprintf(format, args...)}
@@ -88,9 +85,9 @@ func Decide(source *crds.PipelineRun, get Getter) (Plan, error) {
 		t := tasks[i]
 		for _, need := range t.Needs {
 			n := tasks[need]
-			n.followers = append(n.followers, t)
-			n.passed = n.passed || t.passed || t.started()
-			n.built = n.built || t.built || len(t.succeeded) > 0
+			n.dependents = append(n.dependents, t)
+			n.downstreamStarted = n.downstreamStarted || t.downstreamStarted || t.started()
+			n.downstreamSucceeded = n.downstreamSucceeded || t.downstreamSucceeded || len(t.succeeded) > 0
 		}
 	}
 	plan := Plan{Reused: Children{}}
@@ -111,7 +108,7 @@ func Decide(source *crds.PipelineRun, get Getter) (Plan, error) {
 	return plan, nil
 }
 
-// plan decides for a task whose dependencies are decided, and returns the children to reuse.
+// plan requires that the task's dependencies are planned. It returns the children to reuse.
 func (t *task) plan(tasks []*task) []Child {
 	change := t.changedInput(tasks)
 	switch {
@@ -125,7 +122,7 @@ func (t *task) plan(tasks []*task) []Child {
 	case len(t.failed) == 0 && !t.incomplete():
 		t.decidef(Reuse, "it succeeded in PipelineRun %s", t.succeeded[len(t.succeeded)-1].PipelineRun)
 		return t.succeeded
-	case change == "" && t.built && len(t.failed) > 0 && !t.cancelled() && t.missingResult() == "":
+	case change == "" && t.downstreamSucceeded && len(t.failed) > 0 && !t.cancelled() && t.missingResult() == "":
 		t.decidef(Reuse, "its failure was ignored, and a task that follows it succeeded")
 		return slices.Concat(t.succeeded, t.failed)
 	}
@@ -138,14 +135,14 @@ func (t *task) plan(tasks []*task) []Child {
 	return kept
 }
 
-// changedInput says why the source's outcome of a task no longer holds, if it does not.
-// An ignored failure that runs again affects only the tasks that use its results.
+// changedInput returns why the task's outcome in the source is no longer valid, or "". An ignored
+// failure that runs again affects only the tasks that use its results.
 func (t *task) changedInput(tasks []*task) string {
 	for _, i := range t.Needs {
 		n := tasks[i]
 		uses := func(r reference.Task) bool { return r.Task == n.Name }
 		switch {
-		case n.runs() && (slices.ContainsFunc(t.Refs, uses) || slices.ContainsFunc(t.WhenRefs, uses)):
+		case n.willRun() && (slices.ContainsFunc(t.Refs, uses) || slices.ContainsFunc(t.WhenRefs, uses)):
 			return fmt.Sprintf("it uses a result of %s, which runs again", n.Name)
 		case n.stale:
 			return fmt.Sprintf("it follows %s, which runs again", n.Name)
@@ -155,11 +152,11 @@ func (t *task) changedInput(tasks []*task) string {
 }
 
 func (t *task) planUnstarted(tasks []*task, change string) {
-	waits := slices.ContainsFunc(t.Needs, func(i int) bool { return tasks[i].runs() })
+	parentRuns := slices.ContainsFunc(t.Needs, func(i int) bool { return tasks[i].willRun() })
 	switch {
-	case change == "" && t.guarded():
+	case change == "" && t.skippedByWhen():
 		t.decidef(Skip, "its when expressions were false")
-	case !waits && t.skipHolds():
+	case !parentRuns && t.staysSkipped():
 		t.decidef(Skip, "it was skipped: %s", t.skipped)
 	case len(t.When) > 0:
 		t.stale = change != ""
@@ -170,14 +167,14 @@ func (t *task) planUnstarted(tasks []*task, change string) {
 	}
 }
 
-// guarded reports whether when expressions skipped the task. A run that stops early
+// skippedByWhen reports whether when expressions skipped the task. A run that stops early
 // overwrites the reason, but no other skip lets the tasks downstream start.
-func (t *task) guarded() bool {
-	return t.skipped == crds.SkippingReasonWhen || t.skipped != "" && t.passed
+func (t *task) skippedByWhen() bool {
+	return t.skipped == crds.SkippingReasonWhen || t.skipped != "" && t.downstreamStarted
 }
 
-// skipHolds reports whether the task is skipped again if its inputs are the same.
-func (t *task) skipHolds() bool {
+// staysSkipped reports whether the task is skipped again if its inputs are the same.
+func (t *task) staysSkipped() bool {
 	return slices.Contains([]crds.SkippingReason{crds.SkippingReasonParentTasks, crds.SkippingReasonMissingResults, crds.SkippingReasonEmptyMatrix}, t.skipped)
 }
 
@@ -191,7 +188,7 @@ func (t *task) planFailed() {
 	case t.Matrix != nil:
 		reason = fmt.Sprintf("%d of its combinations failed", len(t.failed))
 	}
-	if missing := t.missingResult(); t.built && missing != "" {
+	if missing := t.missingResult(); t.downstreamSucceeded && missing != "" {
 		reason += ", and " + missing
 	}
 	if len(t.succeeded) > 0 {
@@ -207,8 +204,8 @@ func (t *task) planFailed() {
 // missingResult names a task that cannot start because this one failed without a result.
 // Reusing the failure would fail every rerun.
 func (t *task) missingResult() string {
-	for _, f := range t.followers {
-		if f.started() || f.guarded() || f.OnError == crds.PipelineTaskContinue {
+	for _, f := range t.dependents {
+		if f.started() || f.skippedByWhen() || f.OnError == crds.PipelineTaskContinue {
 			continue
 		}
 		refs := f.Refs
@@ -226,9 +223,9 @@ func (t *task) missingResult() string {
 
 // List joins the first few names, so that a message stays short.
 func List(names []string) string {
-	const most = 10
-	if len(names) > most {
-		return fmt.Sprintf("%s, and %d more", strings.Join(names[:most], ", "), len(names)-most)
+	const limit = 10
+	if len(names) > limit {
+		return fmt.Sprintf("%s, and %d more", strings.Join(names[:limit], ", "), len(names)-limit)
 	}
 	return strings.Join(names, ", ")
 }
