@@ -21,14 +21,12 @@ import (
 	"millrace/reconcile/taskrun/internal/status"
 )
 
-// maxLogBytes is how much of that log is read: more than a run's status can hold.
 const maxLogBytes = 4 << 20
 
-// logRetryPeriod is how long after the steps the log of the collector is asked for while
-// nobody answers: the node may be away, and come back.
+// logRetryPeriod limits the retries of a log read after the steps finish; the node may come back.
 const logRetryPeriod = time.Hour
 
-// readMissingInput fetches what a plan lacks. again requests a new plan.
+// readMissingInput performs the read that a plan requested.
 func (r *Reconciler) readMissingInput(ctx context.Context, key types.NamespacedName, o *observation, p Plan) (replan bool, result reconcile.Result, err error) {
 	if len(p.Lookups) > 0 {
 		return true, result, r.lookUpImages(ctx, o, p.Lookups)
@@ -42,8 +40,8 @@ func (r *Reconciler) readMissingInput(ctx context.Context, key types.NamespacedN
 	return r.refreshPod(ctx, key, o)
 }
 
-// confirmPodAbsent asks the server for the pod. Where it has none, and the cache had one, the cache
-// is behind, and may be so with the run, too: both are asked for again.
+// refreshPod reads the pod from the API server. If only the cache has the pod, the cached run may
+// be stale too, so the next reconcile bypasses both caches.
 func (r *Reconciler) refreshPod(ctx context.Context, key types.NamespacedName, o *observation) (replan bool, result reconcile.Result, err error) {
 	cached := o.Pod != nil
 	o.Pod = nil
@@ -54,24 +52,22 @@ func (r *Reconciler) refreshPod(ctx context.Context, key types.NamespacedName, o
 		r.parts.Gate.Doubt(key)
 		return false, reconcile.Result{Requeue: true}, nil
 	}
-	r.memory.sync(key, o)
+	r.runStates.sync(key, o)
 	return true, result, nil
 }
 
-// readPodEvents asks the events what is the matter with the pod. That they cannot be read
-// is no reason not to go on: then nobody is told more than the pod says itself.
+// readPodEvents reads the pod's latest warning event. A rejected read counts as no warning.
 func (r *Reconciler) readPodEvents(ctx context.Context, key types.NamespacedName, o *observation) error {
 	warning, err := r.parts.Client.Warning(ctx, o.Pod.Namespace, o.Pod.UID)
 	if err != nil && !call.IsAnswer(err) {
 		return fmt.Errorf("read the events of the pod: %w", err)
 	}
 	o.Events = o.Events.Next(o.Pod.UID, time.Now(), warning)
-	r.memory.update(key, func(a *activeRun) { a.events = o.Events })
+	r.runStates.update(key, func(a *activeRun) { a.events = o.Events })
 	return nil
 }
 
-// readLog reads what the collector has printed. Where the server has no such log, and
-// never will, or nobody has answered for long, the results are lost.
+// readLog reads the collector's log. A permanent or lasting error means that the results are lost.
 func (r *Reconciler) readLog(ctx context.Context, o *observation) error {
 	log, err := r.parts.Client.ReadLog(ctx, types.NamespacedName{Namespace: o.Pod.Namespace, Name: o.Pod.Name}, layout.CollectorName, maxLogBytes)
 	transient := err != nil && (!call.IsAnswer(err) || apierrors.IsForbidden(err))
@@ -127,7 +123,7 @@ func (r *Reconciler) execute(ctx context.Context, key types.NamespacedName, o *o
 	case DeletePod:
 		version, err := r.deletePod(ctx, key, o, a)
 		if apierrors.IsConflict(err) {
-			r.parts.Gate.Doubt(key) // a cache may be long in coming to what has changed
+			r.parts.Gate.Doubt(key) // the cache may take a long time to catch up
 		}
 		r.parts.Gate.Wrote(key, r.parts.Caches.Pods, version)
 		return false, err
@@ -136,7 +132,7 @@ func (r *Reconciler) execute(ctx context.Context, key types.NamespacedName, o *o
 		r.parts.Gate.Wrote(key, r.parts.Caches.Pods, version)
 		return false, err
 	case plan.UnblockPod:
-		return r.unblock(ctx, key, o, a)
+		return r.unblockPod(ctx, key, o, a)
 	case MarkPodReady:
 		return false, r.markReady(ctx, key, a)
 	case FallBack:
@@ -154,10 +150,8 @@ func (r *Reconciler) deletePod(ctx context.Context, key types.NamespacedName, o 
 	return r.parts.Client.DeletePod(ctx, types.NamespacedName{Namespace: key.Namespace, Name: a.Name}, a.UID, a.Version)
 }
 
-// confirmRunUnchanged asks the server whether the run is still what was observed, since a
-// deleted pod does not come back when the write of the status is refused: a process
-// that was started anew, and was shown a run from before it waited for quota, took
-// it for one that was out of time.
+// confirmRunUnchanged reads the run from the API server before its pod is deleted. A conflict on
+// the later status write cannot undo a deletion that was based on a stale run.
 func (r *Reconciler) confirmRunUnchanged(ctx context.Context, key types.NamespacedName, o *observation) error {
 	current, err := r.parts.Client.GetTaskRun(ctx, key)
 	if err != nil {
@@ -185,13 +179,11 @@ func (r *Reconciler) patchStatus(ctx context.Context, key types.NamespacedName, 
 	return nil
 }
 
-// createPod makes the pod, or finds that it has been made before. A refusal goes
-// into the observation: what it means for the run is for the plan to say. Whoever
-// refuses pods is asked before the server looks whether there is one of that name:
-// a pod that is refused may be there, and not in the cache, its labels damaged.
+// createPod creates the pod, and records a rejection for the next plan. Admission runs before the
+// name check, so a rejected pod may already exist, uncached because its labels were removed.
 func (r *Reconciler) createPod(ctx context.Context, key types.NamespacedName, o *observation, pod *corev1.Pod) (replan bool, err error) {
-	// During this reconcile's earlier requests, the watch may have shown that a deleted pod had started.
-	if r.memory.sync(key, o); o.StartObserved {
+	// The watch may have reported a started and deleted pod since this reconcile began.
+	if r.runStates.sync(key, o); o.StartObserved {
 		return true, nil
 	}
 	created, err := r.parts.Client.CreatePod(ctx, pod)
@@ -225,9 +217,8 @@ func (r *Reconciler) createPod(ctx context.Context, key types.NamespacedName, o 
 	}
 }
 
-// createClaim makes a claim, or finds that it has been made before: nobody else
-// makes one of a name that has the run's UID in it. One that is refused may have
-// been, too: another attempt needs no second claim, and no quota has room for one.
+// createClaim creates a PVC. The name derives from the run's UID, so an existing PVC is the run's.
+// A rejected PVC may also exist: a full quota rejects the repeated create of a retry.
 func (r *Reconciler) createClaim(ctx context.Context, o *observation, claim *corev1.PersistentVolumeClaim) (replan bool, err error) {
 	err = r.parts.Client.CreateClaim(ctx, claim)
 	switch {
@@ -245,7 +236,6 @@ func (r *Reconciler) createClaim(ctx context.Context, o *observation, claim *cor
 	}
 }
 
-// findClaim has the plan made again if the claim is not there.
 func (r *Reconciler) findClaim(ctx context.Context, o *observation, key types.NamespacedName) (replan bool, err error) {
 	exists, err := r.parts.Client.HasClaim(ctx, key)
 	if err != nil || exists {
@@ -255,8 +245,8 @@ func (r *Reconciler) findClaim(ctx context.Context, o *observation, key types.Na
 	return true, nil
 }
 
-// createRequest asks a resolver. A request of that name which was not found to be ours
-// is an earlier run's, whose name it has in its own: it is waited for until it has gone.
+// createRequest creates a ResolutionRequest. A request that already exists belongs to an earlier
+// run with the same name, so the run waits until that request is deleted.
 func (r *Reconciler) createRequest(ctx context.Context, o *observation, request *crds.ResolutionRequest) (replan bool, err error) {
 	err = r.parts.Client.CreateRequest(ctx, request)
 	switch {
@@ -278,10 +268,10 @@ func (r *Reconciler) fallBack(ctx context.Context, key types.NamespacedName, o *
 	klog.FromContext(ctx).Info("A pod cannot use the image volume of the entrypoint; new pods get an init container for a while",
 		"because", a.Because, "for", fallbackPeriod)
 	namespace := key.Namespace
-	if status.UsesImageVolume(o.Pod) { // admission accepted it, so the node is the cause
+	if status.UsesImageVolume(o.Pod) { // admission accepted the image volume, so the node is the cause
 		namespace = metav1.NamespaceAll
 	}
-	r.modes.fallBack(namespace, time.Now())
+	r.modeSelector.fallBack(namespace, time.Now())
 	o.ImageVolume = false
 	if r.parts.Trace.FellBack != nil {
 		r.parts.Trace.FellBack(key, a.Because)

@@ -19,6 +19,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/testing/fakeapi"
 	"millrace/reconcile"
+	"millrace/reconcile/taskrun/internal/layout"
 )
 
 // gate remembers doubt, as *reconcile.Gate does.
@@ -84,7 +85,7 @@ func (c *cluster) settle(crash func()) {
 			continue
 		}
 		if len(c.server.Calls) == before && !result.Requeue {
-			if c.rec.memory.get(c.key()).retryAt.After(time.Now()) {
+			if c.rec.runStates.get(c.key()).retryAt.After(time.Now()) {
 				time.Sleep(result.RequeueAfter) // nothing but time helps
 				continue
 			}
@@ -94,7 +95,7 @@ func (c *cluster) settle(crash func()) {
 	c.t.Fatal("does not settle")
 }
 
-func (c *cluster) pod() *corev1.Pod { return c.server.pods[podName(c.server.run)] }
+func (c *cluster) pod() *corev1.Pod { return c.server.pods[layout.PodName(c.server.run)] }
 
 func (c *cluster) kubelet(status corev1.PodStatus) {
 	if pod := c.pod(); pod != nil {
@@ -232,7 +233,7 @@ func (s scenario) cluster(t *testing.T) *cluster {
 
 // Whatever becomes of any one call, the run ends as it would have, with one pod
 // for each attempt, and the pod gone or kept as it would have been.
-func TestAnyCallMayGoWrong(t *testing.T) {
+func TestRunSurvivesFailureOfAnyCall(t *testing.T) {
 	faults := map[string]fakeapi.Fault{"lost request": fakeapi.LostRequest, "lost reply": fakeapi.LostReply, "conflict": fakeapi.Conflicted, "overload": fakeapi.Overloaded}
 	for _, s := range scenarios() {
 		calls := callsOf(t, s)
@@ -299,7 +300,7 @@ func TestOneStepCostsFiveCalls(t *testing.T) {
 }
 
 // After its end a run is not written, whatever happens to its pod or its spec.
-func TestDoneIsDone(t *testing.T) {
+func TestCompletedRunIsNotWrittenAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		scenarios()[0].play(c, func() { c.settle(nil) })
@@ -385,7 +386,7 @@ func TestUnreadableRunFails(t *testing.T) {
 }
 
 // A missing run, a deleted run and somebody else's run are left alone.
-func TestNotOurBusiness(t *testing.T) {
+func TestMissingDeletedAndForeignRunsAreIgnored(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for name, change := range map[string]func(c *cluster){
 			"gone": func(c *cluster) { c.server.removeRun() },
@@ -409,7 +410,7 @@ func TestNotOurBusiness(t *testing.T) {
 	})
 }
 
-func TestDoneIsTold(t *testing.T) {
+func TestDoneHookIsCalled(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.settle(nil)
@@ -437,7 +438,7 @@ func TestReadErrorsAreRetried(t *testing.T) {
 }
 
 // After a write without an answer the caches are not believed.
-func TestAfterALostReplyTheServerIsAsked(t *testing.T) {
+func TestLostResponseBypassesCaches(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.server.Faults[0] = fakeapi.LostReply
@@ -458,7 +459,7 @@ func TestAfterALostReplyTheServerIsAsked(t *testing.T) {
 
 // Results may be larger than what a run can hold. The run ends with a word about
 // that, and without them; it is not tried again and again.
-func TestResultsTooLargeForTheRunFailIt(t *testing.T) {
+func TestOversizedResultsFailTheRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, "metadata: {name: run}\nspec: {taskSpec: {results: [{name: r}], steps: [{name: a, image: x, script: x}]}}\n")
 		c.settle(nil)
@@ -478,7 +479,7 @@ func TestResultsTooLargeForTheRunFailIt(t *testing.T) {
 
 // After a restart the cache of runs may be older than the cache of pods. A run whose
 // pod has begun and is gone is not run again for that.
-func TestOldNewsOfARunMakesNoPod(t *testing.T) {
+func TestStaleCachedRunCreatesNoPod(t *testing.T) {
 	for name, gone := range map[string]bool{"its pod was deleted": false, "the run was deleted": true} {
 		synctest.Test(t, func(t *testing.T) {
 			c := newCluster(t, oneStep)
@@ -508,7 +509,7 @@ func TestOldNewsOfARunMakesNoPod(t *testing.T) {
 
 // The step is seen to begin, the write that says so is lost, and the pod is deleted
 // before it is tried again.
-func TestWhatWasSeenIsNotForgotten(t *testing.T) {
+func TestObservedStartSurvivesLostStatusWrite(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.settle(nil)
@@ -523,7 +524,7 @@ func TestWhatWasSeenIsNotForgotten(t *testing.T) {
 			t.Errorf("%s, with %d pods", reason, len(c.server.pods))
 		}
 		c.settle(nil)
-		if n := c.rec.memory.count(isActive); n != 0 {
+		if n := c.rec.runStates.count(isActive); n != 0 {
 			t.Errorf("%d runs are remembered that are done", n)
 		}
 	})
@@ -531,7 +532,7 @@ func TestWhatWasSeenIsNotForgotten(t *testing.T) {
 
 // The pod comes, begins and goes while its run waits its turn: the reconcile never
 // sees it.
-func TestPodThatCameAndWent(t *testing.T) {
+func TestPodDeletedBetweenReconcilesIsNotRecreated(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.settle(nil)
@@ -545,7 +546,7 @@ func TestPodThatCameAndWent(t *testing.T) {
 		}
 		c.rec.PodGone(last, true) // a pod of a run that is done
 		c.settle(nil)
-		if n := c.rec.memory.count(isActive); n != 0 {
+		if n := c.rec.runStates.count(isActive); n != 0 {
 			t.Errorf("%d runs are remembered that are done", n)
 		}
 	})
@@ -553,7 +554,7 @@ func TestPodThatCameAndWent(t *testing.T) {
 
 // The question of a run of the name that was here before may stay behind, when its run was
 // deleted and nothing else: the new run says what it waits for, and then asks its own.
-func TestARequestOfAnEarlierRunIsWaitedFor(t *testing.T) {
+func TestRunWaitsForResolutionRequestOfEarlierRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, "metadata: {name: run, namespace: default, uid: uid-1}\nspec: {taskRef: {resolver: git, params: [{name: url, value: x}]}}")
 		c.rec.config.Resolver = func(string) bool { return true }
@@ -579,7 +580,7 @@ func TestARequestOfAnEarlierRunIsWaitedFor(t *testing.T) {
 // A run that is out of time has changed on the server, and the watch of runs stands still.
 // That its pod is not deleted for what was observed is no reason to observe the same again:
 // the server is asked, and the run ends.
-func TestARunThatHasChangedBeforeItsPodIsDeletedIsReadAnew(t *testing.T) {
+func TestRunIsRereadBeforeItsPodIsDeleted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep+"  timeout: 10s\n")
 		c.settle(nil)
@@ -600,7 +601,7 @@ func TestARunThatHasChangedBeforeItsPodIsDeletedIsReadAnew(t *testing.T) {
 
 // The cache shows a pod that could not mount the entrypoint's image, and had trouble for a
 // moment only, or has gone since: new pods of other runs are made as before for that.
-func TestImageVolumesAreGivenUpByTheServersPodAlone(t *testing.T) {
+func TestImageVolumeFallbackIsConfirmedWithServer(t *testing.T) {
 	trouble := corev1.PodStatus{Phase: corev1.PodPending, ContainerStatuses: []corev1.ContainerStatus{{
 		Name: "step-a", State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CreateContainerError", Message: "no such device"}},
 	}}}
@@ -622,7 +623,7 @@ func TestImageVolumesAreGivenUpByTheServersPodAlone(t *testing.T) {
 				c.server.freeze()
 				story.happens(c)
 				c.reconcile()
-				if mode, _ := c.rec.modes.mode(ModeAuto, "default", time.Now()); mode != story.mode || (c.pod() != nil) != story.stays {
+				if mode, _ := c.rec.modeSelector.mode(ModeAuto, "default", time.Now()); mode != story.mode || (c.pod() != nil) != story.stays {
 					t.Errorf("new pods get the entrypoint by %s, the pod stays: %t", mode, c.pod() != nil)
 				}
 			})

@@ -16,7 +16,7 @@ import (
 // What admission refuses ends when it comes here all the same; what it warns of, that the
 // run will fail, comes true; and what it accepts begins. The objects, and what is said of
 // them, are admission's own tables.
-func TestAdmissionAndTheRunAgree(t *testing.T) {
+func TestAdmissionAgreesWithReconciler(t *testing.T) {
 	verdicts.Play(t, []string{"task", "variables", "taskrun"}, map[string]string{
 		"# In the dotted way a name ends at the dot.": "a run can do it",
 		"# A word about that comes with it.":          "it does no harm",

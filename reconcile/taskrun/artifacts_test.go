@@ -13,7 +13,7 @@ import (
 	"millrace/reconcile/taskrun/internal/status"
 )
 
-func TestResultTextIsNoArtifactReference(t *testing.T) {
+func TestResultValueIsNotExpandedAsArtifactReference(t *testing.T) {
 	c := configuredCluster(t, Config{Artifacts: true}, `retries: 1, params: [{name: p, value: $(steps.a.outputs.forged)}],
   taskSpec: {steps: [{name: b, image: x, script: $(params.p) $(steps.a.outputs.real), args: [$(params.p) $(steps.a.inputs.real)]}]}`)
 	paramsFromResults(c.server.run)

@@ -38,7 +38,7 @@ func TestRetryMountsTheClaimThatTektonCreated(t *testing.T) {
 
 // An attempt may have been seen to begin, and its pod have gone, before anything of
 // that was written down; what it has written to the claim is lost all the same.
-func TestAnAttemptThatWasOnlySeenToBeginHasUsedTheClaims(t *testing.T) {
+func TestObservedStartMarksClaimsUsed(t *testing.T) {
 	used := func(o observation) bool {
 		t.Helper()
 		p := makePlan(o, time.Unix(10_000, 0), Config{})
@@ -75,7 +75,7 @@ spec:
 
 // The cache still shows a pod that waits for its volume when the claim has gone. Only
 // where the server's pod waits, too, was there nothing to lose.
-func TestAClaimIsLostBeforeThePodBeginsByTheServersPodAlone(t *testing.T) {
+func TestLostClaimRetryIsConfirmedWithServer(t *testing.T) {
 	for name, begun := range map[string]bool{"it waits": false, "it has begun": true} {
 		synctest.Test(t, func(t *testing.T) {
 			c := newCluster(t, retriedWithAClaim)
@@ -109,7 +109,7 @@ func TestAClaimIsLostBeforeThePodBeginsByTheServersPodAlone(t *testing.T) {
 
 // Between the look at the pod and its deletion its step begins, be it that of a pod which
 // has come in its place: it stays, and is looked at again.
-func TestAPodThatBeginsBeforeItIsDeletedIsNotRetried(t *testing.T) {
+func TestPodThatStartsBeforeDeletionIsNotRetried(t *testing.T) {
 	for _, uid := range []types.UID{"pod-uid-1", "of another"} {
 		t.Run(string(uid), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -139,7 +139,7 @@ func TestAPodThatBeginsBeforeItIsDeletedIsNotRetried(t *testing.T) {
 
 // The cache shows a pod that waits, the server has none: it may be behind with the run,
 // too, and both are asked for before anything is made.
-func TestAPodThatOnlyTheCacheHasIsLookedForWithItsRun(t *testing.T) {
+func TestPodOnlyInCacheCausesRunReread(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, retriedWithAClaim)
 		c.settle(nil)
@@ -158,7 +158,7 @@ func TestAPodThatOnlyTheCacheHasIsLookedForWithItsRun(t *testing.T) {
 
 // The annotation comes to the runs of a pipeline within a pipeline with all the others, and
 // names claims that only some of them mount: what a pod does not mount it cannot lose.
-func TestAClaimThatThePodDoesNotMountIsNotLookedFor(t *testing.T) {
+func TestUnmountedClaimIsNotChecked(t *testing.T) {
 	const run = `
 metadata: {name: run, annotations: {millrace.dev/pipeline-claims: "src,cache"}}
 spec:

@@ -21,56 +21,45 @@ import (
 	"millrace/reconcile/taskrun/internal/layout"
 )
 
-// Client makes the API calls of this package, each of them safe to repeat.
-// Errors are those of apimachinery's api/errors, wrapped at most.
+// Client makes this package's API calls. They are idempotent and return apimachinery API errors.
 type Client interface {
-	// GetTaskRun and the like read what the server holds now.
 	GetTaskRun(ctx context.Context, key types.NamespacedName) (*crds.TaskRun, error)
 	GetTask(ctx context.Context, key types.NamespacedName) (*crds.Task, error)
 	GetStepAction(ctx context.Context, key types.NamespacedName) (*crds.StepAction, error)
-	// GetRequest reads a ResolutionRequest, and CreateRequest creates one.
 	GetRequest(ctx context.Context, key types.NamespacedName) (*crds.ResolutionRequest, error)
 	CreateRequest(ctx context.Context, request *crds.ResolutionRequest) error
 	GetPod(ctx context.Context, key types.NamespacedName) (*corev1.Pod, error)
 	GetServiceAccount(ctx context.Context, key types.NamespacedName) (*corev1.ServiceAccount, error)
 	GetSecret(ctx context.Context, key types.NamespacedName) (*corev1.Secret, error)
-	// ReadLog reads the log of a container, so many bytes of it at most.
+	// ReadLog returns at most limit bytes of a container's log.
 	ReadLog(ctx context.Context, pod types.NamespacedName, container string, limit int64) ([]byte, error)
-	// Warning is the last warning that events give about the object of that UID; empty
-	// if there is none.
+	// Warning returns the latest warning event for the object with this UID, or "".
 	Warning(ctx context.Context, namespace string, uid types.UID) (string, error)
-	// PatchTaskRun and PatchTaskRunStatus apply a JSON merge patch, and return the
-	// resource version that came of it.
+	// PatchTaskRun and PatchTaskRunStatus apply a JSON merge patch.
 	PatchTaskRun(ctx context.Context, key types.NamespacedName, patch []byte) (resourceVersion string, err error)
 	PatchTaskRunStatus(ctx context.Context, key types.NamespacedName, patch []byte) (resourceVersion string, err error)
-	// CreatePod returns the pod as the server has made it.
+	// CreatePod returns the pod as the API server stored it.
 	CreatePod(ctx context.Context, pod *corev1.Pod) (*corev1.Pod, error)
-	// HasClaim tells whether there is a PersistentVolumeClaim of that name; one that is
-	// being deleted is none, since it does not come back.
+	// HasClaim reports whether the PVC exists and is not being deleted.
 	HasClaim(ctx context.Context, key types.NamespacedName) (bool, error)
-	// CreateClaim creates a PersistentVolumeClaim.
 	CreateClaim(ctx context.Context, claim *corev1.PersistentVolumeClaim) error
-	// DeletePod deletes the pod if it still has that UID; a pod that is gone, or is
-	// another one by now, is no error. With a version it has to have that as well, and
-	// is a conflict if it has not, or is another one: what was to be deleted may have
-	// changed before it went. The resource version is that of a pod which takes its time
-	// to go, else empty.
+	// DeletePod deletes the pod if it has this UID; a missing or replaced pod is not an error. If
+	// version is set, a changed or replaced pod is a conflict. DeletePod returns a resource version
+	// only if the pod is still terminating.
 	DeletePod(ctx context.Context, key types.NamespacedName, uid types.UID, version string) (resourceVersion string, err error)
-	// StopPod has the kubelet end the pod's containers and keep the pod; the rest is as
-	// with DeletePod without a version.
+	// StopPod stops the containers and keeps the pod. It ignores a missing or replaced pod.
 	StopPod(ctx context.Context, key types.NamespacedName, uid types.UID) (resourceVersion string, err error)
 }
 
 // ReadyMarker is an optional extension of Client. With a Client that lacks it,
 // sidecars are native and steps do not wait for injected ones.
 type ReadyMarker interface {
-	// MarkPodReady sets the tekton.dev/ready annotation if the pod still has that UID.
+	// MarkPodReady sets the tekton.dev/ready annotation if the pod still has this UID.
 	MarkPodReady(ctx context.Context, key types.NamespacedName, uid types.UID) (resourceVersion string, err error)
 }
 
-// APIClient is the Client that talks to a server. It does not try again by
-// itself, whatever the server's Retry-After says: that would hold up a worker,
-// and the queue knows how to wait.
+// APIClient implements Client with a REST client. It ignores Retry-After and never retries, because
+// a retry would block a worker; the work queue applies the backoff.
 type APIClient struct {
 	tekton rest.Interface
 	core   rest.Interface
@@ -78,8 +67,7 @@ type APIClient struct {
 
 var _ Client = (*APIClient)(nil)
 
-// NewAPIClient takes a client of tekton.dev/v1 and one of the core group, which
-// may speak protobuf.
+// NewAPIClient returns an APIClient for tekton.dev/v1 and the core group. core may use protobuf.
 func NewAPIClient(tekton rest.Interface, core typedcorev1.CoreV1Interface) *APIClient {
 	return &APIClient{tekton: tekton, core: core.RESTClient()}
 }
@@ -94,7 +82,7 @@ func (c *APIClient) GetTask(ctx context.Context, key types.NamespacedName) (*crd
 	return call.Get[crds.Task](ctx, c.tekton.Get().Namespace(key.Namespace).Resource(crds.ResourceTasks).Name(key.Name), crds.KindTask)
 }
 
-// GetStepAction reads a StepAction, which is of another version than the rest.
+// GetStepAction reads a StepAction, which has a different API version from the other kinds.
 func (c *APIClient) GetStepAction(ctx context.Context, key types.NamespacedName) (*crds.StepAction, error) {
 	return call.Get[crds.StepAction](ctx, c.tekton.Get().AbsPath("apis", crds.Group, crds.VersionStepActions,
 		"namespaces", key.Namespace, crds.ResourceStepActions, key.Name), crds.KindStepAction)
@@ -115,12 +103,12 @@ func (c *APIClient) CreateRequest(ctx context.Context, request *crds.ResolutionR
 	return err
 }
 
-// PatchTaskRun patches metadata or spec.
+// PatchTaskRun patches a TaskRun's metadata or spec.
 func (c *APIClient) PatchTaskRun(ctx context.Context, key types.NamespacedName, patch []byte) (string, error) {
 	return c.patch(ctx, key, patch)
 }
 
-// PatchTaskRunStatus patches the status, and nothing but the status.
+// PatchTaskRunStatus patches a TaskRun's status subresource.
 func (c *APIClient) PatchTaskRunStatus(ctx context.Context, key types.NamespacedName, patch []byte) (string, error) {
 	return c.patch(ctx, key, patch, "status")
 }
@@ -148,13 +136,13 @@ func (c *APIClient) GetSecret(ctx context.Context, key types.NamespacedName) (*c
 	return secret, c.core.Get().MaxRetries(0).Namespace(key.Namespace).Resource("secrets").Name(key.Name).Do(ctx).Into(secret)
 }
 
-// ReadLog reads a log.
+// ReadLog reads a container's log.
 func (c *APIClient) ReadLog(ctx context.Context, pod types.NamespacedName, container string, limit int64) ([]byte, error) {
 	return call.Body(c.podRequest(c.core.Get(), pod).SubResource("log").Param("container", container).
 		Param("limitBytes", strconv.FormatInt(limit, 10)).Do(ctx))
 }
 
-// Warning lists the events about an object.
+// Warning returns the latest warning event for an object.
 func (c *APIClient) Warning(ctx context.Context, namespace string, uid types.UID) (string, error) {
 	events := &corev1.EventList{}
 	err := c.core.Get().MaxRetries(0).Namespace(namespace).Resource("events").
@@ -166,7 +154,7 @@ func (c *APIClient) Warning(ctx context.Context, namespace string, uid types.UID
 	return last.Reason + ": " + last.Message, nil
 }
 
-// eventTime is when an event was last seen, in the old form and in the new one.
+// eventTime returns when an event was last observed, for both the old and the new event format.
 func eventTime(e corev1.Event) time.Time {
 	switch {
 	case e.Series != nil:
@@ -184,7 +172,7 @@ func (c *APIClient) CreatePod(ctx context.Context, pod *corev1.Pod) (*corev1.Pod
 	return created, c.core.Post().MaxRetries(0).Namespace(pod.Namespace).Resource("pods").Body(pod).Do(ctx).Into(created)
 }
 
-// HasClaim looks for a PersistentVolumeClaim.
+// HasClaim reports whether a PVC exists and is not being deleted.
 func (c *APIClient) HasClaim(ctx context.Context, key types.NamespacedName) (bool, error) {
 	claim := &corev1.PersistentVolumeClaim{}
 	err := c.core.Get().MaxRetries(0).Namespace(key.Namespace).Resource("persistentvolumeclaims").Name(key.Name).Do(ctx).Into(claim)
@@ -202,7 +190,7 @@ func (c *APIClient) CreateClaim(ctx context.Context, claim *corev1.PersistentVol
 	return c.core.Post().MaxRetries(0).Namespace(claim.Namespace).Resource("persistentvolumeclaims").Body(claim).Do(ctx).Error()
 }
 
-// DeletePod deletes a pod, with the grace that the pod itself asks for.
+// DeletePod deletes a pod with the grace period from the pod's spec.
 func (c *APIClient) DeletePod(ctx context.Context, key types.NamespacedName, uid types.UID, version string) (string, error) {
 	options := &metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &uid}}
 	if version != "" {
@@ -215,8 +203,7 @@ func (c *APIClient) DeletePod(ctx context.Context, key types.NamespacedName, uid
 	return podVersion(result)
 }
 
-// StopPod lowers the pod's deadline to one that is past: the kubelet then fails
-// the pod and kills its containers, and their logs can still be read.
+// StopPod lowers activeDeadlineSeconds, so the kubelet kills the containers and keeps the logs.
 func (c *APIClient) StopPod(ctx context.Context, key types.NamespacedName, uid types.UID) (string, error) {
 	return c.patchPod(ctx, key, map[string]any{
 		"metadata": map[string]any{"uid": uid},
@@ -242,13 +229,12 @@ func (c *APIClient) patchPod(ctx context.Context, key types.NamespacedName, chan
 	}
 	result := c.podRequest(c.core.Patch(types.MergePatchType), key).Body(patch).Do(ctx)
 	if err := result.Error(); apierrors.IsConflict(err) {
-		return "", err // the pod may still be ours, and it was not patched
+		return "", err // the pod may still be the run's, and the patch was not applied
 	}
 	return podVersion(result)
 }
 
-// podVersion reads an answer that is a pod, or a Status where the pod was gone
-// at once.
+// podVersion returns the resource version in a response, or "" if the pod no longer exists.
 func podVersion(result rest.Result) (string, error) {
 	object, err := result.Get()
 	if pod, ok := object.(*corev1.Pod); err == nil && ok {

@@ -49,7 +49,7 @@ func (w *endpoint) client(t *testing.T) *APIClient {
 	return NewAPIClient(must(rest.RESTClientFor(config)), must(typedcorev1.NewForConfig(&rest.Config{Host: server.URL, ContentConfig: rest.ContentConfig{ContentType: "application/json"}})))
 }
 
-func TestWritesOnTheWire(t *testing.T) {
+func TestAPIClientWriteRequests(t *testing.T) {
 	w := &endpoint{status: 200, answer: metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Name: "x", ResourceVersion: "42"}}}
 	c, key, ctx := w.client(t), types.NamespacedName{Namespace: "ns", Name: "x"}, context.Background()
 	if version, err := c.PatchTaskRunStatus(ctx, key, []byte(`{"status":{}}`)); version != "42" || err != nil {
@@ -102,7 +102,7 @@ func TestWritesOnTheWire(t *testing.T) {
 // A pod that is gone, or has been replaced by another one of its name, needs no
 // deleting and no stopping. One that was to be as it was looked at, and is another, is
 // looked at again: a server answers both with the same conflict.
-func TestGoneIsNoError(t *testing.T) {
+func TestDeletingOrStoppingMissingPodSucceeds(t *testing.T) {
 	for _, reason := range []metav1.StatusReason{metav1.StatusReasonNotFound, metav1.StatusReasonConflict} {
 		code := map[metav1.StatusReason]int{metav1.StatusReasonNotFound: 404, metav1.StatusReasonConflict: 409}[reason]
 		w := &endpoint{status: code, answer: metav1.Status{TypeMeta: metav1.TypeMeta{Kind: "Status", APIVersion: "v1"}, Status: "Failure", Reason: reason, Code: int32(code)}}
@@ -119,7 +119,7 @@ func TestGoneIsNoError(t *testing.T) {
 	}
 }
 
-func TestReadsOnTheWire(t *testing.T) {
+func TestAPIClientReadRequests(t *testing.T) {
 	w := &endpoint{status: 200}
 	is := func(kind string) {
 		w.answer = map[string]any{"kind": kind, "metadata": map[string]any{"name": "x", "resourceVersion": "7"}, "spec": map[string]any{"serviceAccountName": "sa"}}
@@ -164,7 +164,7 @@ func TestReadsOnTheWire(t *testing.T) {
 }
 
 // Of all warnings the last one counts, whichever form of event it comes in.
-func TestWarningIsTheLastOne(t *testing.T) {
+func TestWarningReturnsLatestEvent(t *testing.T) {
 	at := func(minute int) metav1.Time { return metav1.Date(2026, 1, 1, 0, minute, 0, 0, time.UTC) }
 	w := &endpoint{status: 200, answer: corev1.EventList{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "EventList"}, Items: []corev1.Event{
 		{Reason: "FailedScheduling", Message: "none", LastTimestamp: at(1)},

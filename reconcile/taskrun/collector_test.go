@@ -49,7 +49,7 @@ func conclusion(t *testing.T, p Plan) crds.Condition {
 
 // Results that were left and then lost are no success: what takes them would go on
 // with nothing.
-func TestLostResultsAreNoSuccess(t *testing.T) {
+func TestLostResultsFailTheRun(t *testing.T) {
 	for want, collector := range map[string]corev1.ContainerState{
 		`SidecarOOM: the results are lost: "sidecar-tekton-log-results" exited with code 137: OOMKilled`: {Terminated: &corev1.ContainerStateTerminated{ExitCode: 137, Reason: "OOMKilled"}},
 		`SidecarFailed: the results are lost: "sidecar-tekton-log-results" exited with code 1: Error`:    {Terminated: &corev1.ContainerStateTerminated{ExitCode: 1, Reason: "Error"}},
@@ -64,7 +64,7 @@ func TestLostResultsAreNoSuccess(t *testing.T) {
 }
 
 // A log that is on a node which is gone is not waited for without end.
-func TestLogThatCannotBeRead(t *testing.T) {
+func TestUnreadableResultsLogEventuallyFailsTheRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o := collecting(t, corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}})
 		o.ResultsLog = nil
@@ -90,7 +90,7 @@ func (noLog) ReadLog(context.Context, types.NamespacedName, string, int64) ([]by
 }
 
 // The results may be too large for a run whose steps it has never told of: they were quick.
-func TestResultsTooLargeForTheRunOfQuickSteps(t *testing.T) {
+func TestOversizedResultsOfUnreportedStepsFailTheRun(t *testing.T) {
 	o := collecting(t, corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}})
 	o.StartObserved, o.StoreErr = true, errors.New("etcdserver: request is too large")
 	if c := conclusion(t, makePlan(*o, time.Now(), Config{})); c.Reason != "TaskRunResultLargerThanAllowedLimit" {

@@ -19,87 +19,71 @@ import (
 	"millrace/reconcile/taskrun/internal/workspace"
 )
 
-// Config is what an administrator decides about all runs. Its zero value needs
-// an EntrypointImage and is otherwise Tekton's default configuration.
+// Config holds the settings for all runs. Only EntrypointImage is required; defaults match Tekton.
 type Config struct {
-	// EntrypointImage has the entrypoint program at /entrypoint, and is named as
-	// nodes can pull it. There is no default.
+	// EntrypointImage is an image that nodes can pull, with the entrypoint binary at /entrypoint.
 	EntrypointImage string
-	// EntrypointPullPolicy is for that image. Default: IfNotPresent.
+	// EntrypointPullPolicy is the pull policy of EntrypointImage. Default: IfNotPresent.
 	EntrypointPullPolicy corev1.PullPolicy
-	// Mode says how the entrypoint gets into pods. Default: ModeAuto. On servers
-	// that are known to have no image volumes, ModeInitContainer saves a failed
-	// request now and then.
+	// Mode selects how pods get the entrypoint. Default: ModeAuto. On clusters without image
+	// volumes, ModeInitContainer avoids an occasional rejected request.
 	Mode Mode
-	// ManagedBy are the values of spec.managedBy that make a run ours; a run
-	// without one is ours if crds.ManagedBy is among them. Default: crds.ManagedBy.
+	// ManagedBy lists the spec.managedBy values that this controller handles. An unset
+	// spec.managedBy counts as crds.ManagedBy. Default: crds.ManagedBy.
 	ManagedBy []string
-	// DefaultTimeout is for runs that name none. Default: one hour; negative: none.
+	// DefaultTimeout applies to runs without a timeout. Default: one hour. Negative: no timeout.
 	DefaultTimeout time.Duration
-	// DefaultServiceAccount is for pods of runs that name none. Default: what the
-	// API server takes, which is "default".
+	// DefaultServiceAccount applies to runs without a ServiceAccount. Default: "default".
 	DefaultServiceAccount string
-	// ManagedByLabel is the value of app.kubernetes.io/managed-by on pods.
-	// Default: tekton-pipelines.
+	// ManagedByLabel is the app.kubernetes.io/managed-by label of pods. Default: tekton-pipelines.
 	ManagedByLabel string
-	// Release goes into the annotation pipeline.tekton.dev/release of pods: seven
-	// hexadecimal digits. Default: "unknown".
+	// Release is the 7-digit hex pipeline.tekton.dev/release pod annotation. Default: "unknown".
 	Release string
-	// ImagePullBackOffTimeout is how long a run waits for an image that cannot be
-	// pulled. Default: not at all, once the kubelet backs off.
+	// ImagePullBackOffTimeout is how long a run tolerates ImagePullBackOff. Default: zero.
 	ImagePullBackOffTimeout time.Duration
-	// CreateContainerErrorTimeout likewise, for containers that cannot be created.
+	// CreateContainerErrorTimeout is how long a run tolerates CreateContainerError. Default: zero.
 	CreateContainerErrorTimeout time.Duration
-	// ExplainPendingAfter is how old a pod is before its run says what an ordinary
-	// start is waiting for; trouble is told at once. That write also sets
-	// status.podName. Default: 5 s, because tkn waits only 10 s for the name.
+	// ExplainPendingAfter is the pod age at which a run reports status.podName and why the pod is
+	// pending. Errors are reported immediately. Default: 5 s, because tkn waits 10 s for the name.
 	ExplainPendingAfter time.Duration
-	// ResultsFrom says how results reach the controller. Default: ResultsFromMessages.
+	// ResultsFrom selects how results reach the controller. Default: ResultsFromMessages.
 	ResultsFrom ResultsFrom
-	// MaxResultSize is how many bytes one result may have with ResultsFromLogs.
-	// Default: 4096.
+	// MaxResultSize limits one result with ResultsFromLogs, in bytes. Default: 4096.
 	MaxResultSize int
-	// CompressMessages has steps compress a termination message that would be too
-	// large, so that some more results fit. Default: they fail, and say why.
+	// CompressMessages makes a step compress an oversized termination message instead of failing.
 	CompressMessages bool
-	// DisableCredentials keeps the credentials of ServiceAccounts from the steps.
+	// DisableCredentials stops the ServiceAccount's Secrets from being mounted into steps.
 	DisableCredentials bool
-	// KeepPodOnCancel leaves the pod of a cancelled or timed-out run, stopped, with its logs.
-	// Default: it is deleted.
+	// KeepPodOnCancel stops the pod of a cancelled or timed-out run instead of deleting it.
 	KeepPodOnCancel bool
 	// SkipSidecarReadiness starts the first step without waiting for sidecars.
 	SkipSidecarReadiness bool
-	// NoInjectedSidecars promises that admission adds no sidecars to pods, which
-	// saves one write for each run that declares none.
+	// NoInjectedSidecars declares that admission adds no sidecars, which can save a write per run.
 	NoInjectedSidecars bool
 	// NativeSidecars runs sidecars as restartable init containers.
 	NativeSidecars bool
 	// noReadyMarker is set if the Client is not a ReadyMarker.
 	noReadyMarker bool
-	// PodTemplate is for what the pod template of a run leaves out, field by field.
-	// Default: nothing.
+	// PodTemplate supplies the fields that a run's pod template omits.
 	PodTemplate *crds.PodTemplate
-	// ContainerResources are for containers that say nothing about theirs, by the
-	// container's name, by "prefix-" and what its name begins with before a "-", or
-	// by "default" for the others. Default: none.
+	// ContainerResources applies to containers without resources. A key is a container name,
+	// "prefix-NAME" for names that start with "NAME-", or "default".
 	ContainerResources map[string]corev1.ResourceRequirements
-	// WorkspaceBinding is for workspaces that a task needs and a run does not bind;
-	// its name is not used. Default: such a run fails.
+	// WorkspaceBinding binds required workspaces that a run leaves unbound. Its name is ignored.
 	WorkspaceBinding *crds.WorkspaceBinding
-	// SinglePVC fails a run that binds more than one PVC: coschedule: workspaces.
+	// SinglePVC fails a run that binds more than one PVC (coschedule: workspaces).
 	SinglePVC bool
-	// ParamEnum has runs held to the enum lists of parameters. Default: a task that has
-	// one is refused.
+	// ParamEnum enforces the enum lists of params. Without it, a task with an enum is rejected.
 	ParamEnum bool
-	// CEL allows conditions of steps in CEL. Default: a task that has one is refused.
+	// CEL allows CEL in the when expressions of steps.
 	CEL bool
-	// Alpha allows debug breakpoints: enable-api-fields: alpha.
+	// Alpha allows debug breakpoints (enable-api-fields: alpha).
 	Alpha bool
-	// Stable rejects beta fields: enable-api-fields: stable.
+	// Stable rejects beta fields (enable-api-fields: stable).
 	Stable bool
-	// Artifacts enables artifact variables and status: enable-artifacts.
+	// Artifacts enables artifact variables and status (enable-artifacts).
 	Artifacts bool
-	// DisableInlineSpec lists the kinds that may not embed a spec: disable-inline-spec.
+	// DisableInlineSpec lists the kinds that may not embed a spec (disable-inline-spec).
 	DisableInlineSpec []string
 	// RequireKnownHosts fails runs whose ServiceAccount has an SSH Secret without known_hosts.
 	RequireKnownHosts bool
@@ -110,47 +94,44 @@ type Config struct {
 	// Resolver selects the external resolvers, which are called through a
 	// ResolutionRequest even if one of that name is built in. Default: none.
 	Resolver func(name string) bool
-	// DefaultResolver is for references without a name or a resolver: default-resolver-type.
+	// DefaultResolver applies to references without a name or a resolver (default-resolver-type).
 	DefaultResolver string
 	// ResolutionTimeout limits the resolution of one reference. Default: one minute.
 	ResolutionTimeout time.Duration
 	// hasRemoteResolvers is set if Parts.Resolution has the built-in remote resolvers.
 	hasRemoteResolvers bool
-	// Namespace is the only one whose Tasks runs may be made of. Default: all are.
+	// Namespace restricts Task references to one namespace. Default: all namespaces.
 	Namespace string
-	// ForbiddenEnv are variables that a pod template cannot set. Default: none.
+	// ForbiddenEnv lists the environment variables that a pod template may not set.
 	ForbiddenEnv []string
-	// Provenance goes into the status of every run that starts. Default: nothing.
+	// Provenance is copied into the status of each run when it starts.
 	Provenance *crds.Provenance
 	// OmitRefSource keeps the source of a resolved definition out of status.provenance.
 	OmitRefSource bool
 }
 
-// Mode says how the entrypoint gets into the pods of runs.
+// Mode selects how the entrypoint binary gets into a run's pod.
 type Mode string
 
 const (
-	// ModeAuto mounts the image, and copies where that turns out not to work.
+	// ModeAuto uses ModeImageVolume, and falls back to ModeInitContainer where that fails.
 	ModeAuto Mode = "auto"
-	// ModeImageVolume mounts the image of the entrypoint (KEP-4639): nothing is
-	// copied and no container runs before the steps.
+	// ModeImageVolume mounts the entrypoint's image (KEP-4639), so no init container is needed.
 	ModeImageVolume Mode = "image-volume"
-	// ModeInitContainer has an init container copy the entrypoint, on any cluster.
+	// ModeInitContainer copies the entrypoint in an init container. It works on any cluster.
 	ModeInitContainer Mode = "init-container"
 )
 
-// ResultsFrom says how results come from the steps to the controller.
+// ResultsFrom selects how results travel from the steps to the controller.
 type ResultsFrom string
 
 const (
-	// ResultsFromMessages: in termination messages, 4 KiB for a step, 12 KiB for a pod.
+	// ResultsFromMessages uses termination messages, which hold 4 KiB per step and 12 KiB per pod.
 	ResultsFromMessages ResultsFrom = "termination-message"
-	// ResultsFromLogs: in the log of a container that prints them; Config.MaxResultSize
-	// for each, and as many as fit into the run's status.
+	// ResultsFromLogs uses the log of a collector container; see Config.MaxResultSize.
 	ResultsFromLogs ResultsFrom = "sidecar-logs"
 )
 
-// currentConfig is what a reconcile that begins now goes by.
 func (r *Reconciler) currentConfig() Config {
 	c := r.config
 	c.hasRemoteResolvers = r.parts.Resolution.Fetch != nil
@@ -203,10 +184,6 @@ func (c Config) workspaceConfig(run *crds.TaskRun, tektonClaims bool) workspace.
 	return w
 }
 
-// What can be known to be wrong without a cluster, crds/validation knows: here it is
-// asked again, strictly, whether a webhook has asked it before or not.
-
-// validationOptions are what the configuration changes about that.
 func (c Config) validationOptions() validation.Options {
 	return validation.Options{ParamEnum: c.ParamEnum, CEL: c.CEL, Alpha: c.Alpha, Stable: c.Stable, DisableInlineSpec: c.DisableInlineSpec}
 }
@@ -216,7 +193,6 @@ func (c Config) resolverEnabled(resolver string) bool {
 	return c.hasRemoteResolvers && resolution.IsRemote(resolver) || c.Resolver != nil && c.Resolver(resolver)
 }
 
-// manages tells whether the run is for this controller.
 func (c Config) manages(run *crds.TaskRun) bool {
 	manager := managerOf(run)
 	if len(c.ManagedBy) == 0 {
@@ -225,7 +201,6 @@ func (c Config) manages(run *crds.TaskRun) bool {
 	return slices.Contains(c.ManagedBy, manager)
 }
 
-// managerOf is who executes the run.
 func managerOf(run *crds.TaskRun) string {
 	if run.Spec.ManagedBy == nil || *run.Spec.ManagedBy == "" {
 		return crds.ManagedBy

@@ -31,7 +31,7 @@ func (r *Reconciler) observePreviousNode(o *observation) {
 	}
 }
 
-func (r *Reconciler) unblock(ctx context.Context, key types.NamespacedName, o *observation, a plan.UnblockPod) (replan bool, err error) {
+func (r *Reconciler) unblockPod(ctx context.Context, key types.NamespacedName, o *observation, a plan.UnblockPod) (replan bool, err error) {
 	client, ok := r.parts.Client.(*APIClient)
 	if !ok {
 		return false, nil

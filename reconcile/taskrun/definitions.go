@@ -17,9 +17,8 @@ import (
 // A definitionLoader loads the Task and the StepActions of a run.
 type definitionLoader struct{ parts *Parts }
 
-// observeTask fetches the Task of a run that has not resolved it yet. A Task
-// that was created together with its run may reach its cache later than the run
-// did, so the server is asked before a run fails for the want of one.
+// observeTask loads the Task of a run that has no status.taskSpec yet. A new Task may reach its
+// cache after the run does, so a cache miss is confirmed with the API server.
 func (l definitionLoader) observeTask(ctx context.Context, o *observation) error {
 	run := o.Run
 	if run.Status.TaskSpec != nil || run.IsDone() {
@@ -30,7 +29,7 @@ func (l definitionLoader) observeTask(ctx context.Context, o *observation) error
 	}
 	_, failed := taskspec.Source(run, taskspec.Config{Namespace: o.config.Namespace, ResolverEnabled: o.config.resolverEnabled})
 	if failed != nil || o.Pod == nil && (run.IsPending() && !run.HasStarted() || run.IsCancelled()) {
-		return nil //nolint:nilerr // the plan reports it, or needs no Task
+		return nil //nolint:nilerr // the plan reports the error, or needs no Task
 	}
 	scope := l.resolutionScope(o)
 	task, outcome, err := resolution.Load(ctx, scope, crds.KindTask, taskspec.Reference(run), l.getTask)
@@ -89,7 +88,7 @@ func (l definitionLoader) resolutionScope(o *observation) *resolution.Scope {
 	}
 }
 
-// getTask returns the Task, or why there is none, or trouble with finding out.
+// getTask returns a missing Task's error as notFound, and any other error as err.
 func (l definitionLoader) getTask(ctx context.Context, key types.NamespacedName) (task *crds.Task, notFound, err error) {
 	task, notFound, err = call.Find(ctx, key, l.parts.Caches.Task, l.parts.Client.GetTask)
 	if err != nil {

@@ -1,69 +1,32 @@
-// Package taskrun executes TaskRuns: it makes one pod for each attempt of a run,
-// and tells in the run's status what becomes of it.
+// Package taskrun reconciles TaskRuns. It creates one pod per attempt and reports the pod's
+// progress in the run's status, with Tekton's reasons, messages, labels and pod layout.
 //
-//	caches ──TaskRun, Task, Pod…──▶ observe ──▶ plan ──▶ act ──▶ API server
-//	                                  ▲         pure      │        create claims and pod, patch status, delete pod
-//	                                  │          ▲        │
-//	  registry, log ◀──look up, read──┼──────────┘        └──resource versions──▶ reconcile.Gate
-//	     API server ◀──GET────────────┘  in doubt, and for secrets
+//	caches ──▶ observe ──▶ plan ──▶ act ──▶ API server
+//	                        ▲        │
+//	                        └────────┘ responses, logs and image lookups
 //
-// observe collects what is known, plan decides what to do about it, act does it.
-// All of the deciding is in plan, which is a function: of the observation, the
-// time and the configuration. It prints itself, and the stories in testdata are
-// its specification: each is a TaskRun, what happened then, and what was done
-// about it.
+// Planning is pure and has no access to clients. internal/plan uses internal/taskspec to resolve
+// the task, internal/pod to build the pod, and internal/status to interpret the pod.
 //
-// # What it promises
+// # Guarantees
 //
-//  1. One pod for an attempt. Its name follows from the run, so the API server
-//     refuses a second one; a pod is adopted if its controller has the run's UID,
-//     and for no other reason. Another's pod of that name fails the run, unless it
-//     is on its way out; then it is waited for.
-//  2. What is run is written down before it is run. status.taskspec__Written and startTime
-//     are stored before the pod is created (podName after it), so a crash between any
-//     two calls is followed by the same pod of the same spec. A Task that is
-//     edited or deleted in mid-run changes nothing.
-//  3. Every call may be repeated. A write carries the resource version it is based
-//     on, a deletion the UID, and the version where the pod goes before another attempt
-//     for not having begun. After a write without an answer the next reconcile
-//     reads from the server.
-//  4. A run that has ended is not written again. What it leaves running is stopped.
-//     Once its pod has ended, too, it is not even decoded; where the cache has no pod,
-//     until it has.
-//  5. A run fails for what its author can change: a wrong spec, one too large to
-//     be stored, a failed step, an image that is not there. What an administrator
-//     or time may change (quota, a webhook's refusal, a missing ServiceAccount, an
-//     API server in trouble) is waited for, with the reason in the condition.
-//     That a pod will not start is said of the server's pod, not of the cache's.
-//  6. A pod that vanishes before its first step has begun is made again. After
-//     that the run fails with PodDeleted, and nothing runs twice unasked.
-//     With retries each attempt has its own pod, name, time and number, and all of
-//     them run what was written down at first. A claim that was made for a workspace
-//     is made once: after an attempt that has begun the next one has it or there is
-//     none, and the run ends with WorkspaceClaimLost.
-//  7. Text put in for $(...) is never looked at again: not here, not when the pod is
-//     made of what was written down, and not by the entrypoint.
-//  8. What is not served is refused by name, never passed over.
-//  9. A one-step run costs five API calls, one more if it refers to a Task whose
-//     labels it takes over, one for each claim it has made, and one for each secret
-//     that its ServiceAccount lists: events, and trouble, aside.
-//  10. What is in a secret is in no plan, log, event or status. A plan knows what a
-//     secret is for; what is in it is read by the entrypoint, and by the look-up of
-//     an image that it opens.
+//  1. An attempt has one pod, with a deterministic name. A pod is adopted only by owner UID.
+//     Another owner's pod with that name fails the run, unless that pod is being deleted.
+//  2. status.taskSpec and startTime are stored before the pod is created, so neither a crash nor
+//     an edit of the Task changes what runs.
+//  3. Every API call is idempotent, using UID or resourceVersion preconditions. After a write with
+//     an unknown outcome, the next reconcile reads from the API server.
+//  4. A completed run's outcome never changes, and its remaining containers are stopped. Once its
+//     pod has completed too, the run is no longer decoded.
+//  5. A run fails for errors that its author can fix. It waits for quota and API server outages,
+//     and retries briefly if a missing object may appear. The condition gives the reason.
+//  6. A pod that is deleted before its first step starts is recreated; a later deletion fails the
+//     attempt with PodDeleted. A PVC that an attempt has used is never recreated.
+//  7. A task result that is substituted for $(...) is never expanded again.
+//  8. A run that uses an unsupported field fails with an error that names the field.
+//  9. A one-step run makes five API calls, plus one for inherited labels and one per PVC or Secret.
+//  10. Secret data never appears in a plan, log, event or status.
 //
-// Reasons, messages, labels, names, paths and the shape of the pod are Tekton's,
-// since scripts, dashboards and tkn depend on them; where this package differs,
-// the comment at the place says why.
-//
-// # What it does not promise
-//
-// That a pod is never replaced: in ModeAuto a pod that cannot mount the image of
-// the entrypoint is deleted before any step has begun, and made again with an
-// init container. That a status shows each state of each step: what happens
-// between two looks is seen as one change.
-//
-// # Goroutines
-//
-// None. Reconcile runs on the worker that calls it and returns when it is done;
-// it waits for the API server and for registries, and for nothing else.
+// In ModeAuto, an unstarted pod may be replaced. The status may skip short-lived step states.
+// Reconcile runs on the calling worker; only image lookups use other goroutines.
 package taskrun

@@ -12,23 +12,19 @@ import (
 	"millrace/reconcile/taskrun/internal/pod"
 )
 
-// Images tells what an image runs when nobody says what to run. Kubernetes need
-// not know, but a step's entrypoint stands in front of the command and must.
+// Images looks up an image's default command. The controller needs it for a step without a command
+// or script, because the entrypoint binary wraps the step's command.
 type Images interface {
-	// Entrypoint looks an image up in its registry, with these pull secrets. An error that is ErrNoImage
-	// is the registry's own answer and will not get better by asking again; any
-	// other is taken for trouble that passes.
+	// Entrypoint looks up an image with these pull secrets. All errors but ErrNoImage are retried.
 	Entrypoint(ctx context.Context, image string, secrets []corev1.Secret) (Image, error)
 }
 
-// ErrNoImage is an answer of a registry, or of the reader of an image's name:
-// there is no such image, or not for us.
+// ErrNoImage means that an image name is invalid, or that the image is missing or inaccessible.
 var ErrNoImage = pod.ErrNoImage
 
-// Image is what the registry knows about an image.
+// Image holds the parts of an image's configuration that pods need.
 type Image struct {
-	// Pinned is the image by digest, so that the node runs the image that was
-	// looked up; empty where nodes may pull from elsewhere.
+	// Pinned is the image by digest. It is empty if nodes may pull from a different registry.
 	Pinned     string
 	Entrypoint []string
 	Cmd        []string
@@ -37,12 +33,12 @@ type Image struct {
 }
 
 func (r *Reconciler) lookUpImages(ctx context.Context, o *observation, images []string) error {
-	secrets, missing, err := r.secrets().pullSecrets(ctx, o)
+	secrets, missing, err := r.secretReader().pullSecrets(ctx, o)
 	if err != nil && !apierrors.IsForbidden(err) {
 		return err
 	}
 	for _, image := range images {
-		if err != nil { // the run says so, and waits for who can change it
+		if err != nil { // the run reports the missing permission and waits
 			o.Images[image] = pod.ImageLookup{Err: err}
 			continue
 		}

@@ -18,40 +18,36 @@ import (
 )
 
 const (
-	// credentialsTTL is how long a run that waits for its pod reuses what it read from Secrets.
+	// credentialsTTL is how long a run without a pod reuses its credentials.
 	credentialsTTL = time.Minute
 	// maxOrphans bounds the records of runs that are not in the cache, to about 2 MB.
-	maxOrphans = 4096
-	// maxStartedAttempts bounds the started attempts that are kept for one name.
+	maxOrphans         = 4096
 	maxStartedAttempts = 8
 )
 
-// memory holds one record for each TaskRun, between reconciles. A record lives as long
-// as its run is in the cache. The zero value is empty and safe for concurrent use.
+// runStore holds one record per cached TaskRun between reconciles. It is safe for concurrent use.
 //
-// The pod cache can be ahead of the run cache. The record of a run that is not cached
-// is therefore kept as an orphan if its pod has started, and evicted oldest first.
-type memory struct {
+// The pod cache can be ahead of the run cache, so the record of an uncached run is kept as an
+// orphan if its pod has started. The oldest orphan is evicted first.
+type runStore struct {
 	mu      sync.Mutex
 	records map[types.NamespacedName]runRecord
 	orphans []types.NamespacedName // in eviction order; some may no longer be orphans
 }
 
-// A record is small for a completed run, because a cluster may hold 50,000 of those.
+// A runRecord is small for a completed run, because a cluster may hold 50,000 completed runs.
 type runRecord struct {
 	active  *activeRun // nil after the run completes
 	settled settledRun
 }
 
-// activeRun is what neither the status nor the caches say about a running TaskRun.
-// Each fact names the attempt or pod that it is valid for.
+// activeRun holds the state of a running TaskRun that is in neither its status nor the caches.
 type activeRun struct {
-	orphan bool
-	// startedAttempts lists the attempts whose pods were seen to start. A pod may be deleted before
-	// the status says so, and its steps must not run twice. Events of earlier attempts, and
-	// of earlier runs with this name, can arrive late.
+	isOrphan bool
+	// startedAttempts prevents steps from running twice if a pod is deleted before the status shows
+	// its start. Events of earlier attempts, and of earlier runs with this name, can arrive late.
 	startedAttempts []attemptID
-	// After a pod is rejected, events of the run do not cause another create before retryAt.
+	// After a pod is rejected, watch events do not trigger another create before retryAt.
 	rejectedAttempt attemptID
 	retryAt         time.Time
 	secrets         cachedSecrets
@@ -76,9 +72,9 @@ type attemptID struct {
 	pod string
 }
 
-func currentAttempt(run *crds.TaskRun) attemptID { return attemptID{run.UID, podName(run)} }
+func currentAttempt(run *crds.TaskRun) attemptID { return attemptID{run.UID, layout.PodName(run)} }
 
-// cachedSecrets says what each Secret is for. It never holds a Secret's data.
+// cachedSecrets describes the purpose of each Secret. It never holds a Secret's data.
 type cachedSecrets struct {
 	attempt     attemptID
 	names       []string
@@ -86,7 +82,7 @@ type cachedSecrets struct {
 	expires     time.Time
 }
 
-func (m *memory) putLocked(key types.NamespacedName, r runRecord) {
+func (m *runStore) putLocked(key types.NamespacedName, r runRecord) {
 	switch {
 	case r == runRecord{}:
 		delete(m.records, key)
@@ -98,7 +94,7 @@ func (m *memory) putLocked(key types.NamespacedName, r runRecord) {
 }
 
 // get returns a copy of a run's state.
-func (m *memory) get(key types.NamespacedName) (state activeRun) {
+func (m *runStore) get(key types.NamespacedName) (state activeRun) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if active := m.records[key].active; active != nil {
@@ -107,7 +103,7 @@ func (m *memory) get(key types.NamespacedName) (state activeRun) {
 	return state
 }
 
-func (m *memory) update(key types.NamespacedName, change func(*activeRun)) {
+func (m *runStore) update(key types.NamespacedName, change func(*activeRun)) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	r := m.records[key]
@@ -118,9 +114,9 @@ func (m *memory) update(key types.NamespacedName, change func(*activeRun)) {
 	change(r.active)
 }
 
-// complete frees what only a running TaskRun needs. It keeps the started attempts of
-// other runs with that name, because the run may have been recreated already.
-func (m *memory) complete(key types.NamespacedName, uid types.UID) {
+// freeActiveState frees the state that only a running TaskRun needs. It keeps the started attempts of
+// other runs with the same name, because the run may have been recreated already.
+func (m *runStore) freeActiveState(key types.NamespacedName, uid types.UID) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if active := m.records[key].active; active != nil {
@@ -129,8 +125,8 @@ func (m *memory) complete(key types.NamespacedName, uid types.UID) {
 	}
 }
 
-// notCached deletes a run's record, or keeps it as an orphan.
-func (m *memory) notCached(key types.NamespacedName) {
+// markUncached deletes a run's record, or keeps it as an orphan.
+func (m *runStore) markUncached(key types.NamespacedName) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.putLocked(key, runRecord{active: m.records[key].active})
@@ -138,36 +134,35 @@ func (m *memory) notCached(key types.NamespacedName) {
 }
 
 // orphanLocked frees a run's active state, except for its started attempts.
-func (m *memory) orphanLocked(key types.NamespacedName) {
+func (m *runStore) orphanLocked(key types.NamespacedName) {
 	active := m.records[key].active
 	if active == nil || len(active.startedAttempts) == 0 {
 		m.putLocked(key, runRecord{settled: m.records[key].settled})
 		return
 	}
-	if active.orphan {
+	if active.isOrphan {
 		return
 	}
-	*active = activeRun{orphan: true, startedAttempts: active.startedAttempts}
+	*active = activeRun{isOrphan: true, startedAttempts: active.startedAttempts}
 	m.orphans = append(slices.DeleteFunc(m.orphans, func(k types.NamespacedName) bool { return k == key }), key)
 	if len(m.orphans) > maxOrphans {
-		if oldest := m.records[m.orphans[0]].active; oldest != nil && oldest.orphan {
+		if oldest := m.records[m.orphans[0]].active; oldest != nil && oldest.isOrphan {
 			delete(m.records, m.orphans[0])
 		}
 		m.orphans = slices.Delete(m.orphans, 0, 1)
 	}
 }
 
-// sync updates the record from an observation, which is nil for a missing run, and
-// completes the observation from the record.
-func (m *memory) sync(key types.NamespacedName, o *observation) {
+// sync copies state in both directions between the record and o, which is nil for a missing run.
+func (m *runStore) sync(key types.NamespacedName, o *observation) {
 	switch {
 	case o == nil:
-		m.notCached(key)
+		m.markUncached(key)
 	case o.Run.IsDone():
-		m.complete(key, o.Run.UID)
+		m.freeActiveState(key, o.Run.UID)
 	default:
 		m.update(key, func(a *activeRun) {
-			a.orphan = false
+			a.isOrphan = false
 			attempt := currentAttempt(o.Run)
 			if o.Pod != nil {
 				a.retryAt, a.secrets = time.Time{}, cachedSecrets{}
@@ -182,7 +177,7 @@ func (m *memory) sync(key types.NamespacedName, o *observation) {
 	}
 }
 
-func (m *memory) recordRejection(key types.NamespacedName, o *observation, result reconcile.Result) {
+func (m *runStore) recordRejection(key types.NamespacedName, o *observation, result reconcile.Result) {
 	if o.CreateErr != nil && result.RequeueAfter > 0 {
 		m.update(key, func(a *activeRun) {
 			a.rejectedAttempt, a.retryAt = currentAttempt(o.Run), time.Now().Add(result.RequeueAfter)
@@ -191,7 +186,7 @@ func (m *memory) recordRejection(key types.NamespacedName, o *observation, resul
 }
 
 // credentials returns the attempt's credentials if these Secrets were read recently.
-func (m *memory) credentials(run *crds.TaskRun, names []string, now time.Time) ([]pod.Credential, bool) {
+func (m *runStore) credentials(run *crds.TaskRun, names []string, now time.Time) ([]pod.Credential, bool) {
 	cached := m.get(runKey(run)).secrets
 	if cached.attempt != currentAttempt(run) || !slices.Equal(cached.names, names) || !now.Before(cached.expires) {
 		return nil, false
@@ -199,22 +194,22 @@ func (m *memory) credentials(run *crds.TaskRun, names []string, now time.Time) (
 	return slices.Clone(cached.credentials), true
 }
 
-func (m *memory) cacheCredentials(run *crds.TaskRun, names []string, credentials []pod.Credential, now time.Time) {
+func (m *runStore) cacheCredentials(run *crds.TaskRun, names []string, credentials []pod.Credential, now time.Time) {
 	m.update(runKey(run), func(a *activeRun) {
 		a.secrets = cachedSecrets{currentAttempt(run), names, slices.Clone(credentials), now.Add(credentialsTTL)}
 	})
 }
 
-func (m *memory) settle(key types.NamespacedName, o *observation) {
+func (m *runStore) markSettled(key types.NamespacedName, o *observation) {
 	missing, foreign := o.missingPod()
-	m.complete(key, o.Run.UID)
+	m.freeActiveState(key, o.Run.UID)
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.putLocked(key, runRecord{m.records[key].active, settledRun{o.Run.ResourceVersion, missing, foreign}})
 }
 
-// settledAt reports whether the run settled in this version.
-func (m *memory) settledAt(key types.NamespacedName, resourceVersion string) (settledRun, bool) {
+// settledAt reports whether the run needed no more work at this resource version.
+func (m *runStore) settledAt(key types.NamespacedName, resourceVersion string) (settledRun, bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	r := m.records[key]
@@ -225,9 +220,8 @@ func (m *memory) settledAt(key types.NamespacedName, resourceVersion string) (se
 	return r.settled, ok
 }
 
-// PodGone records the last state of a deleted pod, which no reconcile can see any more.
-// Call it before enqueueing the run, and on a standby too. known says whether the pod's
-// run is in the cache. It is safe for concurrent use.
+// PodGone records the last state of a deleted pod. Call it before enqueueing the run, and on a
+// standby too. known reports whether the pod's run is cached. It is safe for concurrent use.
 func (r *Reconciler) PodGone(pod *corev1.Pod, known bool) {
 	key := types.NamespacedName{Namespace: pod.Namespace, Name: pod.Labels[layout.LabelTaskRun]}
 	if controller := metav1.GetControllerOf(pod); controller != nil && controller.Kind == crds.KindTaskRun {
@@ -236,30 +230,31 @@ func (r *Reconciler) PodGone(pod *corev1.Pod, known bool) {
 	if key.Name == "" || runUIDOf(pod) == "" || !status.PodStarted(pod) {
 		return
 	}
-	r.memory.update(key, func(a *activeRun) { a.markStarted(attemptID{runUIDOf(pod), pod.Name}) })
+	r.runStates.update(key, func(a *activeRun) { a.markStarted(attemptID{runUIDOf(pod), pod.Name}) })
 	if !known {
-		r.memory.notCached(key)
+		r.runStates.markUncached(key)
 	}
 }
 
-// Forget frees the state of a run that has completed or was deleted. Call it on a
-// standby too. It is safe for concurrent use.
-func (r *Reconciler) Forget(key types.NamespacedName, uid types.UID) { r.memory.complete(key, uid) }
+// Forget frees the state of a completed or deleted run. Call it on a standby too. It is safe for
+// concurrent use.
+func (r *Reconciler) Forget(key types.NamespacedName, uid types.UID) {
+	r.runStates.freeActiveState(key, uid)
+}
 
-// RunEnded is [Reconciler.Forget] for every run of that name. Prefer Forget, which is
-// also correct when the run has been recreated.
+// RunEnded is [Reconciler.Forget] for every run with this name. Prefer Forget, which is also
+// correct when the run has been recreated.
 func (r *Reconciler) RunEnded(key types.NamespacedName) {
-	r.memory.update(key, func(a *activeRun) { a.startedAttempts = nil })
-	r.memory.complete(key, "")
+	r.runStates.update(key, func(a *activeRun) { a.startedAttempts = nil })
+	r.runStates.freeActiveState(key, "")
 }
 
 func runKey(run *crds.TaskRun) types.NamespacedName {
 	return types.NamespacedName{Namespace: run.Namespace, Name: run.Name}
 }
 
-// runUIDOf is the UID of the run that a pod was made for. Its label outlives an owner
-// reference that somebody has changed or taken away: such a pod is ours no more, and
-// what it has begun has begun.
+// runUIDOf returns the UID of the run that created a pod. It prefers the label, because a pod that
+// lost its owner reference may still have started the run's steps.
 func runUIDOf(pod *corev1.Pod) types.UID {
 	if uid := pod.Labels[layout.LabelTaskRunUID]; uid != "" {
 		return types.UID(uid)

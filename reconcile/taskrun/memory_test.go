@@ -18,13 +18,13 @@ import (
 // A replica that does not lead hears of pods and runs, and reconciles none. When it
 // takes over, it must know of a run without a pod that its steps have begun; and it
 // must not remember the runs of weeks.
-func TestWhoDoesNotReconcileRemembersWhatBegan(t *testing.T) {
+func TestStandbyRecordsStartedAttempts(t *testing.T) {
 	yes := true
 	run := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "build", UID: "u1"}}
 	key := types.NamespacedName{Namespace: run.Namespace, Name: run.Name}
 	pod := &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace: "ci", Name: podName(run),
+			Namespace: "ci", Name: layout.PodName(run),
 			OwnerReferences: []metav1.OwnerReference{{Kind: crds.KindTaskRun, Name: run.Name, UID: run.UID, Controller: &yes}},
 		},
 		Spec:   corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}}},
@@ -33,25 +33,25 @@ func TestWhoDoesNotReconcileRemembersWhatBegan(t *testing.T) {
 	var r Reconciler
 	r.PodGone(pod, true)
 	o := &observation{Observation: plan.Observation{Run: run}}
-	if r.memory.sync(key, o); !o.StartObserved {
+	if r.runStates.sync(key, o); !o.StartObserved {
 		t.Error("the pod had begun, and nobody remembers")
 	}
 	r.RunEnded(key)
-	if len(r.memory.records) != 0 {
-		t.Errorf("a run that has ended is remembered: %v", r.memory.records)
+	if len(r.runStates.records) != 0 {
+		t.Errorf("a run that has ended is remembered: %v", r.runStates.records)
 	}
 }
 
 // The cache of runs may be behind that of pods by as long as a list takes: a run that
 // is not in it when its pod has gone may come yet (seed 420). Who never comes is
 // remembered for a while, and makes room for others.
-func TestARunThatNobodyKnowsYetIsRemembered(t *testing.T) {
+func TestStartOfUncachedRunIsRecorded(t *testing.T) {
 	yes := true
 	begun := func(name string) (types.NamespacedName, *crds.TaskRun, *corev1.Pod) {
 		run := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: name, UID: types.UID("uid-" + name)}}
 		return types.NamespacedName{Namespace: "ci", Name: name}, run, &corev1.Pod{
 			ObjectMeta: metav1.ObjectMeta{
-				Namespace: "ci", Name: podName(run),
+				Namespace: "ci", Name: layout.PodName(run),
 				OwnerReferences: []metav1.OwnerReference{{Kind: crds.KindTaskRun, Name: name, UID: run.UID, Controller: &yes}},
 			},
 			Spec:   corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}}},
@@ -63,28 +63,28 @@ func TestARunThatNobodyKnowsYetIsRemembered(t *testing.T) {
 	_, _, gone := begun("gone")
 	r.PodGone(gone, false)
 	r.PodGone(latePod, false)
-	r.memory.sync(late, nil) // a reconcile that finds no run does not forget it either
+	r.runStates.sync(late, nil) // a reconcile that finds no run does not forget it either
 	o := &observation{Observation: plan.Observation{Run: lateRun}}
-	if r.memory.sync(late, o); !o.StartObserved {
+	if r.runStates.sync(late, o); !o.StartObserved {
 		t.Error("the pod had begun, and nobody remembers")
 	}
 	for i := range maxOrphans {
 		_, _, pod := begun(fmt.Sprint(i))
 		r.PodGone(pod, false)
 	}
-	if n := len(r.memory.records); n > maxOrphans+1 {
+	if n := len(r.runStates.records); n > maxOrphans+1 {
 		t.Errorf("%d runs are remembered that nobody knows", n)
 	}
-	if r.memory.sync(late, o); !o.StartObserved {
+	if r.runStates.sync(late, o); !o.StartObserved {
 		t.Error("a run that is known by now made room for others")
 	}
-	if _, seen := r.memory.records[types.NamespacedName{Namespace: "ci", Name: "gone"}]; seen {
+	if _, seen := r.runStates.records[types.NamespacedName{Namespace: "ci", Name: "gone"}]; seen {
 		t.Error("one that never came did not")
 	}
 }
 
 // A run that was known for a while, and is noted again, has its turn from then on.
-func TestWhoIsNotedAgainIsOneOfTheLast(t *testing.T) {
+func TestRenewedOrphanIsEvictedLast(t *testing.T) {
 	pod := func(name string) *corev1.Pod {
 		return &corev1.Pod{
 			ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: name, Labels: map[string]string{layout.LabelTaskRun: name, layout.LabelTaskRunUID: "uid-" + name}},
@@ -96,17 +96,17 @@ func TestWhoIsNotedAgainIsOneOfTheLast(t *testing.T) {
 	key := types.NamespacedName{Namespace: "ci", Name: "again"}
 	r.PodGone(pod("again"), false)
 	r.PodGone(pod("0"), false)
-	r.memory.sync(key, &observation{Observation: plan.Observation{Run: &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "again", UID: "uid-again"}}}})
+	r.runStates.sync(key, &observation{Observation: plan.Observation{Run: &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "again", UID: "uid-again"}}}})
 	r.PodGone(pod("again"), false)
 	for i := range maxOrphans { // the first one is noted, and makes room for the last one
 		r.PodGone(pod(fmt.Sprint(i)), false)
 	}
-	if _, seen := r.memory.records[key]; !seen || len(r.memory.records) != maxOrphans {
-		t.Errorf("it stays: %t, and %d are remembered", seen, len(r.memory.records))
+	if _, seen := r.runStates.records[key]; !seen || len(r.runStates.records) != maxOrphans {
+		t.Errorf("it stays: %t, and %d are remembered", seen, len(r.runStates.records))
 	}
 	r.PodGone(pod("one more"), false)
-	if _, seen := r.memory.records[key]; seen || len(r.memory.records) != maxOrphans {
-		t.Errorf("it is still there: %t, and %d are remembered", seen, len(r.memory.records))
+	if _, seen := r.runStates.records[key]; seen || len(r.runStates.records) != maxOrphans {
+		t.Errorf("it is still there: %t, and %d are remembered", seen, len(r.runStates.records))
 	}
 }
 
@@ -114,13 +114,13 @@ func TestWhoIsNotedAgainIsOneOfTheLast(t *testing.T) {
 // pod begins, and is deleted, and the watch hears only the first of these. The next
 // reconcile is in doubt and asks the server, which has no such pod. That it had begun
 // is in the cache.
-func TestWhatTheCacheHasSeenBeginHasBegun(t *testing.T) {
+func TestStartSeenOnlyInCacheIsRecorded(t *testing.T) {
 	yes := true
 	run := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "build", UID: "u1"}}
 	key := types.NamespacedName{Namespace: run.Namespace, Name: run.Name}
 	cached := corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace: "ci", Name: podName(run),
+			Namespace: "ci", Name: layout.PodName(run),
 			OwnerReferences: []metav1.OwnerReference{{Kind: crds.KindTaskRun, Name: run.Name, UID: run.UID, Controller: &yes}},
 		},
 		Spec:   corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}}},
@@ -134,7 +134,7 @@ func TestWhatTheCacheHasSeenBeginHasBegun(t *testing.T) {
 	if err := r.observePod(t.Context(), true, o); err != nil || o.Pod != nil {
 		t.Fatalf("observed %v: %v", o.Pod, err)
 	}
-	if r.memory.sync(key, o); !o.StartObserved {
+	if r.runStates.sync(key, o); !o.StartObserved {
 		t.Error("the pod that had begun would be made again")
 	}
 }
@@ -153,9 +153,11 @@ func TestLateEventsDoNotEraseAStartedAttempt(t *testing.T) {
 	old.Status.Conditions = crds.Conditions{{Type: crds.ConditionSucceeded, Status: corev1.ConditionTrue}}
 	key := runKey(run)
 	for name, event := range map[string]func(*Reconciler){
-		"old run deleted":         func(r *Reconciler) { r.Forget(key, old.UID) },
-		"old run reconciled":      func(r *Reconciler) { r.memory.sync(key, &observation{Observation: plan.Observation{Run: old}}) },
-		"old run settled":         func(r *Reconciler) { r.memory.settle(key, &observation{Observation: plan.Observation{Run: old}}) },
+		"old run deleted":    func(r *Reconciler) { r.Forget(key, old.UID) },
+		"old run reconciled": func(r *Reconciler) { r.runStates.sync(key, &observation{Observation: plan.Observation{Run: old}}) },
+		"old run settled": func(r *Reconciler) {
+			r.runStates.markSettled(key, &observation{Observation: plan.Observation{Run: old}})
+		},
 		"old run's pod deleted":   func(r *Reconciler) { r.PodGone(startedPod("build-pod", "old"), false) },
 		"earlier attempt deleted": func(r *Reconciler) { r.PodGone(startedPod("build-pod", "new"), true) },
 	} {
@@ -163,7 +165,7 @@ func TestLateEventsDoNotEraseAStartedAttempt(t *testing.T) {
 		r.PodGone(startedPod("build-pod-retry1", "new"), false)
 		event(&r)
 		o := &observation{Observation: plan.Observation{Run: run}}
-		if r.memory.sync(key, o); !o.StartObserved {
+		if r.runStates.sync(key, o); !o.StartObserved {
 			t.Errorf("%s: the started attempt would run again", name)
 		}
 	}
@@ -180,7 +182,7 @@ func isActive(r runRecord) bool { return r.active != nil }
 
 func isSettled(r runRecord) bool { return r.settled != settledRun{} }
 
-func (m *memory) count(match func(runRecord) bool) (n int) {
+func (m *runStore) count(match func(runRecord) bool) (n int) {
 	for _, r := range m.records {
 		if match(r) {
 			n++
@@ -191,7 +193,7 @@ func (m *memory) count(match func(runRecord) bool) (n int) {
 
 // Somebody changes the owner of a pod before its step begins: the pod is not the
 // run's any more, and goes. But its step has begun, for this run.
-func TestAPodThatLostItsOwnerHasBegunAllTheSame(t *testing.T) {
+func TestStartIsRecordedForPodWithoutOwner(t *testing.T) {
 	yes := true
 	run := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "build", UID: "u1"}}
 	for what, owners := range map[string][]metav1.OwnerReference{
@@ -200,7 +202,7 @@ func TestAPodThatLostItsOwnerHasBegunAllTheSame(t *testing.T) {
 	} {
 		pod := &corev1.Pod{
 			ObjectMeta: metav1.ObjectMeta{
-				Namespace: "ci", Name: podName(run), OwnerReferences: owners,
+				Namespace: "ci", Name: layout.PodName(run), OwnerReferences: owners,
 				Labels: map[string]string{layout.LabelTaskRun: run.Name, layout.LabelTaskRunUID: string(run.UID)},
 			},
 			Spec:   corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}}},
@@ -208,11 +210,11 @@ func TestAPodThatLostItsOwnerHasBegunAllTheSame(t *testing.T) {
 		}
 		var seen, gone Reconciler
 		key := types.NamespacedName{Namespace: run.Namespace, Name: run.Name}
-		seen.memory.sync(key, &observation{Observation: plan.Observation{Run: run, Pod: pod}})
+		seen.runStates.sync(key, &observation{Observation: plan.Observation{Run: run, Pod: pod}})
 		gone.PodGone(pod, true)
 		for how, r := range map[string]*Reconciler{"was looked at": &seen, "was told to be gone": &gone} {
 			o := &observation{Observation: plan.Observation{Run: run}}
-			if r.memory.sync(key, o); !o.StartObserved {
+			if r.runStates.sync(key, o); !o.StartObserved {
 				t.Errorf("%s: the pod %s, and nobody remembers that it had begun", what, how)
 			}
 		}

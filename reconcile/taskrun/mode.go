@@ -8,16 +8,13 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// fallbackPeriod is how long one failure of an image volume counts for all pods.
-// Nodes get replaced; a cluster that has learned them is to be used so.
+// fallbackPeriod is how long pods avoid image volumes after a failure; nodes may be upgraded later.
 const fallbackPeriod = 10 * time.Minute
 
-// An injector remembers, in ModeAuto, where image volumes do not work. Without that
-// memory each run would find out by itself.
+// A modeSelector remembers where image volumes fail, so that each run need not discover it again.
 type modeSelector struct {
 	mu sync.Mutex
-	// fallbackUntil is when to try image volumes again, by namespace. Admission policies apply to
-	// one namespace, and a node's failure to metav1.NamespaceAll.
+	// fallbackUntil is keyed by namespace for admission rejections, and by NamespaceAll for nodes.
 	fallbackUntil map[string]time.Time
 }
 

@@ -23,49 +23,47 @@ type observation struct {
 	plan.Observation
 
 	config         Config // fixed for the whole reconcile
-	arrival        string // the run's queue position if it joins a concurrency group
+	queuePosition  string // the run's queue position if it joins a concurrency group
 	previousNode   string // the node that the run's coscheduling group used last
 	tektonClaims   bool   // the run's PVCs have Tekton's names
 	imageVolumeErr error  // the rejection of a pod with an image volume
 }
 
-// inCreateBackoff tells whether nothing is to be done now but to wait. A run that is to end
-// does not wait for its pod.
+// inCreateBackoff reports whether the run is waiting to retry a rejected pod creation.
 func (o *observation) inCreateBackoff(now time.Time) bool {
 	return o.NotBefore.After(now) && o.Run.Status.TaskSpec != nil && !o.Run.IsCancelled()
 }
 
-// observe adds what earlier reconciles learned to a new observation.
+// observe reads the run's state and adds what earlier reconciles recorded.
 func (r *Reconciler) observe(ctx context.Context, key types.NamespacedName) (*observation, error) {
 	o, err := r.readState(ctx, key)
 	if err == nil {
-		r.memory.sync(key, o)
+		r.runStates.sync(key, o)
 	}
 	return o, err
 }
 
-// readState collects what a plan needs, from the caches where they can be trusted.
-// They cannot after a write without an answer, and they are not asked whether
-// something is absent when a run is to fail for it. nil means: no such run.
+// readState returns nil if the run does not exist. It reads from the caches, unless the outcome of
+// an earlier write is unknown.
 func (r *Reconciler) readState(ctx context.Context, key types.NamespacedName) (*observation, error) {
 	bypassCache := r.parts.Gate.InDoubt(key)
 	o := &observation{config: r.currentConfig()}
-	mode, mayFallBack := r.modes.mode(o.config.Mode, key.Namespace, time.Now())
+	mode, mayFallBack := r.modeSelector.mode(o.config.Mode, key.Namespace, time.Now())
 	o.ImageVolume, o.MayFallBack, o.Images = mode == ModeImageVolume, mayFallBack, map[string]pod.ImageLookup{}
 	if err := r.observeRun(ctx, key, bypassCache, o); err != nil || o.Run == nil {
 		return nil, err
 	}
 	if !o.config.manages(o.Run) {
-		return o, nil // not a call for what is another controller's
+		return o, nil // make no API calls for another controller's run
 	}
 	if err := r.observePod(ctx, bypassCache, o); err != nil {
 		return nil, err
 	}
-	if state := r.memory.get(key); o.Pod == nil && !o.Run.IsDone() && state.rejectedAttempt == currentAttempt(o.Run) {
+	if state := r.runStates.get(key); o.Pod == nil && !o.Run.IsDone() && state.rejectedAttempt == currentAttempt(o.Run) {
 		o.NotBefore = state.retryAt
 	}
 	if !bypassCache && o.inCreateBackoff(time.Now()) {
-		return o, nil // there is no pod, and no use in asking
+		return o, nil // the pod was rejected, so there is nothing more to read
 	}
 	if !bypassCache && isMissingPod(o) {
 		if err := r.rereadRun(ctx, key, o); err != nil || o.Run == nil {
@@ -97,19 +95,16 @@ func (r *Reconciler) observeInputs(ctx context.Context, key types.NamespacedName
 	if o.LimitRanges, err = r.parts.Caches.LimitRanges(key.Namespace); err != nil {
 		return fmt.Errorf("read LimitRanges: %w", err)
 	}
-	return r.secrets().observeCredentials(ctx, o)
+	return r.secretReader().observeCredentials(ctx, o)
 }
 
-// isMissingPod tells an attempt that was written down and has no pod. Either its pod is
-// still to be made, or it had one.
+// isMissingPod reports whether a started, unfinished run has no pod.
 func isMissingPod(o *observation) bool {
 	return o.Pod == nil && o.Run.Status.TaskSpec != nil && !o.Run.IsDone() && o.Run.DeletionTimestamp == nil
 }
 
-// rereadRun asks the server whether the attempt of a run without a pod has begun, or
-// the run is there at all. The cache may not know yet: after a restart it can be
-// older than what this program's predecessor wrote, and a pod that is made for such
-// a run does its steps twice.
+// rereadRun reads a run without a pod from the API server. After a restart the cache may predate
+// the previous process's writes, and a new pod would then run the steps twice.
 func (r *Reconciler) rereadRun(ctx context.Context, key types.NamespacedName, o *observation) error {
 	if err := r.observeRun(ctx, key, true, o); err != nil || o.Run == nil {
 		return err
@@ -131,9 +126,8 @@ func (r *Reconciler) readHead(key types.NamespacedName) (crds.TaskRun, bool, err
 	}, ok, err
 }
 
-// observePod looks for the pod under the one name that the attempt's pod can have.
 func (r *Reconciler) observePod(ctx context.Context, bypassCache bool, o *observation) error {
-	key := types.NamespacedName{Namespace: o.Run.Namespace, Name: podName(o.Run)}
+	key := types.NamespacedName{Namespace: o.Run.Namespace, Name: layout.PodName(o.Run)}
 	o.PodFromServer = false
 	if !bypassCache {
 		pod, ok, err := r.parts.Caches.Pod(key)
@@ -144,19 +138,16 @@ func (r *Reconciler) observePod(ctx context.Context, bypassCache bool, o *observ
 			o.Pod = &pod
 			return nil
 		}
-		// The cache holds pods with our label only: one whose label was taken away
-		// looks deleted.
+		// The cache holds only labelled pods, so a started pod that is missing may still exist.
 		if !ok && (!status.StepsStarted(o.Run.Status.Steps) || o.Run.IsDone()) {
 			return nil
 		}
-		// No server stores a pod without containers: that is an object of another kind,
-		// which nothing tells apart within a list in protobuf. Nobody tells the cache of
-		// the pod again that has ended, so it would look for ever like one that waits
-		// (seed 2047).
+		// A cached pod without containers is really an object of another kind, which a protobuf
+		// list cannot reveal. A completed pod gets no more events to correct it, so read the real
+		// pod.
 	}
 	if bypassCache {
-		// The server may have it no more, and the cache be behind: then that it had
-		// begun is known from there alone.
+		// If the API server no longer has the pod, only the cache shows whether it started.
 		if pod, ok, err := r.parts.Caches.Pod(key); ok && err == nil {
 			r.PodGone(&pod, true)
 		}
@@ -164,10 +155,9 @@ func (r *Reconciler) observePod(ctx context.Context, bypassCache bool, o *observ
 	return r.readPod(ctx, types.NamespacedName{Namespace: o.Run.Namespace, Name: o.Run.Name}, o)
 }
 
-// readPod asks the server for the pod, and has the next reconcile wait for the
-// cache to be where the server was, if the cache will ever have the pod.
+// readPod reads the pod from the API server, and makes the next reconcile wait for the pod cache.
 func (r *Reconciler) readPod(ctx context.Context, run types.NamespacedName, o *observation) error {
-	pod, err := r.parts.Client.GetPod(ctx, types.NamespacedName{Namespace: run.Namespace, Name: podName(o.Run)})
+	pod, err := r.parts.Client.GetPod(ctx, types.NamespacedName{Namespace: run.Namespace, Name: layout.PodName(o.Run)})
 	o.PodFromServer = err == nil || apierrors.IsNotFound(err)
 	if apierrors.IsNotFound(err) {
 		return nil
@@ -183,8 +173,7 @@ func (r *Reconciler) readPod(ctx context.Context, run types.NamespacedName, o *o
 	return nil
 }
 
-// observeGroupSlot requests a slot for a run that has joined a concurrency group, and reads
-// the arrival of any other.
+// observeGroupSlot requests a slot for a run in a concurrency group, or reads its queue position.
 func (r *Reconciler) observeGroupSlot(ctx context.Context, o *observation) error {
 	run := o.Run
 	canStart := run.Status.TaskSpec == nil && o.Pod == nil && run.Spec.Status == "" && run.DeletionTimestamp == nil && !run.IsDone() && o.DecodeErr == nil
@@ -195,17 +184,12 @@ func (r *Reconciler) observeGroupSlot(ctx context.Context, o *observation) error
 		o.GroupWait = (*plan.GroupWait)(wait)
 		return err
 	default:
-		o.arrival = r.parts.Groups.Arrival(run, run.Status.Annotations)
+		o.queuePosition = r.parts.Groups.Arrival(run, run.Status.Annotations)
 	}
 	return nil
 }
 
-// A workspace that is bound to a template gets a PersistentVolumeClaim of its own,
-// which is the run's and goes with it. Its name follows from the run, as that of the
-// pod does, so that making it twice is making it once; all attempts share it.
-
-// observeTektonClaims finds out whether Tekton created the PVCs of a started run, so
-// that the next pod mounts them too.
+// observeTektonClaims checks whether Tekton created the run's PVCs, which the next pod must mount.
 func (r *Reconciler) observeTektonClaims(ctx context.Context, o *observation) (err error) {
 	if claims := taskspec.Claims(o.Run, o.config.workspaceConfig(o.Run, true)); len(claims) > 0 {
 		o.tektonClaims, err = r.parts.Client.HasClaim(ctx, types.NamespacedName{Namespace: o.Run.Namespace, Name: claims[0].Name})

@@ -1,21 +1,17 @@
 package taskrun
 
 import (
-	"strconv"
 	"time"
 
 	"millrace/crds"
-	"millrace/reconcile"
 	"millrace/reconcile/call"
 	"millrace/reconcile/concurrency"
 	"millrace/reconcile/coschedule"
-	"millrace/reconcile/taskrun/internal/layout"
 	"millrace/reconcile/taskrun/internal/plan"
 	"millrace/reconcile/taskrun/internal/status"
 	"millrace/reconcile/variables"
 )
 
-// The plan and its actions, which Trace.Planned receives.
 type (
 	// A Plan lists the actions of one reconcile, followed by a read or a requeue delay.
 	Plan = plan.Plan
@@ -46,13 +42,12 @@ type (
 // makePlan calls the planner. It supplies the pure functions of packages that also hold clients.
 func makePlan(o observation, now time.Time, c Config) Plan {
 	o.Derived = plan.Derived{
-		PodName:            podName(o.Run),
 		PodBlocked:         o.Pod != nil && coschedule.Blocked(o.Pod, status.UnschedulableMessage(o.Pod)),
 		CreateErrRetriable: o.CreateErr != nil && call.MayBeLifted(o.CreateErr),
 		WebhookUnavailable: call.WebhookAway(o.CreateErr),
-		ArrivalAnnotations: concurrency.WithArrival(nil, o.arrival),
+		ArrivalAnnotations: concurrency.WithArrival(nil, o.queuePosition),
 		JoinGroup: func(run *crds.TaskRun, vars func() variables.Set) (labels, annotations map[string]string, err error) {
-			return concurrency.Join(crds.KindTaskRun, run, o.arrival, vars, now)
+			return concurrency.Join(crds.KindTaskRun, run, o.queuePosition, vars, now)
 		},
 	}
 	if !c.manages(o.Run) {
@@ -61,14 +56,4 @@ func makePlan(o observation, now time.Time, c Config) Plan {
 	p := plan.New(o.Observation, now, c.planConfig(c.workspaceConfig(o.Run, o.tektonClaims)))
 	applyCoscheduling(p, o.Run, o.previousNode)
 	return p
-}
-
-// podName is the same for every reconcile of one attempt, so that a second pod
-// for it cannot be made: the API server refuses the name.
-func podName(run *crds.TaskRun) string {
-	suffix := "-pod"
-	if n := layout.Attempt(run); n > 0 {
-		suffix += "-retry" + strconv.Itoa(n)
-	}
-	return reconcile.ChildName(run.Name, suffix)
 }

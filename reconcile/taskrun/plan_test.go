@@ -15,7 +15,7 @@ import (
 )
 
 // Whatever is in a run, its status or a pod, a plan comes of it.
-func TestNoObjectStopsThePlan(t *testing.T) {
+func TestPlanHandlesMalformedObjects(t *testing.T) {
 	dashes := strings.Repeat("-", 60)
 	yes := true
 	mine := func(o *observation) {
@@ -47,7 +47,7 @@ func TestNoObjectStopsThePlan(t *testing.T) {
 }
 
 // Beside Tekton, most runs say nothing of who manages them: they are Tekton's.
-func TestRunOfNobodyIsTektonsWhereOursHaveAName(t *testing.T) {
+func TestRunWithoutManagedByBelongsToTekton(t *testing.T) {
 	run := parseRun(t, "taskSpec: {steps: [{image: x, script: x}]}")
 	p := makePlan(observation{Observation: plan.Observation{Run: run}}, time.Now(), Config{ManagedBy: []string{"millrace.dev/controller"}})
 	if len(p.Actions) > 0 || p.Why != `the run is managed by "tekton.dev/pipeline"` {
@@ -56,7 +56,7 @@ func TestRunOfNobodyIsTektonsWhereOursHaveAName(t *testing.T) {
 }
 
 // What becomes of another controller's run is not asked for, either.
-func TestRunOfOthersCostsNoCall(t *testing.T) {
+func TestForeignRunCausesNoAPICalls(t *testing.T) {
 	c := newCluster(t, "metadata: {name: run}\nspec: {managedBy: others, taskRef: {name: not-there}}\nstatus: {taskSpec: {steps: [{image: x}]}, startTime: 2026-01-01T00:00:00Z}")
 	c.settle(nil)
 	if len(c.server.Calls) > 0 {
@@ -76,7 +76,7 @@ func FuzzNames(f *testing.F) {
 		}
 		run := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Name: text}}
 		run.Status.RetriesStatus = make([]crds.TaskRunStatus, min(max(attempts, 0), 100))
-		pod := podName(run)
+		pod := layout.PodName(run)
 		if len(pod) > validation.DNS1123LabelMaxLength || len(validation.IsDNS1123Subdomain(pod)) > 0 {
 			t.Errorf("the pod of %q is called %q", text, pod)
 		}

@@ -57,7 +57,7 @@ func TestMirrorGetsNoPullSecrets(t *testing.T) {
 }
 
 // The key that says most of the name wins.
-func TestKeychainFindsTheNearestKey(t *testing.T) {
+func TestKeychainPicksMostSpecificKey(t *testing.T) {
 	secrets := []corev1.Secret{dockerSecret(`{"auths":{
 		"https://index.docker.io/v1/": {"username":"hub"},
 		"gcr.io": {"username":"gcr"}, "gcr.io/team": {"username":"team"}, "gcr.io/team/tool": {"username":"tool"},

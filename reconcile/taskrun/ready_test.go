@@ -158,7 +158,7 @@ func TestRunOfTheFirstReleaseFinishes(t *testing.T) {
 		c := newCluster(t, oneStep+string(must(os.ReadFile("testdata/first-release-status.yaml"))))
 		pod := &corev1.Pod{}
 		check(yaml.UnmarshalStrict(must(os.ReadFile("testdata/first-release-pod.yaml")), pod))
-		pod.Name = podName(c.server.run)
+		pod.Name = layout.PodName(c.server.run)
 		c.server.setPod(pod)
 		for _, status := range []corev1.PodStatus{running(), ended(0)} {
 			status.Phase, status.ContainerStatuses[0].Name = corev1.PodRunning, "step-ask"

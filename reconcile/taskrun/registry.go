@@ -19,35 +19,32 @@ import (
 	"millrace/internal/registry"
 )
 
-// How many images are remembered; each is a few hundred bytes.
+// maxCachedImages limits the image cache. An entry takes a few hundred bytes.
 const maxCachedImages = 1024
 
-// RegistryConfig says how images are looked up. Its zero value asks each image's
-// own registry.
+// RegistryConfig configures image lookups. The zero value queries each image's own registry.
 type RegistryConfig struct {
-	// Mirror is the URL (http or https, host and port) of a registry that is asked
-	// instead of the one that an image names. Default: none.
+	// Mirror is the optional http(s)://host:port URL of a registry that serves all lookups instead.
 	Mirror string
 	// Transport makes the requests. Default: http.DefaultTransport.
 	Transport http.RoundTripper
 }
 
-// Registry asks registries, with the pull secrets of the run; a mirror is asked
-// without. What an image runs is remembered by its digest, so that an image costs
-// one small request once it has been seen: whether the run may have it, the registry
-// says each time. An image named by digest needs no request with the same credentials.
+// Registry implements Images. It caches image configurations by digest, but still requests the
+// manifest on each lookup so that the registry checks the run's pull secrets. An image named by
+// digest needs no further request with the same credentials. A mirror gets no pull secrets.
 type Registry struct {
 	mirror    *name.Registry
 	transport http.RoundTripper
 	pending   slowLookups
 
 	mu     sync.Mutex
-	images map[v1.Hash]Image // at most maxCachedImages; nothing in it ever changes
+	images map[v1.Hash]Image // entries are immutable
 }
 
 var _ Images = (*Registry)(nil)
 
-// NewRegistry fails where the mirror is no URL of a registry.
+// NewRegistry returns a Registry, or an error if the mirror URL is invalid.
 func NewRegistry(config RegistryConfig) (*Registry, error) {
 	r := &Registry{images: map[v1.Hash]Image{}, transport: cmp.Or(config.Transport, http.DefaultTransport)}
 	if config.Mirror == "" {
@@ -78,8 +75,8 @@ func parseMirror(mirror string) (name.Registry, error) {
 	}
 }
 
-// Entrypoint asks the registry of the image, or the mirror. After five seconds it
-// returns a transient error, and the lookup continues for the next call.
+// Entrypoint queries the image's registry, or the mirror. After five seconds it returns a transient
+// error, and the lookup continues for the next call.
 func (r *Registry) Entrypoint(ctx context.Context, image string, secrets []corev1.Secret) (Image, error) {
 	ref, err := name.ParseReference(image, name.WeakValidation)
 	if err != nil {
@@ -97,11 +94,11 @@ func (r *Registry) Entrypoint(ctx context.Context, image string, secrets []corev
 }
 
 func (r *Registry) lookUp(ctx context.Context, ref name.Reference, logins []authn.AuthConfig, accessKey v1.Hash) (Image, error) {
-	found, digest, err := r.fetch(ctx, r.mirrored(ref), logins)
+	found, digest, err := r.fetch(ctx, r.mirrorReference(ref), logins)
 	if err != nil {
 		return Image{}, classifyError(err)
 	}
-	// What a mirror has under a digest, the node may not find where it pulls from.
+	// The node's registry may not have the digest that a mirror returned.
 	if r.mirror == nil {
 		found.Pinned = ref.Context().Digest(digest.String()).String()
 	}
@@ -111,7 +108,7 @@ func (r *Registry) lookUp(ctx context.Context, ref name.Reference, logins []auth
 	return found, nil
 }
 
-func (r *Registry) mirrored(ref name.Reference) name.Reference {
+func (r *Registry) mirrorReference(ref name.Reference) name.Reference {
 	if r.mirror == nil {
 		return ref
 	}
@@ -150,8 +147,7 @@ func (r *Registry) cachedImage(digest v1.Hash) (Image, bool) {
 	return image, ok
 }
 
-// cacheImage forgets an arbitrary image when there are too many: looking one up
-// again costs a request, and no more.
+// cacheImage evicts an arbitrary entry when the cache is full; a miss costs only one request.
 func (r *Registry) cacheImage(digest v1.Hash, image Image) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -164,7 +160,7 @@ func (r *Registry) cacheImage(digest v1.Hash, image Image) {
 	r.images[digest] = image
 }
 
-// classifyError tells an answer of the registry from trouble on the way to it.
+// classifyError wraps the permanent errors of a lookup in ErrNoImage.
 func classifyError(err error) error {
 	if _, unusable := errors.AsType[*egress.Error](err); unusable {
 		return fmt.Errorf("%w: %w", ErrNoImage, err)

@@ -10,15 +10,15 @@ import (
 )
 
 const (
-	// lookupWait is how long a reconcile waits for one image. It also bounds the lookups
-	// in flight, to lookupTimeout/lookupWait for each worker.
-	lookupWait    = 5 * time.Second
+	// maxLookupWait is how long a reconcile waits for one image. It also bounds the lookups
+	// in flight, to lookupTimeout/maxLookupWait for each worker.
+	maxLookupWait = 5 * time.Second
 	lookupTimeout = time.Minute
 	// lookupRetention lets a run collect the results of several slow lookups.
 	lookupRetention = 5 * time.Minute
 )
 
-var errLookupPending = fmt.Errorf("the registry has not answered within %s; still waiting", lookupWait)
+var errLookupPending = fmt.Errorf("the registry has not answered within %s; still waiting", maxLookupWait)
 
 // lookupOwnerKey is the context key of the UID of the TaskRun that needs an image.
 type lookupOwnerKey struct{}
@@ -42,7 +42,7 @@ type slowLookup struct {
 	done chan struct{}
 }
 
-// wait starts find, or resumes waiting for it. It returns errLookupPending after lookupWait.
+// wait starts find, or resumes waiting for it. It returns errLookupPending after maxLookupWait.
 func (s *slowLookups) wait(ctx context.Context, accessKey string, find func(context.Context) (Image, error)) (Image, error) {
 	run, _ := ctx.Value(lookupOwnerKey{}).(types.UID)
 	key := lookupKey{run, accessKey}
@@ -60,7 +60,7 @@ func (s *slowLookups) wait(ctx context.Context, accessKey string, find func(cont
 		return l.image, l.err
 	case <-ctx.Done():
 		return Image{}, ctx.Err()
-	case <-time.After(lookupWait):
+	case <-time.After(maxLookupWait):
 		if !resumed {
 			s.retain(key, l)
 		}
@@ -72,7 +72,7 @@ func startLookup(ctx context.Context, find func(context.Context) (Image, error))
 	l := &slowLookup{done: make(chan struct{})}
 	go func() {
 		defer close(l.done)
-		defer func() { // no reconcile recovers for this goroutine
+		defer func() { // the worker's panic recovery does not cover this goroutine
 			if cause := recover(); cause != nil {
 				l.err = fmt.Errorf("internal error: %v", cause)
 			}

@@ -51,7 +51,7 @@ func TestSlowLookupContinuesBetweenReconciles(t *testing.T) {
 		lookUp := func(run types.UID) (Image, error) {
 			return r.Entrypoint(context.WithValue(t.Context(), lookupOwnerKey{}, run), "registry.test/app:1", nil)
 		}
-		if _, err := lookUp("first"); !errors.Is(err, errLookupPending) || time.Since(start) != lookupWait {
+		if _, err := lookUp("first"); !errors.Is(err, errLookupPending) || time.Since(start) != maxLookupWait {
 			t.Fatalf("got %v after %s, want a pending lookup", err, time.Since(start))
 		}
 		for range 2 { // the run may need another reconcile for its other images

@@ -75,7 +75,7 @@ func (s *shop) pushIndex(t *testing.T, repository string, entrypoint []string) {
 	}
 }
 
-func TestRegistryPinsAndRemembers(t *testing.T) {
+func TestRegistryPinsAndCachesImages(t *testing.T) {
 	s := newShop(t)
 	digest := s.push(t, "team/tool:v1", []string{"/tool"}, []string{"serve"})
 	r := must(NewRegistry(RegistryConfig{}))
@@ -97,7 +97,7 @@ func TestRegistryPinsAndRemembers(t *testing.T) {
 	}
 }
 
-func TestMirrorAnswersForEveryRegistry(t *testing.T) {
+func TestMirrorServesEveryRegistry(t *testing.T) {
 	s := newShop(t)
 	s.push(t, "library/busybox:latest", nil, []string{"sh"})
 	s.pushIndex(t, "team/multi:v2", []string{"/multi"})
@@ -112,7 +112,7 @@ func TestMirrorAnswersForEveryRegistry(t *testing.T) {
 	}
 }
 
-func TestRegistryAnswersAndTrouble(t *testing.T) {
+func TestRegistryDistinguishesPermanentErrors(t *testing.T) {
 	for status, final := range map[int]bool{404: true, 401: true, 403: true, 429: false, 500: false, 503: false} {
 		s := newShop(t)
 		s.status = status
@@ -141,7 +141,7 @@ func TestMirrorMustBeAURL(t *testing.T) {
 	}
 }
 
-func TestRegistryForgetsWhenItHasTooMany(t *testing.T) {
+func TestRegistryEvictsWhenCacheIsFull(t *testing.T) {
 	r := must(NewRegistry(RegistryConfig{}))
 	for i := range 2 * maxCachedImages {
 		r.cacheImage(v1.Hash{Hex: fmt.Sprint(i)}, Image{})
@@ -183,7 +183,7 @@ func FuzzImageReferences(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if at := mirror.mirrored(ref).Context().RegistryStr(); at != "mirror:5000" {
+		if at := mirror.mirrorReference(ref).Context().RegistryStr(); at != "mirror:5000" {
 			t.Errorf("%q is asked for at %s", image, at)
 		}
 	})

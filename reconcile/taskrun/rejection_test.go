@@ -12,7 +12,7 @@ import (
 
 const missingAccount = `pods "p" is forbidden: error looking up service account default/x: serviceaccount "x" not found`
 
-func TestLastingRejectionFailsTheRun(t *testing.T) {
+func TestPermanentRejectionFailsTheRun(t *testing.T) {
 	for _, test := range []struct {
 		claim bool
 		err   error
@@ -96,7 +96,7 @@ func TestFailureBeforeThePodIsRetried(t *testing.T) {
 
 // Somebody writes to a run 20 times a second while its pod is refused: each news has
 // the run looked at, and none has the pod asked for again before its time.
-func TestNewsOfARunDoNotHaveARefusedPodTriedAgain(t *testing.T) {
+func TestRunUpdatesDoNotRetryRejectedPod(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.server.refuse = statusError(403, "Forbidden", `pods "run-pod" is forbidden: exceeded quota: compute`)
@@ -118,8 +118,8 @@ func TestNewsOfARunDoNotHaveARefusedPodTriedAgain(t *testing.T) {
 		}
 		c.server.refuse = nil
 		c.settle(nil)
-		if c.pod() == nil || !c.rec.memory.get(c.key()).retryAt.IsZero() {
-			t.Errorf("the pod is %v, and remembered are %v", c.pod(), c.rec.memory.get(c.key()))
+		if c.pod() == nil || !c.rec.runStates.get(c.key()).retryAt.IsZero() {
+			t.Errorf("the pod is %v, and remembered are %v", c.pod(), c.rec.runStates.get(c.key()))
 		}
 	})
 }

@@ -17,16 +17,17 @@ import (
 
 // A secretReader reads the Secrets that a run's pod and image lookups need.
 type secretReader struct {
-	parts  *Parts
-	memory *memory
-	event  func(run *crds.TaskRun, eventType, reason, message string)
+	parts       *Parts
+	runStates   *runStore
+	recordEvent func(run *crds.TaskRun, eventType, reason, message string)
 }
 
-func (r *Reconciler) secrets() secretReader { return secretReader{&r.parts, &r.memory, r.runs.Event} }
+func (r *Reconciler) secretReader() secretReader {
+	return secretReader{&r.parts, &r.runStates, r.runs.Event}
+}
 
-// observeCredentials finds what the pod's ServiceAccount has for git and registries.
-// It costs a call for each secret that the account lists, and none for accounts
-// without, which since Kubernetes 1.24 are most.
+// observeCredentials finds the git and registry credentials of the pod's ServiceAccount. It makes
+// one API call per listed Secret; since Kubernetes 1.24 most ServiceAccounts list none.
 func (s secretReader) observeCredentials(ctx context.Context, o *observation) error {
 	if o.config.DisableCredentials || o.Run.DeletionTimestamp != nil || !o.config.manages(o.Run) {
 		return nil
@@ -40,14 +41,14 @@ func (s secretReader) observeCredentials(ctx context.Context, o *observation) er
 		return nil
 	}
 	var cached bool
-	if o.Credentials, cached = s.memory.credentials(o.Run, names, time.Now()); cached {
+	if o.Credentials, cached = s.runStates.credentials(o.Run, names, time.Now()); cached {
 		return nil
 	}
 	for _, name := range names {
 		secret, err := s.parts.Client.GetSecret(ctx, types.NamespacedName{Namespace: o.Run.Namespace, Name: name})
 		switch {
 		case apierrors.IsNotFound(err):
-			s.event(o.Run, corev1.EventTypeWarning, "FailedToRetrieveSecret", fmt.Sprintf("ServiceAccount %q lists Secret %q, which does not exist: create it, or remove the entry", account.Name, name))
+			s.recordEvent(o.Run, corev1.EventTypeWarning, "FailedToRetrieveSecret", fmt.Sprintf("ServiceAccount %q lists Secret %q, which does not exist: create it, or remove the entry", account.Name, name))
 		case apierrors.IsForbidden(err):
 			o.SecretErr = fmt.Errorf("the controller needs RBAC permission to get the Secrets that ServiceAccount %q lists: %w", account.Name, err)
 			return nil
@@ -59,14 +60,12 @@ func (s secretReader) observeCredentials(ctx context.Context, o *observation) er
 			}
 		}
 	}
-	s.memory.cacheCredentials(o.Run, names, o.Credentials, time.Now())
+	s.runStates.cacheCredentials(o.Run, names, o.Credentials, time.Now())
 	return nil
 }
 
-// pullSecrets are what the node would pull the run's images with: those of the pod
-// template, or of the ServiceAccount where that names none (as the API server's
-// admission does it). Secrets that are not there are left out, as on the node, and
-// their names are returned as missing.
+// pullSecrets returns the pull secrets of the pod template, or else of the ServiceAccount, as
+// Kubernetes would choose them. missing names the Secrets that do not exist.
 func (s secretReader) pullSecrets(ctx context.Context, o *observation) (secrets []corev1.Secret, missing []string, err error) {
 	names := pod.Template(o.Run, o.config.PodTemplate).ImagePullSecrets
 	if len(names) == 0 {
@@ -79,7 +78,7 @@ func (s secretReader) pullSecrets(ctx context.Context, o *observation) (secrets 
 		}
 	}
 	for _, name := range names {
-		if name.Name == "" { // the kubelet passes it over, too
+		if name.Name == "" { // the kubelet also skips an empty name
 			continue
 		}
 		secret, err := s.parts.Client.GetSecret(ctx, types.NamespacedName{Namespace: o.Run.Namespace, Name: name.Name})
@@ -95,8 +94,7 @@ func (s secretReader) pullSecrets(ctx context.Context, o *observation) (secrets 
 	return secrets, missing, nil
 }
 
-// serviceAccount is the ServiceAccount of the pod; nil where there is none yet, which the
-// creation of the pod will tell.
+// serviceAccount returns the pod's ServiceAccount, or nil if it does not exist yet.
 func (s secretReader) serviceAccount(ctx context.Context, o *observation) (*corev1.ServiceAccount, error) {
 	name := cmp.Or(o.Run.Spec.ServiceAccountName, o.config.DefaultServiceAccount, "default")
 	account, _, err := call.Find(ctx, types.NamespacedName{Namespace: o.Run.Namespace, Name: name}, s.parts.Caches.ServiceAccount, s.parts.Client.GetServiceAccount)

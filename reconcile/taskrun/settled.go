@@ -4,11 +4,11 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"millrace/reconcile/taskrun/internal/layout"
 	"millrace/reconcile/taskrun/internal/plan"
 )
 
-// isFinalPlan tells whether a plan is the last one for its run: it has ended, and so has
-// its pod.
+// isFinalPlan reports whether p is the run's last plan, because the run and its pod have completed.
 func (o *observation) isFinalPlan(p Plan) bool {
 	if !o.Run.IsDone() || len(p.Actions) > 0 || plan.NeedsRead(p) || p.Requeue > 0 || o.PodUncached {
 		return false
@@ -16,9 +16,8 @@ func (o *observation) isFinalPlan(p Plan) bool {
 	return !o.OwnsPod() || o.Pod.Status.Phase == corev1.PodSucceeded || o.Pod.Status.Phase == corev1.PodFailed
 }
 
-// missingPod is the pod that a run is settled without: it has gone, or the cache, which may
-// be older than what the run says, has not come to it. Empty for one that has ended. What
-// has its name and is somebody else's is but.
+// missingPod returns the name of the run's pod if that pod is deleted or not cached yet. foreignUID
+// identifies another owner's pod with the same name.
 func (o *observation) missingPod() (name string, foreignUID types.UID) {
 	if o.OwnsPod() {
 		return "", ""
@@ -26,15 +25,15 @@ func (o *observation) missingPod() (name string, foreignUID types.UID) {
 	if o.Pod != nil {
 		foreignUID = o.Pod.UID
 	}
-	return podName(o.Run), foreignUID
+	return layout.PodName(o.Run), foreignUID
 }
 
-// isSettled reports whether this version of a run needs no work. A run that settled
-// without its pod does again once the pod reaches the cache: the pod may need stopping.
+// isSettled reports whether this version of a run needs no work. A run that settled without its pod
+// is reconciled again if the pod reaches the cache, because the pod may need stopping.
 func (r *Reconciler) isSettled(key types.NamespacedName, run types.UID, resourceVersion string) bool {
-	settled, ok := r.memory.settledAt(key, resourceVersion)
+	settled, ok := r.runStates.settledAt(key, resourceVersion)
 	if ok {
-		r.memory.complete(key, run) // its pod may have been deleted since
+		r.runStates.freeActiveState(key, run) // PodGone may have added state since the run settled
 	}
 	if !ok || settled.missingPod == "" {
 		return ok

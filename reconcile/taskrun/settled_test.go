@@ -15,7 +15,7 @@ import (
 
 // Once a run and its pod have ended nothing that happens to them, and no resync,
 // has the run decoded again; a change of the run itself has, once.
-func TestWhatIsSettledIsNotDecoded(t *testing.T) {
+func TestSettledRunIsNotDecoded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		scenarios()[0].play(c, func() { c.settle(nil) })
@@ -36,14 +36,14 @@ func TestWhatIsSettledIsNotDecoded(t *testing.T) {
 		}
 		c.server.removeRun()
 		c.settle(nil)
-		if n := c.rec.memory.count(isSettled); n != 0 {
+		if n := c.rec.runStates.count(isSettled); n != 0 {
 			t.Errorf("%d runs are remembered that are not there", n)
 		}
 	})
 }
 
 // A run that is done while its pod still goes down is not settled yet.
-func TestRunIsSettledWithItsPod(t *testing.T) {
+func TestRunSettlesOnlyAfterItsPodCompletes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.settle(nil)
@@ -51,13 +51,13 @@ func TestRunIsSettledWithItsPod(t *testing.T) {
 		still.Phase = running().Phase
 		c.kubelet(still)
 		c.settle(nil)
-		if !c.server.run.IsDone() || c.rec.memory.count(isSettled) != 0 {
-			t.Errorf("done %v, settled %v", c.server.run.IsDone(), c.rec.memory.count(isSettled))
+		if !c.server.run.IsDone() || c.rec.runStates.count(isSettled) != 0 {
+			t.Errorf("done %v, settled %v", c.server.run.IsDone(), c.rec.runStates.count(isSettled))
 		}
 		time.Sleep(time.Second)
 		c.kubelet(ended(0))
 		c.settle(nil)
-		if c.rec.memory.count(isSettled) != 1 {
+		if c.rec.runStates.count(isSettled) != 1 {
 			t.Error("not settled with its pod")
 		}
 	})
@@ -65,7 +65,7 @@ func TestRunIsSettledWithItsPod(t *testing.T) {
 
 // The process that ended a run dies before it stops the pod, and the next one is shown no
 // pod until its watch has come to it: it is stopped then, once.
-func TestAPodThatComesLateToTheCacheIsStopped(t *testing.T) {
+func TestPodThatReachesCacheLateIsStopped(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.settle(nil)
@@ -77,8 +77,8 @@ func TestAPodThatComesLateToTheCacheIsStopped(t *testing.T) {
 		c.server.freeze()
 		delete(c.server.frozen.pods, pod.Name)
 		c.reconcile()
-		if n := c.asked("stop pod"); n != 0 || c.rec.memory.count(isSettled) != 1 {
-			t.Fatalf("a pod that no cache shows was stopped %d times, %d runs are settled", n, c.rec.memory.count(isSettled))
+		if n := c.asked("stop pod"); n != 0 || c.rec.runStates.count(isSettled) != 1 {
+			t.Fatalf("a pod that no cache shows was stopped %d times, %d runs are settled", n, c.rec.runStates.count(isSettled))
 		}
 		c.server.frozen = nil
 		c.settle(nil)
@@ -86,15 +86,15 @@ func TestAPodThatComesLateToTheCacheIsStopped(t *testing.T) {
 		if n := c.asked("stop pod"); n != 1 {
 			t.Errorf("the pod was stopped %d times when it had come", n)
 		}
-		if name := c.rec.memory.records[c.key()].settled.missingPod; c.rec.memory.count(isSettled) != 1 || name != "" {
-			t.Errorf("%d runs are settled, without %q", c.rec.memory.count(isSettled), name)
+		if name := c.rec.runStates.records[c.key()].settled.missingPod; c.rec.runStates.count(isSettled) != 1 || name != "" {
+			t.Errorf("%d runs are settled, without %q", c.rec.runStates.count(isSettled), name)
 		}
 	})
 }
 
 // Somebody else's pod has the name of the run's. What happens to it has nobody decode the
 // run or the pod; only another pod of the name can be the run's.
-func TestSomebodyElsesPodHasNothingDecoded(t *testing.T) {
+func TestForeignPodUpdatesDecodeNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.settle(nil)
@@ -126,7 +126,7 @@ func TestSomebodyElsesPodHasNothingDecoded(t *testing.T) {
 // The process that ended a run dies, and the next one is shown the pod as it was before
 // its first step began, or without what is in it. Logs that are to stay do: the server is
 // asked for the pod before it is deleted for that.
-func TestThePodOfARunThatHasEndedIsNotDeletedOnTheWordOfTheCache(t *testing.T) {
+func TestCompletedRunRereadsPodBeforeDeletion(t *testing.T) {
 	for name, reason := range map[string]crds.TaskRunReason{
 		"kept": crds.TaskRunReasonCancelled, "failed": crds.TaskRunReasonStepFailed,
 	} {
@@ -155,7 +155,7 @@ func TestThePodOfARunThatHasEndedIsNotDeletedOnTheWordOfTheCache(t *testing.T) {
 }
 
 // A pod that begins while it is deleted for not having begun is kept all the same.
-func TestAPodThatBeginsInTheLastMomentIsKept(t *testing.T) {
+func TestPodThatStartsDuringDeletionIsKept(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.rec.parts.Settings = func(to *Config) { to.KeepPodOnCancel = true }
@@ -172,7 +172,7 @@ func TestAPodThatBeginsInTheLastMomentIsKept(t *testing.T) {
 
 // What the cache has in a pod's place, under its name and version, and nothing more is told
 // of: the run ends as its pod did.
-func TestAPodWithoutContainersIsAskedFor(t *testing.T) {
+func TestCachedPodWithoutContainersIsReread(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.settle(nil)

@@ -22,32 +22,30 @@ import (
 // PodSelector selects the pods of TaskRuns. A pod cache may be restricted to it.
 const PodSelector = layout.LabelTaskRun
 
-// Caches are where a reconcile reads. The functions return private copies that
-// the reconcile may change, false for what is not there, and an error for what is
-// there and cannot be decoded.
+// Caches give a reconcile access to cached objects. The functions return a private copy, false for
+// a missing object, or an error for an object that cannot be decoded.
 type Caches struct {
 	TaskRun func(types.NamespacedName) (crds.TaskRun, bool, error)
 	Head    func(types.NamespacedName) (Head, bool, error)
-	// Known is which version of a TaskRun there is, without decoding it.
+	// Known returns the UID and resource version of a TaskRun without decoding it.
 	Known func(types.NamespacedName) (uid types.UID, resourceVersion string, ok bool)
 	Task  func(types.NamespacedName) (crds.Task, bool, error)
 	Pod   func(types.NamespacedName) (corev1.Pod, bool, error)
-	// KnownPod is Known of pods.
+	// KnownPod is like Known, for pods.
 	KnownPod func(types.NamespacedName) (uid types.UID, resourceVersion string, ok bool)
 
-	StepAction func(types.NamespacedName) (crds.StepAction, bool, error)
-	// LimitRanges are those of a namespace.
+	StepAction     func(types.NamespacedName) (crds.StepAction, bool, error)
 	LimitRanges    func(namespace string) ([]corev1.LimitRange, error)
 	ServiceAccount func(types.NamespacedName) (corev1.ServiceAccount, bool, error)
 	// PreviousNode returns the node that a coscheduling group used last, or "". It may be nil.
 	PreviousNode func(namespace, group string) string
 
-	// TaskRuns and Pods are the caches that the functions read, for the gate.
+	// TaskRuns and Pods let the gate wait until these caches contain a write.
 	TaskRuns reconcile.Cache
 	Pods     reconcile.Cache
 }
 
-// Head is as much of a TaskRun as can be decoded when the whole cannot.
+// Head holds the fields that are still read from a TaskRun that cannot be fully decoded.
 type Head struct {
 	metav1.ObjectMeta `json:"metadata"`
 
@@ -59,34 +57,32 @@ type Head struct {
 	} `json:"status"`
 }
 
-// Trace is told what happens; every func may be nil. They are called by the
-// worker that did it, after the API server has answered, and hold it up.
+// Trace holds optional hooks. The reconciling worker calls them synchronously.
 type Trace struct {
-	// Started: an attempt has been written down. Not called again after a restart.
+	// Started is called after an attempt's start is stored. It is not repeated after a restart.
 	Started func(key types.NamespacedName)
-	// Done: the run has ended, and this process has written so.
+	// Done is called after this process has stored a run's completion.
 	Done func(Done)
-	// Planned: a plan has been made and is about to be acted on.
+	// Planned is called before a plan is executed.
 	Planned func(key types.NamespacedName, p Plan)
-	// Noop: that plan had nothing to do.
+	// Noop is called for a plan without actions or reads.
 	Noop func(key types.NamespacedName)
-	// FellBack: a pod could not use the image volume.
+	// FellBack is called when a pod could not use the image volume.
 	FellBack func(key types.NamespacedName, because string)
 }
 
-// Done is the end of a run.
+// Done describes a completed run.
 type Done struct {
 	Key      types.NamespacedName
-	Task     string // of spec.taskRef; empty for an embedded task
+	Task     string // name in spec.taskRef; empty for an embedded task
 	Status   corev1.ConditionStatus
 	Reason   string
 	Duration time.Duration // from start to completion
 
-	PipelineRun string // that the run belongs to; empty for one on its own
+	PipelineRun string // name of the parent; empty for a standalone run
 }
 
-// Parts are what a Reconciler works with; all are needed but Recorder, Trace and
-// Settings.
+// Parts are the dependencies of a Reconciler. Recorder, Trace and Settings are optional.
 type Parts struct {
 	Caches   Caches
 	Client   Client
@@ -94,9 +90,7 @@ type Parts struct {
 	Images   Images
 	Recorder call.Recorder
 	Trace    Trace
-	// Settings fills in, over the Config that New was given, what an administrator may
-	// have changed since. It is asked once in each reconcile, which goes by that to its
-	// end. Default: nothing changes.
+	// Settings applies the current settings to a copy of the Config, once per reconcile.
 	Settings func(*Config)
 	// Resolution adds the built-in remote resolvers and verification. Optional.
 	Resolution resolution.Hooks
@@ -106,14 +100,14 @@ type Parts struct {
 
 // Reconciler executes TaskRuns.
 type Reconciler struct {
-	config Config
-	parts  Parts
-	runs   shell.Runs[crds.TaskRun, *crds.TaskRun]
-	memory memory
-	modes  modeSelector
+	config       Config
+	parts        Parts
+	runs         shell.Runs[crds.TaskRun, *crds.TaskRun]
+	runStates    runStore
+	modeSelector modeSelector
 }
 
-// New returns a Reconciler, which does nothing by itself.
+// New returns a Reconciler. It starts no goroutines.
 func New(config Config, parts Parts) *Reconciler {
 	r := &Reconciler{config: config, parts: parts}
 	tracker := &shell.Tracker{Gate: parts.Gate, Cache: parts.Caches.TaskRuns, Known: parts.Caches.Known}
@@ -121,22 +115,19 @@ func New(config Config, parts Parts) *Reconciler {
 		Tracker: tracker, Kind: crds.KindTaskRun, Cached: parts.Caches.TaskRun, Head: r.readHead,
 		Recorder: parts.Recorder, Started: parts.Trace.Started, Completed: r.traceCompletion,
 	}
-	if parts.Client != nil { // a Reconciler that only receives events needs none
+	if parts.Client != nil { // a Reconciler that only receives events needs no client
 		r.runs.Get, r.runs.Patch = parts.Client.GetTaskRun, parts.Client.PatchTaskRun
 	}
 	return r
 }
 
-// A reconcile plans at most this often: for the look-ups of images, for the
-// answers to two creations, for the pod of an attempt that is to end, and for what came of
-// that.
+// maxPlans limits the plans in one reconcile. It allows for image lookups, the responses to two
+// creations, a read of the pod, and the final status.
 const maxPlans = 6
 
-// Reconcile brings one run forward by as much as can be done now. It may be
-// called by many workers at once, for different keys.
-//
-// An error is trouble with the API server or the network, and asks for the key to
-// be tried again; a run that is wrong is no error but a condition of that run.
+// Reconcile advances one run as far as possible. It is safe for concurrent use with different keys.
+// An error means that an API call failed and the key should be retried; an invalid run is reported
+// in the run's condition instead.
 func (r *Reconciler) Reconcile(ctx context.Context, key types.NamespacedName) (result reconcile.Result, err error) {
 	uid, version, _ := r.parts.Caches.Known(key)
 	if r.isSettled(key, uid, version) {
@@ -149,7 +140,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, key types.NamespacedName) (r
 	if o == nil || err != nil {
 		return r.runs.NotObserved(key, uid), err
 	}
-	defer func() { r.memory.recordRejection(key, o, result) }()
+	defer func() { r.runStates.recordRejection(key, o, result) }()
 	for range maxPlans {
 		p := r.plan(ctx, key, o)
 		if replan, result, err := r.act(ctx, key, o, p); !replan || err != nil {
@@ -182,7 +173,7 @@ func (r *Reconciler) act(ctx context.Context, key types.NamespacedName, o *obser
 func (r *Reconciler) plan(ctx context.Context, key types.NamespacedName, o *observation) Plan {
 	p := makePlan(*o, time.Now(), o.config)
 	if o.isFinalPlan(p) {
-		r.memory.settle(key, o)
+		r.runStates.markSettled(key, o)
 	}
 	klog.FromContext(ctx).V(4).Info("Planned", "plan", p)
 	if r.parts.Trace.Planned != nil {

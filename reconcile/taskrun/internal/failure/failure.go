@@ -7,8 +7,7 @@ import (
 	"millrace/crds"
 )
 
-// A refusal is why a run cannot go on, final unless a person changes something
-// and starts another run. Reason and message become those of the condition.
+// An Error fails an attempt. Its fields become the reason and message of the run's condition.
 type Error struct {
 	Reason  crds.TaskRunReason
 	Message string

@@ -5,6 +5,7 @@ package layout
 import (
 	"fmt"
 	"math"
+	"strconv"
 	"strings"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"millrace/crds"
+	"millrace/reconcile/internal/pure"
 )
 
 // Labels and annotations that tkn, dashboards and Tekton's tests depend on.
@@ -46,13 +48,19 @@ const ArtifactsFile = "artifacts/provenance.json"
 // StopDeadline is the value of activeDeadlineSeconds that stops a pod immediately.
 const StopDeadline = 1
 
-const maxNameLength = 63 // of a DNS label
-
-// Attempt counts from 0; each has a pod of its own.
+// Attempt returns the number of the run's current attempt, starting at 0.
 func Attempt(run *crds.TaskRun) int { return len(run.Status.RetriesStatus) }
 
-// ActiveDeadline is a net under the controller's own time-out, which ends the
-// run first and says why; it holds when no controller is there.
+// PodName returns the attempt's deterministic pod name, so the API server rejects a duplicate pod.
+func PodName(run *crds.TaskRun) string {
+	suffix := "-pod"
+	if n := Attempt(run); n > 0 {
+		suffix += "-retry" + strconv.Itoa(n)
+	}
+	return pure.ChildName(run.Name, suffix)
+}
+
+// ActiveDeadline returns activeDeadlineSeconds, a backstop for when the controller is down.
 func ActiveDeadline(timeout time.Duration) int64 {
 	if timeout == 0 {
 		return math.MaxInt32
@@ -68,7 +76,7 @@ func Owner(run *crds.TaskRun) metav1.OwnerReference {
 // IsStep reports whether the container runs a step.
 func IsStep(container string) bool { return strings.HasPrefix(container, StepPrefix) }
 
-// StepContainer is the step's container; unnamed steps are numbered.
+// StepContainer returns the container name of step i. Unnamed steps are numbered.
 func StepContainer(step crds.Step, i int) string {
 	if step.Name == "" {
 		return fmt.Sprintf("%sunnamed-%d", StepPrefix, i)
@@ -81,7 +89,7 @@ func StepName(step crds.Step, i int) string {
 	return StepContainer(step, i)[len(StepPrefix):]
 }
 
-// SidecarContainer is the sidecar's container; unnamed sidecars are numbered.
+// SidecarContainer returns the container name of sidecar i. Unnamed sidecars are numbered.
 func SidecarContainer(sidecar crds.Sidecar, i int) string {
 	if sidecar.Name == "" {
 		return fmt.Sprintf("%sunnamed-%d", SidecarPrefix, i)
@@ -89,11 +97,10 @@ func SidecarContainer(sidecar crds.Sidecar, i int) string {
 	return truncateName(SidecarPrefix, sidecar.Name)
 }
 
-// truncateName never cuts into the prefix: a name of nothing but dashes would leave less
-// than that, and the container would be nobody's. It leaves the prefix alone, which
-// is no legal name and is refused as one.
+// truncateName always keeps the whole prefix, which identifies the kind of container. A name of
+// only dashes leaves just the prefix, which validation rejects.
 func truncateName(prefix, name string) string {
-	if limit := maxNameLength - len(prefix); len(name) > limit {
+	if limit := pure.MaxName - len(prefix); len(name) > limit {
 		name = strings.TrimRight(name[:limit], "-")
 	}
 	return prefix + name

@@ -8,7 +8,7 @@ import (
 )
 
 // A container's name is cut to a label's length, and stays a label.
-func TestContainerNameIsALabel(t *testing.T) {
+func TestStepContainerNameIsValidLabel(t *testing.T) {
 	for step, want := range map[string]string{
 		"":                                "step-unnamed-3",
 		"a":                               "step-a",

@@ -7,7 +7,7 @@ import (
 	"millrace/crds"
 )
 
-// A stepResult is where a result of a step is kept, and which part of it is meant.
+// A StepResult identifies a step's result, or one element of that result.
 type StepResult struct {
 	Container string
 	Name      string
@@ -16,8 +16,7 @@ type StepResult struct {
 
 func (r StepResult) String() string { return r.Container + "/" + r.Name + r.Selector }
 
-// FindStepResult reads steps.<step>.results.<result>, maybe with an index or a
-// key, as a result that one of these steps declares.
+// FindStepResult parses steps.<step>.results.<result>[selector], for a result that a step declares.
 func FindStepResult(steps []crds.Step, reference string) (StepResult, bool) {
 	step, rest, _ := strings.Cut(strings.TrimPrefix(reference, "steps."), ".results.")
 	for i := range steps {
@@ -34,20 +33,20 @@ func FindStepResult(steps []crds.Step, reference string) (StepResult, bool) {
 	return StepResult{}, false
 }
 
-var undeclaredResult = regexp.MustCompile(`^steps\.([\w-]+)\.results\.([\w-]+)([.\[].*)?$`)
+var stepResultPattern = regexp.MustCompile(`^steps\.([\w-]+)\.results\.([\w-]+)([.\[].*)?$`)
 
 // ParseStepResult is like FindStepResult, but also accepts a result that no step declares.
 func ParseStepResult(steps []crds.Step, reference string) (StepResult, bool) {
 	if result, ok := FindStepResult(steps, reference); ok {
 		return result, true
 	}
-	if m := undeclaredResult.FindStringSubmatch(reference); m != nil {
+	if m := stepResultPattern.FindStringSubmatch(reference); m != nil {
 		return StepResult{StepPrefix + m[1], m[2], normalizeSelector(m[3])}, true
 	}
 	return StepResult{}, false
 }
 
-// normalizeSelector writes .key, ["key"] and ['key'] as [key].
+// normalizeSelector rewrites .key, ["key"] and ['key'] as [key].
 func normalizeSelector(selector string) string {
 	if key, ok := strings.CutPrefix(selector, "."); ok {
 		return "[" + key + "]"

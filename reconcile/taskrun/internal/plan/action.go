@@ -10,7 +10,7 @@ import (
 	"millrace/reconcile/internal/pure"
 )
 
-// An Action is one of the API calls below.
+// An Action is one idempotent step of a Plan.
 type Action interface {
 	fmt.Stringer
 	action()
@@ -22,44 +22,41 @@ type PatchMetadata struct {
 	Annotations map[string]string
 }
 
-// PatchStatus makes the status of the run this one.
+// PatchStatus sets the status of the run.
 type PatchStatus struct{ Status crds.TaskRunStatus }
 
-// CreatePod creates the pod of the attempt, and marks it ready if it turns out to
-// have no sidecar to wait for.
+// CreatePod creates the attempt's pod, and marks it ready if it has no sidecar to wait for.
 type CreatePod struct{ Pod *corev1.Pod }
 
-// CreateClaim creates a claim for a workspace of the run.
+// CreateClaim creates the PVC of a workspace.
 type CreateClaim struct{ Claim *corev1.PersistentVolumeClaim }
 
-// FindClaim sees to it that a claim that was made for the run is there yet.
+// FindClaim checks that a PVC that was created for the run still exists.
 type FindClaim struct{ Name string }
 
-// CreateRequest asks a resolver for the task, unless it has been asked.
+// CreateRequest creates a ResolutionRequest.
 type CreateRequest struct{ Request *crds.ResolutionRequest }
 
-// DeletePod deletes a pod that still has that UID, and that resource version unless it
-// is empty: one that has changed is looked at again.
+// DeletePod deletes the pod if it still has this UID and, if Version is set, this resource version.
 type DeletePod struct {
 	Name    string
 	UID     types.UID
 	Version string
 }
 
-// StopPod ends the containers of a pod that still has that UID, and leaves the
-// pod, with its logs, where it is.
+// StopPod stops the containers of the pod with this UID, and keeps the pod and its logs.
 type StopPod struct {
 	Name string
 	UID  types.UID
 }
 
-// MarkPodReady lets the first step start in a pod that still has that UID.
+// MarkPodReady allows the first step to start in the pod with this UID.
 type MarkPodReady struct {
 	Name string
 	UID  types.UID
 }
 
-// FallBack has new pods get the entrypoint by an init container for a while.
+// FallBack makes new pods copy the entrypoint with an init container for a limited time.
 type FallBack struct{ Because string }
 
 func (PatchMetadata) action() {}
@@ -92,7 +89,7 @@ func (a DeletePod) String() string { return fmt.Sprintf("delete pod %s, uid %s",
 func (a StopPod) String() string   { return fmt.Sprintf("stop pod %s, uid %s", a.Name, a.UID) }
 func (a FallBack) String() string  { return "fall back to the init container: " + a.Because }
 
-// UnblockPod checks a pod that cannot join the node of its peers.
+// UnblockPod checks a pod that cannot join the node of its coscheduled peers, and may recreate it.
 type UnblockPod struct{ Recreate DeletePod }
 
 func (UnblockPod) action()          {}

@@ -16,20 +16,14 @@ import (
 	"millrace/reconcile/taskrun/internal/workspace"
 )
 
-// A claim that was made for a run may be deleted under it. What an attempt has left in
-// it is lost then, and no later one is to work on an empty volume as if nothing had
-// happened (docs/decisions.md). As long as no step has begun, there is nothing to lose.
-
-// annotationClaimsState, in the status, says of an attempt that is over that it has begun,
-// and may have written to the run's claims. Its steps do not always tell: they may have
-// been seen to begin, and their pod be gone, before that could be written.
+// annotationClaimsState in the status records that an earlier attempt may have written to the run's
+// PVCs. Step states are not enough, because a pod can be deleted before they are stored.
 const (
 	annotationClaimsState = "millrace.dev/workspace-claims"
 	claimsInUse           = "in-use"
 )
 
-// createdClaims are the names of the claims that were there before the pod: those of the
-// run itself, and those that its PipelineRun has made for it.
+// createdClaims returns the names of the PVCs that the run or its PipelineRun created.
 func createdClaims(run *crds.TaskRun, c workspace.Config) []string {
 	names := pipelineClaims(run)
 	for _, claim := range taskspec.Claims(run, c) {
@@ -42,7 +36,7 @@ func pipelineClaims(run *crds.TaskRun) []string {
 	return strings.FieldsFunc(run.Annotations[annotationPipelineClaims], func(r rune) bool { return r == ',' })
 }
 
-// markClaimsUsed are the annotations of the status of a run whose attempt has begun.
+// markClaimsUsed returns the status annotations for a run whose attempt has started.
 func markClaimsUsed(run *crds.TaskRun, c workspace.Config) map[string]string {
 	if len(taskspec.Claims(run, c)) == 0 {
 		return run.Status.Annotations
@@ -50,7 +44,8 @@ func markClaimsUsed(run *crds.TaskRun, c workspace.Config) map[string]string {
 	return pure.Merged(run.Status.Annotations, map[string]string{annotationClaimsState: claimsInUse})
 }
 
-// ensureClaims sees to it that the claims are there before the pod is.
+// ensureClaims creates the run's PVCs. Once an attempt has used them, it only checks that they
+// exist: a retry must not continue on an empty volume.
 func ensureClaims(run *crds.TaskRun, claims []*corev1.PersistentVolumeClaim) []Action {
 	used := run.Status.Annotations[annotationClaimsState] == claimsInUse
 	var actions []Action
@@ -64,8 +59,7 @@ func ensureClaims(run *crds.TaskRun, claims []*corev1.PersistentVolumeClaim) []A
 	return actions
 }
 
-// mountedClaims are the claims of those that the pod mounts. What tells of the others is an
-// annotation that a pipeline within a pipeline hands on to all of its runs.
+// mountedClaims keeps the PVCs that the pod mounts; a nested pipeline lists others too.
 func mountedClaims(pod *corev1.Pod, claims []string) []string {
 	return slices.DeleteFunc(claims, func(name string) bool {
 		return !slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool {
@@ -76,10 +70,8 @@ func mountedClaims(pod *corev1.Pod, claims []string) []string {
 
 const claimCheckInterval = 15 * time.Second
 
-// awaitClaims adds to what is done about a pending pod: a claim that was made for the run
-// or its pipeline, and that the scheduler has something against, is looked for, and the
-// attempt ends if it is gone. The scheduler alone is not believed: it may not have been
-// told of a new claim yet. A claim of somebody else's may be yet to come.
+// awaitClaims adds checks for a pending pod's PVCs, and fails the attempt if one was deleted. The
+// scheduler's message is not proof, because the scheduler may not have seen a new PVC yet.
 func (pl planner) awaitClaims(runStatus crds.TaskRunStatus, p Plan) Plan {
 	if pl.LostClaim != "" {
 		return pl.abandonPod(runStatus, claimLostError(pl.Run, pl.LostClaim))
@@ -91,10 +83,8 @@ func (pl planner) awaitClaims(runStatus crds.TaskRunStatus, p Plan) Plan {
 	return p
 }
 
-// possiblyLostClaims are the claims that may be gone: those that the scheduler names. Of one that
-// goes while it has no volume yet the scheduler says nothing new, or not for minutes: it
-// has said that some claim has none, or it says nothing, since it waits for the volume.
-// Then all are suspected of a pod that has waited longer than is usual (seed 1109).
+// possiblyLostClaims returns the PVCs that the scheduler names. The scheduler may not report the
+// deletion of an unbound PVC for minutes, so all PVCs are checked once the pod is overdue.
 func possiblyLostClaims(pod *corev1.Pod, clock runClock, claims []string) []string {
 	message := status.UnschedulableMessage(pod)
 	awaitsVolume := pod.Spec.NodeName == "" && (message == "" || strings.Contains(message, "unbound immediate PersistentVolumeClaims"))

@@ -13,7 +13,7 @@ import (
 	"millrace/reconcile/taskrun/internal/status"
 )
 
-// runClock answers questions about a run's start time, timeout and delays at one instant.
+// runClock computes a run's start time, deadline and delays at one instant.
 type runClock struct {
 	run          *crds.TaskRun
 	now          time.Time
@@ -25,7 +25,6 @@ func newRunClock(run *crds.TaskRun, now time.Time, c Config) runClock {
 	return runClock{run: run, now: now, timeout: attemptTimeout(run, c), explainAfter: c.ExplainPendingAfter}
 }
 
-// attemptTimeout is how long one attempt of the run may take; 0 for ever.
 func attemptTimeout(run *crds.TaskRun, c Config) time.Duration {
 	if run.Spec.Timeout != nil {
 		return run.Spec.Timeout.Duration
@@ -37,13 +36,12 @@ func (c runClock) startTime() *metav1.Time {
 	return pure.StartTime(c.now, c.run.CreationTimestamp)
 }
 
-// podCreationTime is when the pod was made, by the server's clock, as far as that can be by
-// this machine's: not before the run was first said to be under way or an earlier
-// attempt had ended, and not in the future. A server that is an hour behind would have the run timed out.
+// podCreationTime returns the pod's creation time, clamped between the run's last transition or
+// previous attempt and now. Otherwise a slow API server clock could time out the run.
 func (c runClock) podCreationTime(pod *corev1.Pod) *metav1.Time {
 	created := pod.CreationTimestamp
-	if c, ok := c.run.Status.Conditions.Get(crds.ConditionSucceeded); ok && created.Before(&c.LastTransitionTime) {
-		created = c.LastTransitionTime
+	if condition, ok := c.run.Status.Conditions.Get(crds.ConditionSucceeded); ok && created.Before(&condition.LastTransitionTime) {
+		created = condition.LastTransitionTime
 	}
 	if n := len(c.run.Status.RetriesStatus); n > 0 {
 		if previousEnd := c.run.Status.RetriesStatus[n-1].CompletionTime; previousEnd != nil && created.Before(previousEnd) {
@@ -56,13 +54,12 @@ func (c runClock) podCreationTime(pod *corev1.Pod) *metav1.Time {
 	return &created
 }
 
-// timedOut leaves a pod that had ended in time to be judged by how it ended:
-// nobody is to blame for the time that the controller was away.
+// timedOut is false for a pod that completed in time, even if the controller sees it late.
 func (c runClock) timedOut(pod *corev1.Pod) bool {
 	if c.timeout == 0 {
 		return false
 	}
-	// A run that waited for quota may not have been told yet that it has begun.
+	// A run that waited for quota may have no start time yet.
 	if podOwnership(pod, c.run) == ownedByRun && exceededPodDeadline(pod, c.timeout) {
 		return true
 	}
@@ -76,26 +73,24 @@ func (c runClock) timedOut(pod *corev1.Pod) bool {
 	if podOwnership(pod, c.run) != ownedByRun || !status.IsComplete(pod) {
 		return true
 	}
-	// The timeout deletes the pod before it writes the status. If that write failed, the
-	// failure seen now is our own doing, even if the node's clock puts it earlier.
+	// A timeout deletes the pod before it writes the status. If that write failed, the controller
+	// caused this pod failure, even if the node's clock puts it before the deadline.
 	if pod.DeletionTimestamp != nil && status.PodFailed(pod) {
 		return true
 	}
-	// Times of pods are in whole seconds, and a pod that we ended, ended in the
-	// second of the deadline at the earliest.
+	// Pod times are in whole seconds, so a pod that the timeout stopped may finish at the deadline.
 	finished := status.FinishedAt(pod)
 	return finished.IsZero() || !finished.Before(deadline)
 }
 
-// exceededPodDeadline tells a pod that failed because the kubelet held it to the deadline that
-// it was made with, which is later than the run's: the node's clock may tell
-// another time, and need not be believed for that.
+// exceededPodDeadline reports whether the kubelet enforced the pod's original deadline. That
+// deadline is later than the run's, so the run has timed out whatever the node's clock shows.
 func exceededPodDeadline(pod *corev1.Pod, limit time.Duration) bool {
 	deadline := pod.Spec.ActiveDeadlineSeconds
 	return pod.Status.Reason == "DeadlineExceeded" && deadline != nil && *deadline == layout.ActiveDeadline(limit) && status.PodFailed(pod)
 }
 
-// untilTimeout is how long the attempt may still take; 0 for ever.
+// untilTimeout returns the attempt's remaining time, or 0 if it has no deadline.
 func (c runClock) untilTimeout(runStatus crds.TaskRunStatus) time.Duration {
 	if c.timeout == 0 || runStatus.StartTime == nil {
 		return 0
@@ -103,13 +98,13 @@ func (c runClock) untilTimeout(runStatus crds.TaskRunStatus) time.Duration {
 	return max(time.Millisecond, runStatus.StartTime.Add(c.timeout).Sub(c.now))
 }
 
-// retryDelay is when to try again what was refused for now.
+// retryDelay returns the backoff after a transient failure. It grows with the time already waited.
 func (c runClock) retryDelay() time.Duration {
 	since := c.run.CreationTimestamp.Time
 	if condition := c.run.Succeeded(); !condition.LastTransitionTime.IsZero() {
 		since = condition.LastTransitionTime.Time
 	}
-	if start := c.run.Status.StartTime; start != nil && start.After(since) { // of an attempt that is not the first
+	if start := c.run.Status.StartTime; start != nil && start.After(since) { // a retry starts a new backoff
 		since = start.Time
 	}
 	return pure.Pause(c.now.Sub(since))
@@ -119,10 +114,8 @@ func (c runClock) inRejectionGrace(runStatus crds.TaskRunStatus) bool {
 	return runStatus.StartTime != nil && c.now.Sub(runStatus.StartTime.Time) < rejectionGrace
 }
 
-// explainPendingAt is when a run begins to say what it waits for: earlier, every pod
-// would cost a write or two for words that nobody has time to read. A server whose clock
-// is ahead says that the pod is yet to be made: it was after the attempt had begun, by
-// this clock (seed 1446).
+// explainPendingAt returns when the run starts to report why its pod is pending. The delay saves
+// status writes for pods that start quickly. A creation time in the future indicates clock skew.
 func (c runClock) explainPendingAt(pod *corev1.Pod) time.Time {
 	created := pod.CreationTimestamp.Time
 	if started := c.run.Status.StartTime; started != nil && created.After(c.now) {

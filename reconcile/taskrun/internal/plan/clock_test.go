@@ -19,7 +19,7 @@ func newPlanner(o Observation, now time.Time) planner {
 
 // A run lasts as long as it may by one clock, this machine's, though the server's
 // be an hour off.
-func TestAServersClockDoesNotMakeTheTimeOfARun(t *testing.T) {
+func TestStartTimeToleratesServerClockSkew(t *testing.T) {
 	now := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
 	for _, off := range []time.Duration{-time.Hour, -time.Second, 30 * time.Second, time.Hour} {
 		run := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "build", UID: "u1", CreationTimestamp: metav1.NewTime(now.Add(off))}}
@@ -39,7 +39,7 @@ func TestAServersClockDoesNotMakeTheTimeOfARun(t *testing.T) {
 }
 
 // The second attempt has waited for quota. It does not begin before the first ended.
-func TestAnAttemptBeginsAfterTheOneBefore(t *testing.T) {
+func TestRetryStartsAfterPreviousAttempt(t *testing.T) {
 	now := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
 	run := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "build", UID: "u1"}}
 	run.Status.Conditions.Set(status.InProgress(crds.TaskRunReasonStarted, ""), now.Add(-time.Minute))
@@ -55,7 +55,7 @@ func TestAnAttemptBeginsAfterTheOneBefore(t *testing.T) {
 
 // A server that is an hour ahead has made the pod in an hour, and the run says all the
 // same what it waits for.
-func TestWhatAPodWaitsForIsToldByThisClock(t *testing.T) {
+func TestPendingExplanationUsesLocalClock(t *testing.T) {
 	now := time.Unix(10_000, 0)
 	run := &crds.TaskRun{}
 	run.Status.StartTime = &metav1.Time{Time: now.Add(-time.Minute)}

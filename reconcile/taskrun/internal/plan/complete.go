@@ -18,22 +18,21 @@ func (pl planner) fail(failed *failure.Error) Plan {
 	return pl.completeAttempt(pl.Run.Status, status.Failed(failed.Reason, failed.Message), nil)
 }
 
-// failAfter is refuse for a run whose metadata and status are about to be written.
+// failAfter is like fail, but performs the preceding actions first and starts from runStatus.
 func (pl planner) failAfter(preceding []Action, runStatus crds.TaskRunStatus, failed *failure.Error) Plan {
 	if pl.Run.Status.TaskSpec == nil && encodedSize(runStatus.TaskSpec) > maxSpecCopyBytes {
-		runStatus.TaskSpec = nil // so that the failure can be stored
+		runStatus.TaskSpec = nil // keeps the status small enough to store
 	}
 	p := pl.completeAttempt(runStatus, status.Failed(failed.Reason, failed.Message), nil)
 	p.Actions = slices.Concat(preceding, p.Actions)
 	return p
 }
 
-// failWithoutRetry fails a run that another attempt cannot help, or could harm.
+// failWithoutRetry fails a run for which a retry would be useless or harmful.
 func (pl planner) failWithoutRetry(failed *failure.Error) Plan {
 	return pl.completeRun(pl.Run.Status, status.Failed(failed.Reason, failed.Message))
 }
 
-// completeRun ends the run with what its status says so far.
 func (pl planner) completeRun(runStatus crds.TaskRunStatus, condition crds.Condition) Plan {
 	if pl.mayHaveUncachedPod() {
 		return confirmPodAbsent(condition)
@@ -41,9 +40,8 @@ func (pl planner) completeRun(runStatus crds.TaskRunStatus, condition crds.Condi
 	return pl.patchStatus("the run ends: "+condition.Reason, pl.completedStatus(runStatus, condition))
 }
 
-// mayHaveUncachedPod tells that an attempt has no pod in the cache, and nobody has asked the
-// server. No attempt ends on that: its pod would go on, and the next one's beside it
-// (seed 1023).
+// mayHaveUncachedPod reports whether only the cache shows that the attempt has no pod. The attempt
+// must not complete yet, or its pod could keep running beside the next attempt's pod.
 func (pl planner) mayHaveUncachedPod() bool {
 	return pl.Pod == nil && !pl.PodFromServer && pl.Run.Status.TaskSpec != nil
 }
@@ -52,7 +50,6 @@ func confirmPodAbsent(condition crds.Condition) Plan {
 	return Plan{Why: "the attempt ends, and the cache has no pod of it: " + condition.Reason, FindPod: true}
 }
 
-// completedStatus is the status of an attempt that has ended so.
 func (pl planner) completedStatus(runStatus crds.TaskRunStatus, condition crds.Condition) crds.TaskRunStatus {
 	runStatus = pl.withCondition(runStatus, condition)
 	if runStatus.StartTime == nil {
@@ -66,12 +63,9 @@ func (pl planner) completedStatus(runStatus crds.TaskRunStatus, condition crds.C
 	return runStatus
 }
 
-// completeAttempt ends the attempt, and the run with it unless that is to be tried again.
-// stop, if not nil, is what has to be done about the pod. For the end of a run it
-// comes last, for were the pod gone first a crash in between would have it made
-// again. Before another attempt it comes first, because afterwards nobody looks at
-// the pods of earlier ones. It also comes first for a pod that lost its label: the cache
-// cannot show that pod to the next process, which would leave it running.
+// completeAttempt retries or completes the run. The optional stop action normally follows the
+// status write, because a crash after a deletion would recreate the pod. It comes first for a retry
+// and for an uncached pod, because no later reconcile would see that pod.
 func (pl planner) completeAttempt(runStatus crds.TaskRunStatus, condition crds.Condition, stop Action) Plan {
 	retried := condition.Status == corev1.ConditionFalse && pl.Run.IsRetriable()
 	var p Plan
@@ -90,14 +84,11 @@ func (pl planner) completeAttempt(runStatus crds.TaskRunStatus, condition crds.C
 	return p
 }
 
-// maxSpecCopyBytes is how many bytes copies of the task may take in the status: an object
-// has room for 1.5 MiB, and its spec and results are in there too.
+// maxSpecCopyBytes limits the copies of the task in the status. An object holds at most 1.5 MiB.
 const maxSpecCopyBytes = 512 << 10
 
-// retry files the attempt away, whole, and begins another, which has its own time
-// and its own pod, and the same task. A task so large that the copies in all the
-// attempts might make the run too large to be stored is not filed with them: it is
-// the same in all, and stays in the status.
+// retry moves the attempt's status to retriesStatus and resets the status for the next attempt. It
+// omits a large task from retriesStatus, because all attempts run the same task.
 func (pl planner) retry(runStatus crds.TaskRunStatus, condition crds.Condition) Plan {
 	if pl.mayHaveUncachedPod() {
 		return confirmPodAbsent(condition)
@@ -114,7 +105,7 @@ func (pl planner) retry(runStatus crds.TaskRunStatus, condition crds.Condition) 
 	}
 	runStatus.StartTime, runStatus.CompletionTime, runStatus.PodName = nil, nil, ""
 	if pl.Run.Status.TaskSpec == nil && pl.Pod == nil {
-		runStatus.TaskSpec = nil // it failed validation, which a stored spec would skip
+		runStatus.TaskSpec = nil // a stored spec would skip the validation that failed
 	}
 	runStatus.Steps, runStatus.Sidecars, runStatus.Results, runStatus.Artifacts = onlyProvenance(runStatus.Steps), nil, nil, nil
 	p := pl.patchStatus("the attempt failed and another follows: "+condition.Reason, pl.withCondition(runStatus, status.InProgress(crds.TaskRunReasonToBeRetried, condition.Message)))
@@ -125,7 +116,7 @@ func (pl planner) retry(runStatus crds.TaskRunStatus, condition crds.Condition) 
 func encodedSize(spec *crds.TaskSpec) int {
 	raw, err := json.Marshal(spec)
 	if err != nil {
-		panic(err) // it was decoded from JSON
+		panic(err) // the spec was decoded from JSON
 	}
 	return len(raw)
 }

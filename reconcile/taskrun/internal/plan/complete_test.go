@@ -11,7 +11,7 @@ import (
 
 // Each attempt is filed away as its status was, with the task that it ran and how
 // it was run; but copies of a large task would make the run too large to be stored.
-func TestAttemptsAreFiledWhole(t *testing.T) {
+func TestRetryArchivesAttemptStatus(t *testing.T) {
 	for size, filed := range map[int]bool{1: true, maxSpecCopyBytes / 2: false} {
 		run := &crds.TaskRun{}
 		run.Spec.TaskSpec = &crds.TaskSpec{Steps: []crds.Step{{Name: "a", Image: "x", Script: strings.Repeat("x", size)}}}

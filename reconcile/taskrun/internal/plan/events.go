@@ -10,7 +10,7 @@ import (
 // doubles after each read, because the API server scans the namespace's events in etcd.
 const firstEventCheckDelay = 15 * time.Second
 
-// An inquiry is what events have told of a pod, and when they were asked.
+// An EventCheck records the last read of a pod's events.
 type EventCheck struct {
 	pod     types.UID
 	readAt  time.Time
@@ -18,7 +18,7 @@ type EventCheck struct {
 	delay   time.Duration
 }
 
-// Next returns the inquiry that follows e.
+// Next records a new read, and doubles the delay if the pod is the same.
 func (e EventCheck) Next(pod types.UID, now time.Time, warning string) EventCheck {
 	if e.pod != pod {
 		return EventCheck{pod, now, warning, firstEventCheckDelay}
@@ -26,12 +26,10 @@ func (e EventCheck) Next(pod types.UID, now time.Time, warning string) EventChec
 	return EventCheck{pod, now, warning, max(firstEventCheckDelay, 2*e.delay)}
 }
 
-// isFresh tells whether it is of that pod, and need not be made again yet.
 func (e EventCheck) isFresh(pod types.UID, now time.Time) bool {
 	return e.pod == pod && e.remaining(now) > 0
 }
 
-// remaining is how long it holds.
 func (e EventCheck) remaining(now time.Time) time.Duration {
 	return e.readAt.Add(e.delay).Sub(now)
 }

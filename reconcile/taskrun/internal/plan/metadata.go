@@ -9,8 +9,7 @@ import (
 	"millrace/reconcile/taskrun/internal/taskspec"
 )
 
-// inheritedMetadata returns the labels and annotations that a run takes from its
-// Task, or nil if it has them all. The run's own values take precedence.
+// inheritedMetadata returns the Task's labels and annotations that the run lacks, or nil.
 func inheritedMetadata(run *crds.TaskRun, task *crds.Task, c pod.Config) *PatchMetadata {
 	if task == nil {
 		return nil
@@ -44,8 +43,7 @@ func (pl planner) failWithMetadata(failed *failure.Error) Plan {
 	return pl.failAfter(preceding, runStatus, failed)
 }
 
-// provenance is that of a run which begins: the settings of the program, and where its
-// task was found if it is not an object of the run's own namespace.
+// provenance returns the controller's settings and, for a Task from a resolver, the Task's source.
 func provenance(o *Observation, c Config) *crds.Provenance {
 	ref := o.Run.Spec.TaskRef
 	if ref == nil || ref.Resolver == "" || o.Task == nil || c.OmitRefSource {
@@ -54,7 +52,7 @@ func provenance(o *Observation, c Config) *crds.Provenance {
 	return resolution.Provenance(c.Provenance, o.TaskLookup.Source, crds.KindTask, o.Task, o.Task.Spec)
 }
 
-// onlyProvenance returns what a retry keeps of the step states.
+// onlyProvenance strips the step states down to the provenance, which a retry keeps.
 func onlyProvenance(states []crds.StepState) []crds.StepState {
 	var trimmed []crds.StepState
 	for _, state := range states {

@@ -25,7 +25,7 @@ func FuzzLabelsAndAnnotations(f *testing.F) {
 		task := &crds.Task{ObjectMeta: metav1.ObjectMeta{Name: "task", Labels: map[string]string{key: text, other: value}, Annotations: map[string]string{key: value, other: value}}}
 		run.Spec.TaskRef = &crds.TaskRef{Name: "task"}
 
-		built, err := pod.Build(pod.Input{Name: "run-pod", Run: run, Spec: &crds.TaskSpec{Steps: []crds.Step{{Script: "x"}}}, Config: pod.Config{Release: "abcdef0"}})
+		built, err := pod.Build(pod.Input{Run: run, Spec: &crds.TaskSpec{Steps: []crds.Step{{Script: "x"}}}, Config: pod.Config{Release: "abcdef0"}})
 		if err != nil {
 			return // an annotation of Millrace has an invalid value
 		}

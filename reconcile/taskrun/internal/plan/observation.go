@@ -14,72 +14,44 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// An Observation is what one reconcile knows. Nothing else enters a plan but the
-// time and the configuration.
+// An Observation is the state that one reconcile has read.
 type Observation struct {
-	// Run is the TaskRun; of one that cannot be decoded, metadata and conditions.
-	Run *crds.TaskRun
-	// DecodeErr is why Run could not be decoded whole; nil as a rule.
+	Run       *crds.TaskRun // only metadata and conditions if DecodeErr is set
 	DecodeErr error
-	// Task is the Task of spec.taskRef. It is looked at until status.taskspec.Written is
-	// there, and only until then.
-	Task *crds.Task
-	// TaskLookup is the outcome of resolving spec.taskRef.
-	TaskLookup resolution.Outcome
-	// StepActions are the StepActions that the steps of the task refer to, by taskspec.ActionKey; they
-	// are looked at for as long as Task is.
+	GroupWait *GroupWait // set while the run has no slot in its concurrency group
+
+	// These fields are read only until the run has status.taskSpec.
+	Task        *crds.Task // nil for an embedded task
+	TaskLookup  resolution.Outcome
 	StepActions taskspec.Actions
-	// LimitRanges are those of the namespace; like Credentials they are looked for when
-	// there is no pod yet.
+
+	// These fields are read only while the attempt has no pod.
 	LimitRanges []corev1.LimitRange
-	// Credentials are those that a new pod's steps get.
 	Credentials []pod.Credential
-	// SecretErr is why the secrets that say so could not be read, for now; nil as a rule.
-	SecretErr error
-	// Pod is the pod that has the name of the attempt's pod, whoever made it.
-	Pod *corev1.Pod
-	// PodFromServer is true if the server was asked for it, and not the cache alone: there
-	// a pod that has lost its label looks as if it had been deleted.
-	PodFromServer bool
-	// StartObserved is true if this process has seen the attempt's first step begin.
-	StartObserved bool
-	// PodUncached is true for a pod that the server has and the cache has not,
-	// because its labels were damaged: no event will come of it.
-	PodUncached bool
-	// Images are the answers to the look-ups that a plan has asked for.
-	Images map[string]pod.ImageLookup
-	// CreateErr is the server's answer to the creation of the pod, or of a claim that it
-	// needs, in this reconcile.
-	CreateErr error
-	// LostClaim is a claim that was made for the run, or for its pipeline, that a plan had
-	// looked for, and that the server has no more; empty as a rule.
-	LostClaim string
-	// NotBefore is when a pod that was refused in an earlier reconcile may be tried
-	// again.
-	NotBefore time.Time
-	// StoreErr is the server's answer to a write of the run, in this reconcile,
-	// that it will never take.
-	StoreErr error
-	// GroupWait is set while the run has no slot in its concurrency group.
-	GroupWait *GroupWait
-	// ResultsLog is the log of the pod's collector, once a plan has asked for it.
-	ResultsLog []byte
-	// ResultsLogErr is why that log could not be read, for good; nil as a rule.
-	ResultsLogErr error
-	// Events is what events have told when they were last asked what is the matter with the
-	// run's pod, which may have been another one; zero before.
-	Events EventCheck
-	// MayFallBack allows to replace a pod whose image volume cannot be mounted.
-	MayFallBack bool
-	// ImageVolume selects an image volume instead of an init container for a new pod's entrypoint.
-	ImageVolume bool
+	SecretErr   error     // the controller may not read the ServiceAccount's Secrets
+	NotBefore   time.Time // earliest retry of a rejected pod creation
+
+	Pod           *corev1.Pod // the pod with the attempt's pod name, whichever owner it has
+	PodFromServer bool        // Pod, or its absence, was read from the API server
+	PodUncached   bool        // Pod lost its label, so it produces no watch events
+	StartObserved bool        // this process saw the attempt's first step start
+	ImageVolume   bool        // a new pod mounts the entrypoint's image
+	MayFallBack   bool        // a pod whose image volume fails may be replaced
+
+	// These fields hold the responses to the actions and reads of earlier plans.
+	Images        map[string]pod.ImageLookup
+	CreateErr     error  // rejection of a pod, PVC or ResolutionRequest
+	StoreErr      error  // permanent rejection of a write to the run
+	LostClaim     string // a PVC that FindClaim did not find
+	ResultsLog    []byte // the collector's log; nil until it is read
+	ResultsLogErr error  // permanent failure to read that log
+	Events        EventCheck
 
 	Derived
 }
 
 // Derived holds what the caller computes with packages that planning must not import.
 type Derived struct {
-	PodName      string // of the current attempt
 	OtherManager string // the controller that manages the run; empty for this controller
 	PodBlocked   bool   // Pod cannot join the node of its coscheduled peers
 
@@ -113,7 +85,6 @@ type Config struct {
 // OwnsPod reports whether Pod is controlled by Run.
 func (o *Observation) OwnsPod() bool { return podOwnership(o.Pod, o.Run) == ownedByRun }
 
-// attemptStarted tells whether the attempt's first step is known to have begun.
 func (o *Observation) attemptStarted() bool {
 	return o.StartObserved || status.StepsStarted(o.Run.Status.Steps)
 }
@@ -121,15 +92,14 @@ func (o *Observation) attemptStarted() bool {
 type ownership int
 
 const (
-	noPod            ownership = iota
-	ownedByRun                 // its controller is this very run
-	awaitingDeletion           // somebody else's, and about to go: see whose
+	noPod ownership = iota
+	ownedByRun
+	awaitingDeletion // another owner's pod that will soon release the name
 	ownedByOther
 )
 
-// podOwnership goes by the UID: a name says nothing about who made a pod. One that is
-// being deleted will leave its name to us, and so will the pod of a deleted run of
-// our name, once the garbage collector comes to it.
+// podOwnership compares UIDs, because a name does not identify an owner. The pod of a deleted run
+// with the same name counts as awaitingDeletion, because the garbage collector will remove it.
 func podOwnership(pod *corev1.Pod, run *crds.TaskRun) ownership {
 	if pod == nil {
 		return noPod

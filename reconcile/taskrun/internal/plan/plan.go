@@ -13,19 +13,18 @@ import (
 	"millrace/reconcile/taskrun/internal/status"
 )
 
-// A Plan is what one reconcile is going to do: the actions in their order, then
-// what it has to find out, after which another plan is made at once; else, a pause.
+// A Plan lists the actions of one reconcile, followed by a read and a new plan, or by a requeue.
 type Plan struct {
-	Why     string        // in words, for people
-	Actions []Action      // each is safe to repeat
-	Lookups []string      // images whose entrypoint must be known to go on
-	ReadLog bool          // the log of the collector must be known to go on
-	Inquire bool          // what events tell of the pod must be known to go on
-	FindPod bool          // whether the server has the pod must be known to go on
-	Requeue time.Duration // look again after that; 0: when something changes
+	Why     string // explanation for logs and traces
+	Actions []Action
+	Lookups []string      // images to look up
+	ReadLog bool          // read the collector's log
+	Inquire bool          // read the pod's events
+	FindPod bool          // read the pod from the API server
+	Requeue time.Duration // delay until the next reconcile; 0 waits for a watch event
 }
 
-// String lists the plan, a line for the reason and a line for each step.
+// String formats the plan with one line for the reason and one for each step.
 func (p Plan) String() string {
 	var out strings.Builder
 	out.WriteString(p.Why)
@@ -53,8 +52,7 @@ func (p Plan) String() string {
 // NeedsRead reports whether the plan ends with a read, after which the caller must plan again.
 func NeedsRead(p Plan) bool { return len(p.Lookups) > 0 || p.ReadLog || p.Inquire || p.FindPod }
 
-// New decides what to do about a run. It is a function of its arguments and
-// changes none of them: no clock, no I/O, no memory of earlier plans.
+// New returns the plan for a run. It is a pure function and does not modify its arguments.
 func New(o Observation, now time.Time, c Config) Plan {
 	pl := planner{Observation: o, clock: newRunClock(o.Run, now, c), config: c}
 	run := o.Run
@@ -104,14 +102,13 @@ func (pl planner) planForPod() Plan {
 	case awaitingDeletion:
 		return pl.awaitPodName()
 	default:
-		// It may be this run's pod without its owner reference, and a retry would run beside it.
+		// The pod may be this run's without its owner reference, and a retry would run beside it.
 		return pl.failWithoutRetry(failure.Newf(crds.TaskRunReasonPodCreationFailed,
 			"failed to create task run pod %q: there is a pod %q that does not belong to this run; delete it or choose another name for the run", pl.Run.Name, pl.Pod.Name))
 	}
 }
 
-// awaitPodName waits until the pod's name is free, and says so where that takes time:
-// a finalizer may hold the old pod for ever.
+// awaitPodName waits for another owner's pod to be deleted, which a finalizer may block for ever.
 func (pl planner) awaitPodName() Plan {
 	waited := pl.clock.now.Sub(pl.Run.CreationTimestamp.Time)
 	p := Plan{Why: fmt.Sprintf("pod %s belongs to an earlier owner and awaits deletion", pl.Pod.Name)}
@@ -123,19 +120,18 @@ func (pl planner) awaitPodName() Plan {
 	return p
 }
 
-// withCondition returns the status with that condition.
 func (pl planner) withCondition(runStatus crds.TaskRunStatus, condition crds.Condition) crds.TaskRunStatus {
 	runStatus.Conditions = slices.Clone(runStatus.Conditions)
 	runStatus.Conditions.Set(condition, pl.clock.now)
-	if verified := pl.TaskLookup.Condition; verified != nil { // second, because tkn reads only the first
+	if verified := pl.TaskLookup.Condition; verified != nil { // added second, because tkn reads only the first condition
 		runStatus.Conditions.Set(*verified, pl.clock.now)
 	}
 	return runStatus
 }
 
-// patchStatus plans to store the status, unless the run has it already.
+// patchStatus returns a plan that writes the status if it has changed.
 func (pl planner) patchStatus(why string, runStatus crds.TaskRunStatus) Plan {
-	runStatus.ObservedGeneration = pl.Run.Status.ObservedGeneration // a spec that changed without consequence is no reason to write
+	runStatus.ObservedGeneration = pl.Run.Status.ObservedGeneration // a new generation alone does not justify a write
 	if pure.Same(pl.Run.Status, runStatus) {
 		return Plan{Why: why}
 	}
@@ -143,7 +139,7 @@ func (pl planner) patchStatus(why string, runStatus crds.TaskRunStatus) Plan {
 	return Plan{Why: why, Actions: []Action{PatchStatus{runStatus}}}
 }
 
-// withPolling shortens a wait where no event will end it.
+// withPolling shortens the delay for an uncached pod, which produces no watch events.
 func (pl planner) withPolling(wait time.Duration) time.Duration {
 	if pl.PodUncached {
 		return pure.Soonest(wait, 10*time.Second)

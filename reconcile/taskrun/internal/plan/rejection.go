@@ -17,8 +17,7 @@ import (
 	"millrace/reconcile/taskrun/internal/status"
 )
 
-// rejectionGrace is how long after the start of an attempt a rejection is retried if an
-// object that is about to be created could lift it.
+// rejectionGrace is how long after an attempt's start a possibly transient rejection is retried.
 const rejectionGrace = 5 * time.Second
 
 // A ClaimError is the API server's rejection of a workspace's PVC.
@@ -32,8 +31,7 @@ func (e *ClaimError) Error() string {
 }
 func (e *ClaimError) Unwrap() error { return e.Err }
 
-// handlePodRejection plans for a pod or PVC that the API server rejected. As in Tekton, the
-// attempt waits if the pod exceeds a quota, and fails for other rejections.
+// handlePodRejection follows Tekton: wait if the pod exceeds a quota, and otherwise fail.
 func (pl planner) handlePodRejection(runStatus crds.TaskRunStatus) Plan {
 	err := pl.CreateErr
 	_, isClaim := errors.AsType[*ClaimError](err)
@@ -44,20 +42,19 @@ func (pl planner) handlePodRejection(runStatus crds.TaskRunStatus) Plan {
 		return p
 	case isQuotaExceeded(err) && !isClaim:
 		return pl.awaitQuota(runStatus, err)
-	case apierrors.IsUnauthorized(err): // with that token, Tekton cannot store a failure either
+	case apierrors.IsUnauthorized(err): // the controller's token is invalid, which is not the run's fault
 		return pl.retryRejected("pod", runStatus, pl.clock.retryDelay())
 	case mayBeTransient(err, pl.WebhookUnavailable) && pl.clock.inRejectionGrace(runStatus):
 		return pl.retryRejected("pod", runStatus, time.Second)
 	case isClaim:
 		return pl.fail(failure.Newf(crds.TaskRunReasonCouldntCreateWorkspacePVC, "failed to create PVC for TaskRun %s/%s workspaces correctly: %v", pl.Run.Namespace, pl.Run.Name, err))
-	case isPodSecurity(err):
+	case isPodSecurityViolation(err):
 		return pl.fail(&failure.Error{Reason: crds.TaskRunReasonPodAdmissionFailed, Message: err.Error()})
 	default:
 		return pl.fail(failure.PodCreation(pl.Run, err))
 	}
 }
 
-// handleRequestRejection plans for a ResolutionRequest that the API server rejected.
 func (pl planner) handleRequestRejection() Plan {
 	if pl.CreateErrRetriable {
 		return pl.retryRejected("ResolutionRequest", pl.Run.Status, pl.clock.retryDelay())
@@ -72,9 +69,8 @@ func (pl planner) retryRejected(kind string, runStatus crds.TaskRunStatus, after
 	return p
 }
 
-// mayBeTransient reports whether a rejection is for something that is not there yet: a
-// ServiceAccount, PriorityClass or RuntimeClass, the status of a new quota, the
-// controller's RBAC permission, or a webhook's server.
+// mayBeTransient reports whether a rejection is caused by something that may appear soon: a
+// ServiceAccount, PriorityClass, RuntimeClass, quota status, RBAC permission or webhook server.
 func mayBeTransient(err error, webhookUnavailable bool) bool {
 	if !apierrors.IsForbidden(err) {
 		return webhookUnavailable || apierrors.IsNotFound(err) || apierrors.IsConflict(err)
@@ -83,9 +79,8 @@ func mayBeTransient(err error, webhookUnavailable bool) bool {
 		func(phrase string) bool { return strings.Contains(err.Error(), phrase) })
 }
 
-// awaitQuota takes the start back: a run that waits for its turn does not use up
-// its time. It is the one thing for which a start time ever changes, and it
-// happens only while the attempt has had no pod.
+// awaitQuota clears the start time, so that waiting for quota does not count against the timeout.
+// This is the only case in which an attempt's start time changes.
 func (pl planner) awaitQuota(runStatus crds.TaskRunStatus, err error) Plan {
 	runStatus.StartTime = nil
 	runStatus.PodName = ""
@@ -94,7 +89,7 @@ func (pl planner) awaitQuota(runStatus crds.TaskRunStatus, err error) Plan {
 	return p
 }
 
-// isQuotaConflict is kubernetes issue 67761: two pods were counted at once.
+// isQuotaConflict detects the conflict that concurrent pod creations cause on a ResourceQuota.
 func isQuotaConflict(err error) bool {
 	var apiErr apierrors.APIStatus
 	if !errors.As(err, &apiErr) {
@@ -108,8 +103,7 @@ func isQuotaExceeded(err error) bool {
 	return apierrors.IsForbidden(err) && strings.Contains(err.Error(), "exceeded quota")
 }
 
-// isPodSecurity is a refusal by a profile that the pod will never meet.
-func isPodSecurity(err error) bool {
+func isPodSecurityViolation(err error) bool {
 	return apierrors.IsForbidden(err) &&
 		(strings.Contains(err.Error(), "violates PodSecurity") || strings.Contains(err.Error(), "security context constraint"))
 }

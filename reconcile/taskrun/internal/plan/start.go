@@ -10,19 +10,19 @@ import (
 	"millrace/reconcile/internal/pure"
 	"millrace/reconcile/resolution"
 	"millrace/reconcile/taskrun/internal/failure"
+	"millrace/reconcile/taskrun/internal/layout"
 	"millrace/reconcile/taskrun/internal/pod"
 	"millrace/reconcile/taskrun/internal/status"
 	"millrace/reconcile/taskrun/internal/taskspec"
 	"millrace/reconcile/variables"
 )
 
-// planWithoutPod starts the attempt, or starts it again if its pod vanished before a
-// step had begun. Half-done steps are not repeated without being asked.
+// planWithoutPod starts the attempt, or recreates a pod that was deleted before any step ran.
 func (pl planner) planWithoutPod() Plan {
 	if pl.attemptStarted() {
 		runStatus := pl.Run.Status
-		runStatus.PodName = pl.PodName
-		return pl.completeAttempt(runStatus, status.Failed(crds.TaskRunReasonPodDeleted, fmt.Sprintf("pod %q was deleted before its steps completed", pl.PodName)), nil)
+		runStatus.PodName = layout.PodName(pl.Run)
+		return pl.completeAttempt(runStatus, status.Failed(crds.TaskRunReasonPodDeleted, fmt.Sprintf("pod %q was deleted before its steps completed", runStatus.PodName)), nil)
 	}
 	if pl.Run.Status.TaskSpec != nil {
 		if failed := taskspec.CheckStored(pl.Run); failed != nil {
@@ -58,9 +58,8 @@ func (pl planner) planWithoutPod() Plan {
 	return pl.joinOrStart(spec)
 }
 
-// start writes down what is going to be run before it makes anything run. From
-// then on a crash at any point finds the same spec, the same start and the same
-// pod name; a Task that was edited meanwhile cannot get in between.
+// start stores the resolved task and the start time before it creates the pod. After a crash, the
+// run therefore gets the same pod, even if the Task was edited.
 func (pl planner) start(spec *crds.TaskSpec) Plan {
 	preceding := []Action{}
 	run := *pl.Run
@@ -75,8 +74,7 @@ func (pl planner) start(spec *crds.TaskSpec) Plan {
 	return pl.createPod("the run has not begun", preceding, pl.startedStatus(runStatus))
 }
 
-// withFrozenSpec writes down what the run is from then on, and what it takes from the settings
-// of now to its end.
+// withFrozenSpec records the task and the default timeout, so later edits do not affect the run.
 func withFrozenSpec(run *crds.TaskRun, c Config, runStatus crds.TaskRunStatus, spec *crds.TaskSpec) crds.TaskRunStatus {
 	runStatus.TaskSpec = spec
 	if run.Spec.Timeout == nil {
@@ -90,8 +88,7 @@ func (pl planner) startedStatus(runStatus crds.TaskRunStatus) crds.TaskRunStatus
 	return pl.withCondition(runStatus, status.InProgress(crds.TaskRunReasonStarted, ""))
 }
 
-// currentAttemptStatus is the status of a run whose attempt has no pod. An attempt after a failed
-// one begins now; one that waits for quota does when it has its pod.
+// currentAttemptStatus sets a retry's start time. A wait for quota leaves the start time unset.
 func (pl planner) currentAttemptStatus() crds.TaskRunStatus {
 	if pl.Run.HasStarted() || pl.Run.Succeeded().Reason != string(crds.TaskRunReasonToBeRetried) {
 		return pl.Run.Status
@@ -99,8 +96,7 @@ func (pl planner) currentAttemptStatus() crds.TaskRunStatus {
 	return pl.startedStatus(pl.Run.Status)
 }
 
-// createPod plans the pod of the attempt, after the first actions and after status
-// if that is not what the run has.
+// createPod plans the preceding actions, the status write, the PVCs and the pod, in that order.
 func (pl planner) createPod(why string, preceding []Action, runStatus crds.TaskRunStatus) Plan {
 	if pl.CreateErr != nil {
 		return pl.handlePodRejection(runStatus)
@@ -118,7 +114,7 @@ func (pl planner) createPod(why string, preceding []Action, runStatus crds.TaskR
 		return pl.retryOrFail(why, preceding, runStatus, pl.SecretErr)
 	}
 	built, err := pod.Build(pod.Input{
-		Name: pl.PodName, Run: pl.Run, Spec: runStatus.TaskSpec, Timeout: pl.clock.timeout, ImageVolume: pl.ImageVolume,
+		Run: pl.Run, Spec: runStatus.TaskSpec, Timeout: pl.clock.timeout, ImageVolume: pl.ImageVolume,
 		Images: pl.Images, Credentials: pl.Credentials, LimitRanges: pl.LimitRanges, Config: pl.config.Pod,
 	})
 	if err != nil {
@@ -136,13 +132,11 @@ func (pl planner) createPod(why string, preceding []Action, runStatus crds.TaskR
 	return p
 }
 
-// firstPodEventTimeout is how long to wait for the first news of a pod that was made. They come
-// within milliseconds; but of a pod that was made and deleted while the watch was
-// down, the list after it shows nothing, and nobody would ever ask again.
+// firstPodEventTimeout requeues the run in case its pod is created and deleted while the watch is
+// disconnected, which produces no event.
 const firstPodEventTimeout = 10 * time.Second
 
-// retryOrFail is for a pod that cannot be made yet, since something about it is not
-// known: what a step runs, or what a secret is for.
+// retryOrFail fails the attempt for a *failure.Error, and waits after any other error.
 func (pl planner) retryOrFail(why string, preceding []Action, runStatus crds.TaskRunStatus, err error) Plan {
 	if failed := new(failure.Error); errors.As(err, &failed) {
 		return pl.failAfter(preceding, runStatus, failed)

@@ -7,9 +7,8 @@ import (
 	"millrace/reconcile/taskrun/internal/status"
 )
 
-// stopAttempt stops an attempt from outside: by the user of the run, which is its end, or
-// by its time-out. The pod goes first; both causes last, so that a crash in between
-// is made good.
+// stopAttempt handles cancellation and timeout; only a timeout may be retried. The pod is removed
+// first, which is safe because either cause still applies after a crash.
 func (pl planner) stopAttempt(reason crds.TaskRunReason, message string) Plan {
 	message += previousStatus(pl.Run.Succeeded())
 	finish := pl.completeRun
@@ -32,7 +31,7 @@ func (pl planner) stopAttempt(reason crds.TaskRunReason, message string) Plan {
 	return p
 }
 
-// previousStatus keeps what a stopped run was waiting for, in Tekton's format.
+// previousStatus describes what a stopped run was waiting for, in Tekton's format.
 func previousStatus(c crds.Condition) string {
 	reason := crds.TaskRunReason(c.Reason)
 	if c.Message == "" || reason == crds.TaskRunReasonRunning || reason == crds.TaskRunReasonSpecPending {
@@ -41,8 +40,7 @@ func previousStatus(c crds.Condition) string {
 	return "\nPrevious status: [" + c.Reason + "] " + c.Message
 }
 
-// removePod takes away the pod of a run that was stopped from outside, or leaves it
-// with its logs where the administrator wants that for cancelled and timed-out ones.
+// removePod returns the action that deletes the pod, or stops a started pod if keep is set.
 func removePod(run *crds.TaskRun, pod *corev1.Pod, keep bool) Action {
 	override := run.IsCancelled() || run.IsDone()
 	switch {
@@ -55,8 +53,7 @@ func removePod(run *crds.TaskRun, pod *corev1.Pod, keep bool) Action {
 	}
 }
 
-// keepsPod tells that a pod stays with its logs, once it has begun, when its run ends like
-// that.
+// keepsPod reports whether a started pod is kept for its logs when a run fails for this reason.
 func (c Config) keepsPod(reason crds.TaskRunReason) bool {
 	switch reason {
 	case crds.TaskRunReasonCancelled, crds.TaskRunReasonTimedOut:
@@ -66,21 +63,19 @@ func (c Config) keepsPod(reason crds.TaskRunReason) bool {
 	}
 }
 
-// needsStartCheck tells of a pod that is kept if it has begun, and has not as the cache has
-// it. That is not believed: the cache may be behind, or have an object that was damaged.
+// needsStartCheck reports whether the pod would be deleted only because a possibly stale cache
+// shows that it has not started.
 func (pl planner) needsStartCheck(reason crds.TaskRunReason) bool {
 	return pl.config.keepsPod(reason) && status.NeedsStop(pl.Pod) && !status.PodStarted(pl.Pod) && !pl.PodFromServer
 }
 
-// deleteIfUnchanged takes a pod away that has not begun, as it was looked at: it may have
-// begun since. Its logs would be lost then, and, before another attempt, that it has
-// written to the run's claims.
+// deleteIfUnchanged deletes an unstarted pod with a resourceVersion precondition. If the pod has
+// started since, deleting it would lose its logs and the fact that it used the run's PVCs.
 func deleteIfUnchanged(pod *corev1.Pod) DeletePod {
 	return DeletePod{pod.Name, pod.UID, pod.ResourceVersion}
 }
 
-// cleanUp is all that is left to do for a run that is done: its pod may have
-// outlived it if the controller died at the wrong moment, and its sidecars terminate later.
+// cleanUp stops a pod that outlived its completed run, and records sidecars that terminate later.
 func (pl planner) cleanUp() Plan {
 	if !pl.OwnsPod() {
 		return Plan{Why: "the run is done"}

@@ -11,7 +11,7 @@ import (
 	"millrace/reconcile/taskrun/internal/taskspec"
 )
 
-// trackPod brings the status of the run up to that of its pod.
+// trackPod updates the run's status from its pod.
 func (pl planner) trackPod() Plan {
 	pod := pl.Pod
 	if cause := status.ImageVolumeFailure(pod, pl.Events.warningFor(pod.UID), pl.config.Pod.EntrypointImage); cause != "" && pl.MayFallBack && pod.DeletionTimestamp == nil {
@@ -28,8 +28,7 @@ func (pl planner) trackPod() Plan {
 		}
 		return pl.reportCompleted(runStatus)
 	case pod.DeletionTimestamp != nil:
-		// Written down now, since the pod may vanish before it is looked at again,
-		// and would then be taken for one that had not begun.
+		// Store the start now. Otherwise the pod would look unstarted after it disappears.
 		return pl.reportRunning("the pod is being deleted", runStatus)
 	}
 	if sidecarErr := status.CrashLoopingSidecar(pod); sidecarErr != nil {
@@ -51,8 +50,7 @@ func (pl planner) trackPod() Plan {
 	return p
 }
 
-// replaceImageVolumePod replaces a pod that cannot mount the entrypoint's image. All new pods are made
-// otherwise then, which is not done on the word of a cache: the pod may have begun.
+// replaceImageVolumePod confirms the failure with the API server, because it affects all new pods.
 func (pl planner) replaceImageVolumePod(cause string) Plan {
 	if !pl.PodFromServer {
 		return Plan{Why: "the pod cannot mount the entrypoint's image, according to the cache", FindPod: true}
@@ -71,9 +69,8 @@ func (pl planner) reportRunning(why string, runStatus crds.TaskRunStatus) Plan {
 	return p
 }
 
-// statusForPod fills in what the status should say of a pod that exists. The start is
-// missing after a wait for quota, which does not count; the spec is missing only
-// if somebody has erased the status, and stays so if its Task is gone, too.
+// statusForPod fills in the pod name, the start time (missing after a wait for quota) and the task
+// (missing if a user erased the status).
 func (pl planner) statusForPod() crds.TaskRunStatus {
 	runStatus := pl.Run.Status
 	runStatus.PodName = pl.Pod.Name
@@ -99,20 +96,19 @@ func (pl planner) reportCompleted(runStatus crds.TaskRunStatus) Plan {
 	return pl.completeAttempt(runStatus, condition, nil)
 }
 
-// abandonPod ends an attempt whose pod will never start. The cache alone is not believed: its
-// watch may stand still, and the pod have begun.
+// abandonPod fails an attempt whose pod cannot start, after confirming that with the API server.
 func (pl planner) abandonPod(runStatus crds.TaskRunStatus, failed *failure.Error) Plan {
 	if !pl.PodFromServer {
 		return Plan{Why: "the pod will not start, according to the cache: " + string(failed.Reason), FindPod: true}
 	}
 	runStatus = status.WithContainers(runStatus, pl.Pod)
-	if status.PodStarted(pl.Pod) { // keep its logs
+	if status.PodStarted(pl.Pod) { // keep the pod's logs
 		return pl.completeAttempt(runStatus, status.Failed(failed.Reason, failed.Message), StopPod{pl.Pod.Name, pl.Pod.UID})
 	}
 	return pl.completeAttempt(runStatus, status.Failed(failed.Reason, failed.Message), deleteIfUnchanged(pl.Pod))
 }
 
-// awaitPodStart says what a pod waits for, unless it is too early to say.
+// awaitPodStart reports why the pod is pending, unless the pod is still starting normally.
 func (pl planner) awaitPodStart(runStatus crds.TaskRunStatus, failAt time.Time) Plan {
 	condition, abnormal := status.PendingCondition(pl.Pod)
 	explainAt := pl.clock.explainPendingAt(pl.Pod)
@@ -131,7 +127,7 @@ func (pl planner) awaitPodStart(runStatus crds.TaskRunStatus, failAt time.Time) 
 	}
 	p := pl.patchStatus("the pod has not started", pl.withCondition(runStatus, condition))
 	p.Requeue = pl.clock.untilTimeout(runStatus)
-	if needsEvents { // no change of the pod will tell of another trouble
+	if needsEvents { // a new warning event does not change the pod
 		p.Requeue = pure.Soonest(p.Requeue, pl.Events.remaining(pl.clock.now))
 	}
 	if !failAt.IsZero() {
@@ -144,7 +140,7 @@ func (pl planner) awaitPodStart(runStatus crds.TaskRunStatus, failAt time.Time) 
 	return p
 }
 
-// withUnblock adds that check to the plan for a pending pod.
+// withUnblock adds an UnblockPod action for a pod that coscheduling blocks.
 func (pl planner) withUnblock(p Plan) Plan {
 	if NeedsRead(p) || !pl.PodBlocked {
 		return p

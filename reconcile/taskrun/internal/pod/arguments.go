@@ -18,22 +18,20 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// maxArgumentBytes is how long a piece of a script, or of conditions, is at most. Linux takes 128 KiB
-// for one argument (MAX_ARG_STRLEN); the rest is room for the kubelet.
+// maxArgumentBytes leaves the kubelet room within Linux's 128 KiB per argument (MAX_ARG_STRLEN).
 const maxArgumentBytes = 96 << 10
 
-// A step's CEL when expression is evaluated here, before the pod is created,
-// unless it uses a step result. Then the entrypoint runs the evaluator at celInImage.
+// celInImage is the evaluator that the entrypoint runs for CEL expressions that use step results.
 const celInImage = "/cel"
 
-// evaluatesInPod reports whether taskspec.ForAttempt left an expression undecided.
+// evaluatesInPod reports whether taskspec.ForAttempt left a CEL expression unevaluated.
 func evaluatesInPod(spec *crds.TaskSpec) bool {
 	return slices.ContainsFunc(spec.Steps, func(step crds.Step) bool {
 		return slices.ContainsFunc(step.When, func(w crds.WhenExpression) bool { return w.CEL != "" })
 	})
 }
 
-// layoutArgs tell the entrypoint of step i what to wait for and where things are.
+// layoutArgs returns the flags for the files that step i waits for, and for its directories.
 func (b builder) layoutArgs(parts podParts, i int) []string {
 	var args []string
 	if i > 0 {
@@ -56,8 +54,7 @@ func (b builder) layoutArgs(parts podParts, i int) []string {
 	return args
 }
 
-// entrypointArgs is the rest of the entrypoint's command line; the contract is
-// that of the entrypoint package.
+// entrypointArgs returns the rest of the entrypoint's command line; see package entrypoint.
 func (b builder) entrypointArgs(step mergedStep, env []corev1.EnvVar, i, maxMessageSize int) []string {
 	args := resultArgs(b.Spec, step.Step)
 	if b.needsCollector() {
@@ -81,9 +78,9 @@ func (b builder) entrypointArgs(step mergedStep, env []corev1.EnvVar, i, maxMess
 		args = append(args, "-max_message", strconv.Itoa(maxMessageSize))
 	}
 	args = append(args, b.credentialArgs()...)
-	earlier := b.Spec.Steps[:i]
+	earlierSteps := b.Spec.Steps[:i]
 	if len(step.When) > 0 {
-		for _, piece := range splitChunks(encodeWhen(earlier, step.When), maxArgumentBytes) {
+		for _, piece := range splitChunks(encodeWhen(earlierSteps, step.When), maxArgumentBytes) {
 			args = append(args, "-when", escape(piece))
 		}
 	}
@@ -94,8 +91,8 @@ func (b builder) entrypointArgs(step mergedStep, env []corev1.EnvVar, i, maxMess
 		command = []string{crds.PathScripts + file}
 	}
 	withResults := envWithResults(env)
-	args = append(args, environmentArgs(earlier, env, withResults)...)
-	resultFlags, command := commandArgs(earlier, slices.Concat(command, step.container.Args), withResults)
+	args = append(args, environmentArgs(earlierSteps, env, withResults)...)
+	resultFlags, command := commandArgs(earlierSteps, slices.Concat(command, step.container.Args), withResults)
 	args = append(args, resultFlags...)
 	args = append(args, "-entrypoint", command[0], "--")
 	return append(args, command[1:]...)
@@ -104,8 +101,6 @@ func (b builder) entrypointArgs(step mergedStep, env []corev1.EnvVar, i, maxMess
 // withFlags adds entrypoint flags in front, because the step's command comes last.
 func withFlags(args []string, flags ...string) []string { return slices.Concat(flags, args) }
 
-// resultArgs name the results that the step may leave: the task's, but for those
-// that have a value, and its own.
 func resultArgs(spec *crds.TaskSpec, step crds.Step) []string {
 	var args []string
 	if names := taskResultNames(spec); len(names) > 0 {
@@ -117,7 +112,7 @@ func resultArgs(spec *crds.TaskSpec, step crds.Step) []string {
 	return args
 }
 
-// taskResultNames lists the task results that steps write directly, each once.
+// taskResultNames returns the distinct task results that steps write directly.
 func taskResultNames(spec *crds.TaskSpec) []string {
 	var names []string
 	for _, result := range spec.Results {
@@ -129,7 +124,6 @@ func taskResultNames(spec *crds.TaskSpec) []string {
 	return slices.Compact(names)
 }
 
-// stepResultNames lists the results of a step, each once.
 func stepResultNames(step crds.Step) []string {
 	names := make([]string, 0, len(step.Results))
 	for _, result := range step.Results {
@@ -139,7 +133,7 @@ func stepResultNames(step crds.Step) []string {
 	return slices.Compact(names)
 }
 
-// scriptArgs passes a script in pieces, split at the given forms of reference.
+// scriptArgs passes a script in chunks, split at the references of the given forms.
 func scriptArgs(script, file string, forms ...string) []string {
 	var args []string
 	for _, p := range variables.Split(withInterpreter(script), forms) {
@@ -154,21 +148,19 @@ func scriptArgs(script, file string, forms ...string) []string {
 	return append(args, "-script_file", file)
 }
 
-// commandArgs takes the results of earlier steps out of a command: the flags say
-// where they belong.
-func commandArgs(earlier []crds.Step, command []string, withResults map[string]string) (args, rest []string) {
+// commandArgs moves the arguments that use earlier steps' results into entrypoint flags.
+func commandArgs(earlierSteps []crds.Step, command []string, withResults map[string]string) (args, rest []string) {
 	rest = slices.Clone(command)
 	for i, argument := range command {
 		if argument = expandEnv(argument, withResults); variables.RefersLater(argument) {
-			args = append(append(args, "-arg", strconv.Itoa(i)), templateArgs(earlier, argument)...)
-			rest[i] = "-" // a placeholder
+			args = append(append(args, "-arg", strconv.Itoa(i)), templateArgs(earlierSteps, argument)...)
+			rest[i] = "-" // the entrypoint replaces this placeholder
 		}
 	}
 	return args, rest
 }
 
-// envWithResults returns the variables whose final value refers to a step result,
-// directly or through another variable.
+// envWithResults returns the variables that refer to a step result, directly or indirectly.
 func envWithResults(env []corev1.EnvVar) map[string]string {
 	values := map[string]string{}
 	for _, variable := range env {
@@ -181,7 +173,7 @@ func envWithResults(env []corev1.EnvVar) map[string]string {
 	return values
 }
 
-var envReference = regexp.MustCompile(`\$\$|\$\([^$()]+\)`)
+var envReferencePattern = regexp.MustCompile(`\$\$|\$\([^$()]+\)`)
 
 // expandEnv does the kubelet's $(NAME) expansion for the given variables, so
 // that the step results in them are replaced wherever they end up. It inserts at
@@ -189,7 +181,7 @@ var envReference = regexp.MustCompile(`\$\$|\$\([^$()]+\)`)
 func expandEnv(text string, values map[string]string) string {
 	const maxEnvExpansion = 4 << 10
 	inserted := 0
-	return envReference.ReplaceAllStringFunc(text, func(match string) string {
+	return envReferencePattern.ReplaceAllStringFunc(text, func(match string) string {
 		value, ok := values[strings.Trim(match, "$()")]
 		if inserted += len(value); !ok || inserted > maxEnvExpansion {
 			return match
@@ -198,39 +190,38 @@ func expandEnv(text string, values map[string]string) string {
 	})
 }
 
-// environmentArgs have the entrypoint set the variables that refer to step results.
-func environmentArgs(earlier []crds.Step, env []corev1.EnvVar, withResults map[string]string) []string {
+// environmentArgs returns the flags that set the variables that refer to step results.
+func environmentArgs(earlierSteps []crds.Step, env []corev1.EnvVar, withResults map[string]string) []string {
 	var args []string
 	added := map[string]bool{}
 	for _, variable := range env {
 		if value, ok := withResults[variable.Name]; ok && !added[variable.Name] {
 			added[variable.Name] = true
-			args = append(append(args, "-env", variable.Name), templateArgs(earlier, value)...)
+			args = append(append(args, "-env", variable.Name), templateArgs(earlierSteps, value)...)
 		}
 	}
 	return args
 }
 
-// rewriteResultRef rewrites a reference in the entrypoint's form, step-a/result[key].
-// The result need not be declared. A malformed reference becomes text.
-func rewriteResultRef(earlier []crds.Step, p variables.Piece) variables.Piece {
+// rewriteResultRef converts a reference to step-a/result[key], or to literal text if malformed.
+func rewriteResultRef(earlierSteps []crds.Step, p variables.Piece) variables.Piece {
 	if p.Ref == "" {
 		return p
 	}
-	if result, ok := layout.ParseStepResult(earlier, p.Ref); ok {
+	if result, ok := layout.ParseStepResult(earlierSteps, p.Ref); ok {
 		return variables.Piece{Ref: result.String()}
 	}
 	return variables.Piece{Text: "$(" + p.Ref + ")"}
 }
 
-func templateArgs(earlier []crds.Step, text string) []string {
+func templateArgs(earlierSteps []crds.Step, text string) []string {
 	var args []string
 	for _, p := range variables.SplitForKubelet(text, []string{variables.LaterResult}) {
 		if reference.IsStepArtifact(p.Ref) {
 			args = append(args, "-artifact", escape(p.Ref))
 			continue
 		}
-		if p = rewriteResultRef(earlier, p); p.Ref == "" {
+		if p = rewriteResultRef(earlierSteps, p); p.Ref == "" {
 			args = append(args, "-text", p.Text)
 			continue
 		}
@@ -239,8 +230,8 @@ func templateArgs(earlier []crds.Step, text string) []string {
 	return args
 }
 
-// encodeWhen are those of a step as its entrypoint reads them.
-func encodeWhen(earlier []crds.Step, when crds.WhenExpressions) string {
+// encodeWhen returns a step's when expressions as JSON for the entrypoint.
+func encodeWhen(earlierSteps []crds.Step, when crds.WhenExpressions) string {
 	type part struct {
 		Text string `json:"text,omitempty"`
 		Ref  string `json:"ref,omitempty"`
@@ -249,7 +240,7 @@ func encodeWhen(earlier []crds.Step, when crds.WhenExpressions) string {
 		pieces := variables.Split(text, []string{variables.LaterResult})
 		parts := make([]part, 0, len(pieces))
 		for _, p := range pieces {
-			p = rewriteResultRef(earlier, p)
+			p = rewriteResultRef(earlierSteps, p)
 			parts = append(parts, part{p.Text, p.Ref})
 		}
 		return parts
@@ -269,7 +260,7 @@ func encodeWhen(earlier []crds.Step, when crds.WhenExpressions) string {
 	}
 	raw, err := json.Marshal(encoded)
 	if err != nil {
-		panic(err) // strings only
+		panic(err) // the value contains only strings
 	}
 	return string(raw)
 }
@@ -283,9 +274,8 @@ func (b builder) stepList() string {
 	return strings.Join(names, ",")
 }
 
-// withInterpreter gives a script the interpreter that it does not name. One that
-// it names after empty lines counts, as in Tekton; but the kernel would not find it
-// there, so they go.
+// withInterpreter adds a shebang to a script without one. As in Tekton, a shebang may follow blank
+// lines; they are removed, because the kernel requires it on the first line.
 func withInterpreter(script string) string {
 	if trimmed := strings.TrimLeftFunc(script, unicode.IsSpace); strings.HasPrefix(trimmed, "#!") {
 		return trimmed
@@ -293,13 +283,11 @@ func withInterpreter(script string) string {
 	return "#!/bin/sh\nset -e\n" + script
 }
 
-// escape keeps the kubelet from taking $(NAME) in a script for a variable of the
-// container: it turns "$$" into "$" and leaves the rest alone. Commands and args
-// are not escaped; there Kubernetes promises users that expansion.
+// escape prevents the kubelet's $(NAME) expansion. A step's command and args are not escaped,
+// because users expect that expansion there.
 func escape(script string) string { return strings.ReplaceAll(script, "$", "$$") }
 
-// splitChunks cuts text into parts of at most size bytes without cutting a character
-// in two, which JSON could not carry.
+// splitChunks splits text into chunks of at most size bytes. JSON requires whole UTF-8 characters.
 func splitChunks(text string, size int) []string {
 	var parts []string
 	for len(text) > size {

@@ -8,7 +8,7 @@ import (
 	"millrace/crds"
 )
 
-func TestPiecesAreWholeAndLegal(t *testing.T) {
+func TestChunksAreCompleteAndValidUTF8(t *testing.T) {
 	for _, text := range []string{"", "a", strings.Repeat("ä", 1000), strings.Repeat("a€b", 700), strings.Repeat("😀", 333), strings.Repeat("x", 4096)} {
 		for _, size := range []int{4, 5, 7, 64, 4096} {
 			parts := splitChunks(text, size)
@@ -70,7 +70,7 @@ func kubelet(arg string) string {
 
 // A script as large as an object can be comes to the step in arguments that the
 // kernel takes. (One that is there twice, in spec and status, is another test's.)
-func TestLargeScriptComesInPieces(t *testing.T) {
+func TestLargeScriptIsSplitIntoChunks(t *testing.T) {
 	run := parseRun(t, "taskSpec: {steps: [{image: x, script: x}]}")
 	run.Spec.TaskSpec.Steps[0].Script = strings.Repeat("echo $(params.x) ü\n", 1<<20/14)
 	run.Spec.TaskSpec.Steps[0].When = crds.WhenExpressions{{Input: strings.Repeat("$x", 100<<10), Operator: "in", Values: []string{"y"}}}

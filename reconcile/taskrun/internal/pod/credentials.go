@@ -13,36 +13,32 @@ import (
 	"millrace/reconcile/taskrun/internal/layout"
 )
 
-// A credential is a secret of the ServiceAccount that the steps get: what it is for,
-// and nothing of what is in it. Plans and logs never see that.
+// A Credential describes a Secret that steps mount. It holds no secret data, so it is safe to log.
 type Credential struct {
 	Secret string
-	Flags  []string // of the entrypoint
+	Flags  []string // entrypoint flags
 
 	NoKnownHosts bool // an SSH Secret without known_hosts
 }
 
-// NewCredential describes a Secret without keeping its data. ok is false if the pod has no use for
-// the Secret.
+// NewCredential describes a Secret without its data. ok is false if the pod does not need it.
 func NewCredential(name string, secret *corev1.Secret, requireKnownHosts bool) (c Credential, ok bool) {
 	c = Credential{name, credentialFlags(secret), lacksKnownHosts(secret)}
 	return c, len(c.Flags) > 0 || c.NoKnownHosts && requireKnownHosts
 }
 
-// Annotations by which a secret says what it is for, each with a suffix that tells
-// several apart.
+// Prefixes of the annotations that list the URLs a Secret applies to.
 const (
-	annotationGit    = "tekton.dev/git-"
-	annotationDocker = "tekton.dev/docker-"
+	gitAnnotationPrefix    = "tekton.dev/git-"
+	dockerAnnotationPrefix = "tekton.dev/docker-"
 )
 
 const (
-	secretVolume     = layout.VolumePrefix + "secret-"
-	credentialVolume = "tekton-creds-init-home-" //nolint:gosec // a name; the number of the step follows
+	secretVolumePrefix     = layout.VolumePrefix + "secret-"
+	credentialVolumePrefix = "tekton-creds-init-home-" //nolint:gosec // a volume name prefix, not a credential
 )
 
-// SecretNames are the secrets that an account lists, each once. Entries may repeat, and
-// need not have a name: nobody checks them.
+// SecretNames returns a ServiceAccount's Secret names, without duplicates or empty entries.
 func SecretNames(account *corev1.ServiceAccount) []string {
 	var names []string
 	for _, listed := range account.Secrets {
@@ -53,8 +49,7 @@ func SecretNames(account *corev1.ServiceAccount) []string {
 	return names
 }
 
-// credentialFlags tell the entrypoint what a secret is for; none if it is for
-// nothing that steps know.
+// credentialFlags returns the entrypoint flags for a Secret, or nil if steps cannot use it.
 func credentialFlags(secret *corev1.Secret) []string {
 	var flags []string
 	add := func(flag, prefix string) {
@@ -71,10 +66,10 @@ func credentialFlags(secret *corev1.Secret) []string {
 	}
 	switch secret.Type {
 	case corev1.SecretTypeBasicAuth:
-		add("-basic-git", annotationGit)
-		add("-basic-docker", annotationDocker)
+		add("-basic-git", gitAnnotationPrefix)
+		add("-basic-docker", dockerAnnotationPrefix)
 	case corev1.SecretTypeSSHAuth:
-		add("-ssh-git", annotationGit)
+		add("-ssh-git", gitAnnotationPrefix)
 	case corev1.SecretTypeDockerConfigJson:
 		flags = append(flags, "-docker-config", secret.Name)
 	case corev1.SecretTypeDockercfg:
@@ -83,8 +78,7 @@ func credentialFlags(secret *corev1.Secret) []string {
 	return flags
 }
 
-// credentialVolumes are the secrets, and for each step a place of its own in
-// memory to lay them out in.
+// credentialVolumes returns a volume per Secret, and an in-memory credentials directory per step.
 func (b builder) credentialVolumes() []corev1.Volume {
 	var volumes []corev1.Volume
 	for _, c := range b.Credentials {
@@ -94,7 +88,7 @@ func (b builder) credentialVolumes() []corev1.Volume {
 	}
 	if !b.Config.DisableCredentials {
 		for i := range b.Spec.Steps {
-			home := emptyDir(credentialVolume + strconv.Itoa(i))
+			home := emptyDir(credentialVolumePrefix + strconv.Itoa(i))
 			home.EmptyDir.Medium = corev1.StorageMediumMemory
 			volumes = append(volumes, home)
 		}
@@ -108,7 +102,7 @@ func (b builder) credentialMounts(step int) []corev1.VolumeMount {
 		mounts = append(mounts, corev1.VolumeMount{Name: secretVolumeName(c.Secret), MountPath: crds.PathCredentialSecrets + "/" + c.Secret, ReadOnly: true})
 	}
 	if !b.Config.DisableCredentials {
-		mounts = append(mounts, corev1.VolumeMount{Name: credentialVolume + strconv.Itoa(step), MountPath: crds.PathCredentials})
+		mounts = append(mounts, corev1.VolumeMount{Name: credentialVolumePrefix + strconv.Itoa(step), MountPath: crds.PathCredentials})
 	}
 	return mounts
 }
@@ -123,10 +117,10 @@ func (b builder) credentialArgs() []string {
 	return args
 }
 
-// secretVolumeName is short enough for any name of a secret.
+// secretVolumeName hashes the Secret's name, which may be too long for a volume name.
 func secretVolumeName(secret string) string {
 	sum := sha256.Sum256([]byte(secret))
-	return secretVolume + hex.EncodeToString(sum[:])[:10]
+	return secretVolumePrefix + hex.EncodeToString(sum[:])[:10]
 }
 
 func lacksKnownHosts(secret *corev1.Secret) bool {

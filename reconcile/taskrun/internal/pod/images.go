@@ -21,14 +21,14 @@ type Image struct {
 	StopSignal string
 }
 
-// ImageLookup is the outcome of one look-up.
+// An ImageLookup is the result of looking up one image.
 type ImageLookup struct {
 	Image Image
 	Err   error
 }
 
-// command is what stands before the args of a step. As in Tekton, Cmd takes the
-// place of an entrypoint that is not there even where the step has args.
+// command returns the command that precedes a step's args. As in Tekton, Cmd replaces a missing
+// Entrypoint even if the step has args.
 func (i Image) command(hasArgs bool) []string {
 	switch {
 	case len(i.Entrypoint) == 0:
@@ -40,13 +40,11 @@ func (i Image) command(hasArgs bool) []string {
 	}
 }
 
-// needsEntrypoint: neither command nor script says what the step runs.
 func (s mergedStep) needsEntrypoint() bool {
 	return s.Script == "" && len(s.container.Command) == 0
 }
 
-// missingImages are the images of steps and sidecars without command and script that have
-// not been looked up in this reconcile, each once.
+// missingImages returns the distinct images that still need a lookup.
 func (b builder) missingImages(steps []mergedStep) []string {
 	var images []string
 	for _, step := range steps {
@@ -62,8 +60,7 @@ func (b builder) missingImages(steps []mergedStep) []string {
 	return images
 }
 
-// resolveCommands gives steps the command of their image. The error is a refusal
-// where the image cannot be had, and something else where it may be had later.
+// resolveCommands sets the image's command on each step that has no command or script.
 func (b builder) resolveCommands(steps []mergedStep) error {
 	for i := range steps {
 		if !steps[i].needsEntrypoint() {

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestCommandOfImage(t *testing.T) {
+func TestImageCommandDependsOnArgs(t *testing.T) {
 	both := Image{Entrypoint: []string{"e"}, Cmd: []string{"c"}}
 	for _, c := range []struct {
 		image Image

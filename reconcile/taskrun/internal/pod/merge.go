@@ -12,17 +12,13 @@ import (
 	"millrace/reconcile/taskrun/internal/workspace"
 )
 
-// A mergedStep is a step with what the stepTemplate and the workspaces add to
-// its container.
+// A mergedStep is a step whose container includes the stepTemplate and the workspace mounts.
 type mergedStep struct {
 	crds.Step
 	container corev1.Container
 }
 
-// mergeTemplate lays each step over the stepTemplate by the rules of a strategic
-// merge patch of containers, which is what Tekton documents: lists of variables
-// and mounts join by name and path, resources and security join field by field,
-// command and args replace.
+// mergeTemplate applies each step to the stepTemplate as a strategic merge patch, as Tekton does.
 func mergeTemplate(spec *crds.TaskSpec, w workspace.Set) ([]mergedStep, error) {
 	var template corev1.Container
 	if spec.StepTemplate != nil {
@@ -37,16 +33,15 @@ func mergeTemplate(spec *crds.TaskSpec, w workspace.Set) ([]mergedStep, error) {
 			return nil, err
 		}
 		if step.Script != "" {
-			c.Command = nil // the template's; that of a step excludes its script
+			c.Command = nil // the step's script replaces the template's command
 		}
 		merged = append(merged, mergedStep{Step: step, container: c})
 	}
 	return merged, nil
 }
 
-// mergeContainers takes the long lists out of the merge, which would compare each
-// element with each: a stepTemplate and a step of 50,000 variables would keep a worker
-// busy for a quarter of an hour.
+// mergeContainers merges the long lists itself, because strategicpatch is quadratic: 50,000
+// environment variables would take 15 minutes.
 func mergeContainers(base, override corev1.Container) (corev1.Container, error) {
 	env := mergeByKey(base.Env, override.Env, func(e corev1.EnvVar) string { return e.Name }, replaceEnvVar)
 	mounts := mergeByKey(base.VolumeMounts, override.VolumeMounts, func(m corev1.VolumeMount) string { return m.MountPath }, mergeMount)
@@ -60,12 +55,10 @@ func mergeContainers(base, override corev1.Container) (corev1.Container, error) 
 	return merged, err
 }
 
-// replaceEnvVar: the step's variable stands as it is. Were it merged field by field, a
-// value beside the template's valueFrom, or two kinds of source, would be a variable
-// that no server accepts.
+// replaceEnvVar does not merge fields, because a variable with value and valueFrom is invalid.
 func replaceEnvVar(_, override corev1.EnvVar) corev1.EnvVar { return override }
 
-// mergeMount: of two mounts at one path the step's fields win, those that it gives.
+// mergeMount merges two mounts with the same path. The fields that override sets take precedence.
 func mergeMount(base, override corev1.VolumeMount) corev1.VolumeMount {
 	merged, err := mergeFields(
 		corev1.Container{VolumeMounts: []corev1.VolumeMount{base}}, corev1.Container{VolumeMounts: []corev1.VolumeMount{override}})
@@ -75,7 +68,6 @@ func mergeMount(base, override corev1.VolumeMount) corev1.VolumeMount {
 	return merged.VolumeMounts[0]
 }
 
-// mergeFields is a strategic merge patch.
 func mergeFields(base, override corev1.Container) (corev1.Container, error) {
 	var merged corev1.Container
 	original, err := json.Marshal(base)
@@ -128,23 +120,21 @@ func stepContainer(s crds.Step) corev1.Container {
 	}
 }
 
-// mergeByKey lays one list over another as a strategic merge patch does, in time that
-// grows with their lengths: two elements of one name become one, by both. So is the
-// order, which counts, since a variable may refer to those before it: over's elements
-// in theirs, and what is under's alone before the first of them that it precedes in
-// under, else at the end.
+// mergeByKey merges two lists like a strategic merge patch, in linear time. Order matters, because
+// a variable may refer to earlier ones: override keeps its order, and an item found only in base
+// goes before the next shared item in base, or else at the end.
 func mergeByKey[T any](base, override []T, key func(T) string, mergeItem func(base, override T) T) []T {
 	baseIndex := make(map[string]int, len(base))
-	for i, item := range slices.Backward(base) { // of two of one name the first counts
+	for i, item := range slices.Backward(base) { // the first duplicate wins
 		baseIndex[key(item)] = i
 	}
-	mergedIndex := map[string]int{} // where in merged
+	mergedIndex := map[string]int{}
 	for _, item := range override {
 		mergedIndex[key(item)] = -1
 	}
 	var merged []T
 	nextBase := 0
-	copyBaseUpTo := func(end int) { // takes what is under's alone, up to there
+	copyBaseUpTo := func(end int) { // appends the items before end that only base has
 		for ; nextBase < end; nextBase++ {
 			if _, ok := mergedIndex[key(base[nextBase])]; !ok {
 				merged = append(merged, base[nextBase])
@@ -158,7 +148,7 @@ func mergeByKey[T any](base, override []T, key func(T) string, mergeItem func(ba
 			item = mergeItem(base[i], item)
 		}
 		if previous := mergedIndex[key(item)]; previous >= 0 {
-			merged[previous] = item // said twice: the later counts
+			merged[previous] = item // the last duplicate wins
 			continue
 		}
 		mergedIndex[key(item)] = len(merged)

@@ -22,8 +22,7 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// Config holds the settings for building pods. The fields match those of taskrun.Config, with the
-// defaults applied.
+// Config holds the fields of taskrun.Config that affect pods, with the defaults applied.
 type Config struct {
 	EntrypointImage       string
 	EntrypointPullPolicy  corev1.PullPolicy
@@ -46,7 +45,6 @@ type Config struct {
 
 // Input determines the pod of an attempt.
 type Input struct {
-	Name        string
 	Run         *crds.TaskRun
 	Spec        *crds.TaskSpec // the resolved task
 	Timeout     time.Duration
@@ -90,10 +88,10 @@ func Build(in Input) (Output, error) {
 
 type builder Input
 
-// entrypointInImage is where the entrypoint's image has it.
+// entrypointInImage is the path of the binary in the entrypoint image.
 const entrypointInImage = "/entrypoint"
 
-// A sketch is a pod of which it may not be known yet what its images run.
+// podParts holds the parts of a pod that can be computed before its images are looked up.
 type podParts struct {
 	template   crds.PodTemplate
 	workspaces workspace.Set
@@ -128,8 +126,7 @@ func (b *builder) resolveParts() (podParts, *failure.Error) {
 	return parts, nil
 }
 
-// assemble completes a sketch whose steps all have something to run. The same
-// blueprint always gives the same pod: making it twice is making it once.
+// assemble builds the pod. Every step must have a command or a script by now.
 func (b builder) assemble(parts podParts) (*corev1.Pod, *failure.Error) {
 	pod := &corev1.Pod{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
@@ -170,7 +167,7 @@ func (b builder) objectMeta() metav1.ObjectMeta {
 	}
 	return metav1.ObjectMeta{
 		Namespace:       b.Run.Namespace,
-		Name:            b.Name,
+		Name:            layout.PodName(b.Run),
 		Labels:          b.podLabels(),
 		Annotations:     annotations,
 		OwnerReferences: []metav1.OwnerReference{layout.Owner(b.Run)},
@@ -207,7 +204,7 @@ func (b builder) podSpec(t crds.PodTemplate) corev1.PodSpec {
 	return spec
 }
 
-// entrypointInstaller copies the entrypoint into the pod where no image volume does.
+// entrypointInstaller returns the init container that copies the entrypoint, if one is needed.
 func (b builder) entrypointInstaller(template crds.PodTemplate) []corev1.Container {
 	if b.ImageVolume {
 		return nil
@@ -227,8 +224,6 @@ func (b builder) entrypointInstaller(template crds.PodTemplate) []corev1.Contain
 	}}
 }
 
-// stepContainers are those of the steps, each of which may leave a termination message
-// of that size.
 func (b builder) stepContainers(parts podParts, maxMessageSize int) []corev1.Container {
 	containers := make([]corev1.Container, 0, len(parts.steps))
 	for i, step := range parts.steps {
@@ -250,15 +245,13 @@ func (b builder) allowedEnv(env []corev1.EnvVar) []corev1.EnvVar {
 	})
 }
 
-// maxMessageBytes and maxPodMessageBytes are how many bytes of termination messages the kubelet
-// keeps, of a container and of a pod.
+// The kubelet's limits for termination messages, per container and per pod.
 const (
 	maxMessageBytes    = 4 << 10
 	maxPodMessageBytes = 12 << 10
 )
 
-// messageLimit is how much the kubelet keeps of each message. Containers that an
-// admission webhook adds to the pod make it less.
+// messageLimit returns each container's share of the limit. Injected containers reduce the share.
 func messageLimit(containers int) int { return maxPodMessageBytes / containers }
 
 func (b builder) podLabels() map[string]string {
@@ -273,7 +266,6 @@ func (b builder) podLabels() map[string]string {
 	return labels
 }
 
-// podAnnotations returns the annotations that a pod takes from its run.
 func (b builder) podAnnotations() map[string]string {
 	annotations := map[string]string{}
 	for key, value := range b.Run.Annotations {
@@ -295,12 +287,10 @@ func Template(run *crds.TaskRun, defaults *crds.PodTemplate) crds.PodTemplate {
 	return crds.PodTemplate{}
 }
 
-// maxRepeatedBytes is how many bytes the steps of a pod have at most because all of them have them.
-// What an author writes once is meant for each; what is beyond this could not be sent
-// anyway (the API server takes 3 MiB), and no run that anybody has meant comes near it.
+// maxRepeatedBytes is the API server's request size limit.
 const maxRepeatedBytes = 3 << 20
 
-// checkRepeatedSize weighs what each step of the pod has because all have it.
+// checkRepeatedSize rejects a task whose shared fields, copied into every step, exceed that limit.
 func checkRepeatedSize(spec *crds.TaskSpec, template crds.PodTemplate) *failure.Error {
 	if len(spec.Steps) < 2 {
 		return nil
@@ -316,8 +306,8 @@ func checkRepeatedSize(spec *crds.TaskSpec, template crds.PodTemplate) *failure.
 }
 
 const (
-	debugDir    = "/tekton/debug"
-	debugVolume = layout.VolumePrefix + "debug-"
+	debugDir          = "/tekton/debug"
+	debugVolumePrefix = layout.VolumePrefix + "debug-"
 )
 
 // addBreakpoints gives each step of a debugged run a volume for its debug scripts.
@@ -328,7 +318,7 @@ func (b builder) addBreakpoints(pod *corev1.PodSpec) {
 		return
 	}
 	for i, step := range b.Spec.Steps {
-		c, volume := &pod.Containers[i], debugVolume+strconv.Itoa(i)
+		c, volume := &pod.Containers[i], debugVolumePrefix+strconv.Itoa(i)
 		pod.Volumes = append(pod.Volumes, emptyDir(volume))
 		c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: volume, MountPath: debugDir})
 		c.Args = withFlags(c.Args, "-debug_dir", debugDir)

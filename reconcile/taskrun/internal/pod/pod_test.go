@@ -66,7 +66,7 @@ func podOfRun(t *testing.T, run *crds.TaskRun) *corev1.Pod {
 
 // A step's variable takes the place of the template's, whatever each of them is:
 // mixed, they would be one that the server refuses.
-func TestVariableOfTheStepReplacesThatOfTheTemplate(t *testing.T) {
+func TestStepEnvReplacesTemplateEnv(t *testing.T) {
 	pod := podOf(t, `
 taskSpec:
   stepTemplate:
@@ -154,7 +154,7 @@ taskSpec:
 
 // What the kubelet would cut off the messages of many containers, the entrypoint
 // is told not to write.
-func TestMessagesFitTheirPod(t *testing.T) {
+func TestMessageLimitIsDividedAmongContainers(t *testing.T) {
 	for steps, want := range map[int]string{1: "", 3: "", 4: "3072", 8: "1536"} {
 		spec := "taskSpec:\n  steps:\n" + strings.Repeat("  - {image: x, script: x}\n", steps)
 		if got := flagOf(podOf(t, spec).Spec.Containers[0], "-max_message"); got != want {
@@ -165,7 +165,7 @@ func TestMessagesFitTheirPod(t *testing.T) {
 
 // Where only the steps say that they do not run as root, a namespace under the
 // restricted profile would refuse the pod for the controller's own container.
-func TestPrepareIsRestrictedByItself(t *testing.T) {
+func TestEntrypointInstallerIsRestricted(t *testing.T) {
 	for user, want := range map[string]bool{"{}": true, "{securityContext: {runAsUser: 1}}": true, "{securityContext: {runAsUser: 0}}": false} {
 		run := parseRun(t, "podTemplate: "+user)
 		got := builder{Spec: parseRun(t, "taskSpec: {}").Spec.TaskSpec}.entrypointInstaller(*run.Spec.PodTemplate)[0].SecurityContext
@@ -175,7 +175,7 @@ func TestPrepareIsRestrictedByItself(t *testing.T) {
 	}
 }
 
-func TestWorkingDir(t *testing.T) {
+func TestWorkingDirInWorkspaceVolumeIsCreated(t *testing.T) {
 	for dir, want := range map[string]struct{ container, initializer string }{
 		"":                  {"", ""},
 		"/":                 {"/", ""},
@@ -212,7 +212,7 @@ func flagOf(step corev1.Container, name string) string {
 
 // Each attempt of a run has its own number, in the fields of the task and of a
 // StepAction; a result that looks like the reference keeps its looks.
-func TestEachAttemptHasItsNumber(t *testing.T) {
+func TestRetryCountIsSubstitutedPerAttempt(t *testing.T) {
 	run := parseRun(t, `
 retries: 2
 params: [{name: sly, value: $(context.task.retry-count)}]
@@ -245,7 +245,7 @@ taskSpec:
 }
 
 // The pod template of the run is another way in.
-func TestPodTemplateHasAnEnd(t *testing.T) {
+func TestPodTemplateSizeIsLimited(t *testing.T) {
 	run := parseRun(t, "podTemplate: {env: [{name: A, value: '"+strings.Repeat("$(params.v)", 1000)+"'}]}\ntaskSpec: {steps: [{image: x, script: x}]}")
 	run.Spec.Params = crds.Params{{Name: "v", Value: crds.NewString(strings.Repeat("v", 100<<10))}}
 	b := builder{Run: run, Spec: run.Spec.TaskSpec, ImageVolume: true}
@@ -255,7 +255,7 @@ func TestPodTemplateHasAnEnd(t *testing.T) {
 }
 
 // So are many steps that all have what one place says.
-func TestWhatAllStepsHaveIsWeighed(t *testing.T) {
+func TestRepeatedStepFieldsAreLimited(t *testing.T) {
 	run := parseRun(t, "taskSpec: {stepTemplate: {args: ['"+strings.Repeat("a", 40<<10)+"']}, steps: ["+strings.Repeat("{image: x, script: x},", validation.MaxContainers)+"]}")
 	b := builder{Run: run, Spec: run.Spec.TaskSpec, ImageVolume: true}
 	if _, refused := b.resolveParts(); refused == nil || !strings.Contains(refused.Message, "too large") {
@@ -268,7 +268,7 @@ func TestWhatAllStepsHaveIsWeighed(t *testing.T) {
 }
 
 // As many steps as there may be can all say how they ended.
-func TestMessageOfManyStepsFits(t *testing.T) {
+func TestMessageFitsWithMaximumSteps(t *testing.T) {
 	longest := `[{"key":"StartedAt","value":"2026-11-30T04:18:52.123Z","type":3},{"key":"Reason","value":"TimeoutExceeded","type":3}]`
 	if size := messageLimit(validation.MaxContainers + 2); size < len(longest) { // and prepare, and the collector
 		t.Errorf("%d bytes for a message of %d", size, len(longest))

@@ -10,8 +10,8 @@ import (
 	"millrace/crds"
 )
 
-// applyStepResources gives the steps what the run says about them: for single steps
-// over what the task says, for all together instead of it.
+// applyStepResources merges the run's stepSpecs into the steps. The run's computeResources, if set,
+// replace the resources of all steps.
 func applyStepResources(run *crds.TaskRun, steps []mergedStep) {
 	for i := range steps {
 		for _, override := range run.Spec.StepSpecs {
@@ -27,7 +27,6 @@ func applyStepResources(run *crds.TaskRun, steps []mergedStep) {
 	}
 }
 
-// sidecarResources likewise.
 func sidecarResources(run *crds.TaskRun, sidecar crds.Sidecar) corev1.ResourceRequirements {
 	resources := sidecar.ComputeResources
 	for _, override := range run.Spec.SidecarSpecs {
@@ -59,10 +58,9 @@ func mergeResourceList(base, override corev1.ResourceList) corev1.ResourceList {
 	return merged
 }
 
-// splitResources is what each of n steps requests so that their pod requests the whole:
-// Kubernetes adds up all containers, though steps take turns. Any of them may use
-// up to the whole limit. If neither the run nor the step has requests, the limits are
-// divided instead; a step's own requests are dropped, as in Tekton.
+// splitResources divides the total request among n steps, because Kubernetes adds up all containers
+// although steps run one at a time. Each step gets the whole limit. If neither the run nor the step
+// has requests, the limits are divided instead. As in Tekton, a step's own requests are dropped.
 func splitResources(total, step corev1.ResourceRequirements, n int) corev1.ResourceRequirements {
 	requests := total.Requests
 	if len(requests) == 0 && len(step.Requests) == 0 {
@@ -70,7 +68,7 @@ func splitResources(total, step corev1.ResourceRequirements, n int) corev1.Resou
 	}
 	perStep := corev1.ResourceList{}
 	for name, quantity := range requests {
-		perStep[name] = divide(name, quantity, n)
+		perStep[name] = divideQuantity(name, quantity, n)
 	}
 	step.Requests, step.Limits = perStep, total.Limits
 	if len(total.Claims) > 0 {
@@ -79,9 +77,8 @@ func splitResources(total, step corev1.ResourceRequirements, n int) corev1.Resou
 	return step
 }
 
-// divide rounds down: rounded up, the parts could exceed a quota that the whole
-// just meets.
-func divide(name corev1.ResourceName, quantity resource.Quantity, n int) resource.Quantity {
+// divideQuantity rounds down, so that the sum of the parts cannot exceed a quota that the total meets.
+func divideQuantity(name corev1.ResourceName, quantity resource.Quantity, n int) resource.Quantity {
 	if name == corev1.ResourceCPU {
 		return *resource.NewMilliQuantity(quantity.MilliValue()/int64(n), quantity.Format)
 	}
@@ -89,12 +86,12 @@ func divide(name corev1.ResourceName, quantity resource.Quantity, n int) resourc
 }
 
 const (
-	defaultResourcesKey = "default" // the key for every container
-	prefixKeyMarker     = "prefix-" // of keys for all whose names begin with the rest, and "-"
+	defaultResourcesKey = "default" // matches every container
+	prefixKeyMarker     = "prefix-" // "prefix-NAME" matches names that start with "NAME-"
 )
 
-// resourcesFor are what a container of that name gets if it says nothing itself: what
-// is for its name, else for the longest prefix of it, else for all.
+// resourcesFor returns the specified resources, or else the default for the container's name, for
+// its longest prefix, or for all containers.
 func (c Config) resourcesFor(container string, specified corev1.ResourceRequirements) corev1.ResourceRequirements {
 	if len(specified.Requests) > 0 || len(specified.Limits) > 0 || len(specified.Claims) > 0 {
 		return specified
@@ -136,8 +133,7 @@ func splitDefaultRequests(steps []mergedStep, ranges []corev1.LimitRange) {
 	}
 }
 
-// defaultRequest returns one step's share of the smallest default request, raised to
-// the largest minimum.
+// defaultRequest returns one step's share of the smallest default, raised to the largest minimum.
 func defaultRequest(items []corev1.LimitRangeItem, name corev1.ResourceName, steps int) resource.Quantity {
 	var request resource.Quantity
 	for _, item := range items {
@@ -145,7 +141,7 @@ func defaultRequest(items []corev1.LimitRangeItem, name corev1.ResourceName, ste
 			request = q
 		}
 	}
-	request = divide(name, request, max(steps, 1))
+	request = divideQuantity(name, request, max(steps, 1))
 	for _, item := range items {
 		if q := item.Min[name]; q.Cmp(request) > 0 {
 			request = q

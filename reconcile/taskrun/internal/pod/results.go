@@ -11,7 +11,7 @@ import (
 	"millrace/reconcile/taskrun/internal/layout"
 )
 
-// needsCollector tells whether the pod is to have a collector.
+// needsCollector reports whether results or artifacts must be printed to the log of a collector.
 func (b builder) needsCollector() bool {
 	return b.Config.ResultsFromLogs && (hasResults(b.Spec) || b.writesArtifacts())
 }

@@ -12,7 +12,6 @@ const annotationExecutionMode = "experimental.tekton.dev/execution-mode"
 // nonRootUser is the user of the entrypoint's image.
 const nonRootUser int64 = 65532
 
-// checkSecurity rejects a pod that would violate a security setting.
 func (b builder) checkSecurity() *failure.Error {
 	if b.Config.RequireSPIRE {
 		return failure.Invalid(`enforce-nonfalsifiability is "spire", but SPIRE is not supported: set it to "none" in the feature-flags ConfigMap to run without attestation`)
@@ -39,7 +38,7 @@ func (b builder) addHermetic(pod *corev1.PodSpec) {
 	}
 }
 
-// securityContext is for the containers that the controller adds to a pod.
+// securityContext returns the security context of the containers that the controller adds.
 func (b builder) securityContext(template crds.PodTemplate) *corev1.SecurityContext {
 	context := restrictedContext(template)
 	if b.Config.SetSecurityContext && !*context.RunAsNonRoot {
@@ -48,9 +47,7 @@ func (b builder) securityContext(template crds.PodTemplate) *corev1.SecurityCont
 	return context
 }
 
-// restrictedContext asks for nothing that a namespace under the restricted profile would
-// refuse. Which user it is is for the image, whose user is not root, and the pod
-// template to say.
+// restrictedContext meets the restricted Pod Security Standard, unless the template runs as root.
 func restrictedContext(template crds.PodTemplate) *corev1.SecurityContext {
 	no, yes := false, true
 	asRoot := template.SecurityContext != nil && template.SecurityContext.RunAsUser != nil && *template.SecurityContext.RunAsUser == 0

@@ -14,6 +14,8 @@ import (
 	"millrace/reconcile/taskrun/internal/workspace"
 )
 
+// sidecars returns the sidecar containers. Regular ones start together and are never restarted.
+// Native ones (KEP-753) are init containers that the kubelet starts in order, restarts and stops.
 func (b builder) sidecars(w workspace.Set) (native, regular []corev1.Container) {
 	for i, sidecar := range b.Spec.Sidecars {
 		c := sidecarContainer(sidecar, i)
@@ -67,15 +69,14 @@ func sidecarContainer(s crds.Sidecar, i int) corev1.Container {
 	}
 }
 
-// startupProbe has the kubelet wait until the sidecar is ready. It waits for
-// startup probes only, so a readiness probe is one, too; but unlike one it never
-// gets the sidecar killed, and where nobody says how often to ask it asks each second.
+// startupProbe derives a startup probe from the readiness probe, because the kubelet waits only for
+// a native sidecar's startup probe. The derived probe never kills the sidecar.
 func startupProbe(s crds.Sidecar) *corev1.Probe {
 	if s.StartupProbe != nil || s.ReadinessProbe == nil {
 		return s.StartupProbe
 	}
 	probe := *s.ReadinessProbe
-	probe.SuccessThreshold = 0 // which is 1, and the only one allowed
+	probe.SuccessThreshold = 0 // defaults to 1, the only value that a startup probe allows
 	probe.FailureThreshold = math.MaxInt32
 	if probe.PeriodSeconds == 0 {
 		probe.PeriodSeconds = 1
@@ -83,7 +84,7 @@ func startupProbe(s crds.Sidecar) *corev1.Probe {
 	return &probe
 }
 
-// wrapScript has the entrypoint write the script and run it.
+// wrapScript makes the entrypoint write the sidecar's script and run it.
 func (b builder) wrapScript(c *corev1.Container, s crds.Sidecar, i int) {
 	file := crds.PathScripts + "/sidecar-script-" + strconv.Itoa(i)
 	mode := "-exec"
@@ -118,8 +119,9 @@ func (b builder) maySupervise(s crds.Sidecar) bool {
 		!kubeletStops && s.ImagePullPolicy != corev1.PullNever
 }
 
-// supervise runs the sidecar under the entrypoint. It leaves the container unchanged if
-// the image lookup failed, or if the image runs an init system, which must be process 1.
+// supervise makes the entrypoint run the sidecar, stop it after the last step and exit with 0, so
+// that the pod can succeed and keep the sidecar's log. It does nothing if the image lookup failed,
+// or if the image runs an init system, which must be process 1. StopPod stops such sidecars.
 func (b builder) supervise(c *corev1.Container) {
 	lookup := b.Images[c.Image]
 	command := sidecarCommand(lookup.Image, c.Args)
@@ -139,8 +141,8 @@ func (b builder) supervise(c *corev1.Container) {
 	}
 }
 
-// sidecarCommand is what Kubernetes runs for a container without a command. The kubelet
-// expands variables in args, but not in what comes from the image.
+// sidecarCommand returns what Kubernetes runs for a container without a command. The kubelet
+// expands variables in args, but not in the image's command.
 func sidecarCommand(image Image, args []string) []string {
 	command := slices.Clone(image.Entrypoint)
 	if len(args) == 0 {

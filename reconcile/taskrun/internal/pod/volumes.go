@@ -11,15 +11,14 @@ import (
 	"millrace/reconcile/taskrun/internal/layout"
 )
 
-// Each step has volumes that no other container can write. Its run volume
-// holds its post file, exit code and results. Its steps volume holds its
-// own copy of the links in /tekton/steps, which saves an init container. A script
-// has a volume to itself, because /tekton/scripts must hold only scripts.
+// Each step has volumes that no other container can write. The run volume holds its post file, exit
+// code and results. The steps volume holds its own copy of the /tekton/steps links, which saves an
+// init container. A script has a separate volume, because /tekton/scripts must hold only scripts.
 
-// linksDir is where the entrypoint writes what the step sees in /tekton/steps.
+// linksDir is the writable mount of the step's read-only /tekton/steps.
 const linksDir = "/tekton/links"
 
-// scriptSourceDir is where the entrypoint writes what the step sees in /tekton/scripts.
+// scriptSourceDir is the writable mount of the step's read-only /tekton/scripts.
 const scriptSourceDir = "/tekton/script-source"
 
 func scriptVolume(step int) string { return layout.VolumePrefix + "script-" + strconv.Itoa(step) }
@@ -59,8 +58,7 @@ func (b builder) internalMounts(i int) []corev1.VolumeMount {
 	return mounts
 }
 
-// Sidecars do not share script volumes with steps: a sidecar runs while the steps write their
-// scripts, possibly as another user.
+// sidecarScriptsVolume is separate, because a sidecar runs beside the steps, maybe as another user.
 const sidecarScriptsVolume = layout.VolumePrefix + "sidecar-scripts"
 
 func (b builder) internalVolumes() []corev1.Volume {
@@ -105,7 +103,7 @@ func duplicateVolume(volumes []corev1.Volume) string {
 	return ""
 }
 
-// withMounts adds mounts where nothing is mounted yet.
+// withMounts appends the extra mounts whose paths are not in use.
 func withMounts(mounts, extra []corev1.VolumeMount) []corev1.VolumeMount {
 	taken := map[string]bool{}
 	for _, mount := range mounts {

@@ -12,11 +12,6 @@ import (
 	"millrace/reconcile/taskrun/internal/layout"
 )
 
-// As in Tekton, a missing workingDir never belongs to the step's own user. In the
-// /workspace volume, an init container creates it as the pod's user. Anywhere else,
-// including a workspace mounted below /workspace, the container runtime creates it as root.
-
-// inWorkspace reports whether dir is below /workspace.
 func inWorkspace(dir string) bool { return isBelow(dir, crds.PathWorkspaces) }
 
 func isBelow(dir, parent string) bool { return strings.HasPrefix(path.Clean(dir), parent+"/") }
@@ -31,7 +26,8 @@ func inWorkspaceVolume(c corev1.Container) bool {
 	})
 }
 
-// workingDirInitializer returns the init container, if any step needs it.
+// workingDirInitializer returns the init container that creates working directories in the
+// /workspace volume as the pod's user. As in Tekton, the runtime creates all others as root.
 func (b builder) workingDirInitializer(steps []mergedStep, template crds.PodTemplate) []corev1.Container {
 	var dirs []string
 	for _, step := range steps {

@@ -9,7 +9,7 @@ import (
 	"millrace/reconcile/taskrun/internal/layout"
 )
 
-// UsesImageVolume tells by the pod itself, which may be older than this process.
+// UsesImageVolume reports whether the pod mounts the entrypoint as an image volume.
 func UsesImageVolume(pod *corev1.Pod) bool {
 	for _, volume := range pod.Spec.Volumes {
 		if volume.Name == layout.BinVolume {
@@ -19,10 +19,9 @@ func UsesImageVolume(pod *corev1.Pod) bool {
 	return false
 }
 
-// ImageVolumeFailure says why the entrypoint's image volume keeps the pod from
-// starting; empty if it does not. A runtime that does not know image volumes
-// fails to create the container, or starts it without the mount so that there is
-// nothing to execute. A kubelet without the feature reports it only in events.
+// ImageVolumeFailure returns why the entrypoint's image volume prevents the pod from starting, or
+// "". A runtime without image volumes fails to create the container, or starts it without the
+// mount. A kubelet without the feature reports it only in an event.
 func ImageVolumeFailure(pod *corev1.Pod, warningEvent, entrypointImage string) string {
 	switch {
 	case PodStarted(pod):

@@ -50,14 +50,14 @@ func truncatedResults(pod *corev1.Pod, spec *crds.TaskSpec, raw rawResults) *fai
 	return nil
 }
 
-var entryKey = regexp.MustCompile(`\{"key":"([^"]+)"`)
+var entryKeyPattern = regexp.MustCompile(`\{"key":"([^"]+)"`)
 
 // resultsAtRisk names the declared results that a truncated message mentions,
 // and those that no other step reported. If there are none, as can happen with
 // a compressed message, it names all results of the task.
 func resultsAtRisk(message string, spec *crds.TaskSpec, container string, raw rawResults) []string {
 	mentioned := map[string]bool{}
-	for _, match := range entryKey.FindAllStringSubmatch(message, -1) {
+	for _, match := range entryKeyPattern.FindAllStringSubmatch(message, -1) {
 		mentioned[match[1]] = true
 	}
 	var names, others []string
@@ -82,7 +82,7 @@ func resultsAtRisk(message string, spec *crds.TaskSpec, container string, raw ra
 	return names
 }
 
-// HasCollector tells by the pod itself, since the configuration may have changed.
+// HasCollector reports whether the pod has a container that prints the results to its log.
 func HasCollector(pod *corev1.Pod) bool {
 	for _, container := range pod.Spec.Containers {
 		if container.Name == layout.CollectorName {
@@ -92,8 +92,7 @@ func HasCollector(pod *corev1.Pod) bool {
 	return false
 }
 
-// collectorMaxSize is what the collector of the pod was told, in words; it may be another size
-// by now.
+// collectorMaxSize returns the size limit that the pod was created with, for use in a message.
 func collectorMaxSize(pod *corev1.Pod) string {
 	for _, container := range pod.Spec.Containers {
 		if i := slices.Index(container.Args, layout.MaxSizeFlag); container.Name == layout.CollectorName && i >= 0 && i+1 < len(container.Args) {
@@ -103,7 +102,6 @@ func collectorMaxSize(pod *corev1.Pod) string {
 	return "fewer"
 }
 
-// collectorDone tells whether the results are all in the log, or never will be.
 func collectorDone(pod *corev1.Pod) bool {
 	if !HasCollector(pod) {
 		return true
@@ -112,7 +110,7 @@ func collectorDone(pod *corev1.Pod) bool {
 	return ok && status.State.Terminated != nil
 }
 
-// collectorFailure is why there may be results that nobody has read; nil if there are none.
+// collectorFailure returns why the results in the collector's log are lost, or nil.
 func collectorFailure(pod *corev1.Pod, logErr error) *failure.Error {
 	if !HasCollector(pod) {
 		return nil
@@ -122,7 +120,7 @@ func collectorFailure(pod *corev1.Pod, logErr error) *failure.Error {
 	switch {
 	case terminated == nil:
 		return failure.Newf(crds.TaskRunReasonSidecarFailed, "the results are lost: the pod ended before %q did", layout.CollectorName)
-	case terminated.Reason == oomKilled:
+	case terminated.Reason == reasonOOMKilled:
 		return &failure.Error{Reason: crds.TaskRunReasonSidecarOOM, Message: "the results are lost: " + exitMessage(status)}
 	case terminated.ExitCode != 0:
 		return &failure.Error{Reason: crds.TaskRunReasonSidecarFailed, Message: "the results are lost: " + exitMessage(status)}

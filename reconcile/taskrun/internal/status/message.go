@@ -14,7 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// What an entry of a termination message is about. The numbers are Tekton's.
+// The types of termination message entries. The numbers are Tekton's.
 const (
 	entryTaskResult    = 1
 	entryInternal      = 3
@@ -23,22 +23,19 @@ const (
 	entryTaskArtifacts = 6
 )
 
-// compressedPrefix marks a message that was compressed (feature flag
-// enable-termination-message-compression). maxDecompressedBytes is how long it is at most
-// when it is not: what the entrypoint reads of results is less.
 const (
-	compressedPrefix     = "tknz:"
-	maxDecompressedBytes = 1 << 20
+	compressedPrefix     = "tknz:" // see enable-termination-message-compression
+	maxDecompressedBytes = 1 << 20 // more than the entrypoint ever writes
 )
 
-// An entry of the JSON array that the entrypoint leaves as termination message.
+// A messageEntry is an element of the JSON array in a step's termination message.
 type messageEntry struct {
 	Key   string    `json:"key"`
 	Value string    `json:"value"`
 	Type  entryType `json:"type"`
 }
 
-// entryType also reads the words that Tekton wrote before it wrote numbers.
+// entryType also accepts the type names that older Tekton releases wrote.
 type entryType int
 
 func (t *entryType) UnmarshalJSON(raw []byte) error {
@@ -50,7 +47,7 @@ func (t *entryType) UnmarshalJSON(raw []byte) error {
 	case "StepResult":
 		*t = entryStepResult
 	default:
-		// Whatever else there is stays, and means nothing to us.
+		// An unknown type is not an error.
 		n, err := strconv.Atoi(text)
 		if err != nil {
 			n = 0
@@ -60,9 +57,8 @@ func (t *entryType) UnmarshalJSON(raw []byte) error {
 	return nil
 }
 
-// parseMessage reads a termination message; of entries with one key and type the
-// last one counts. A message that is not the entrypoint's own is an error: a
-// container that never got so far, a kubelet that cut it, or a foreign image.
+// parseMessage decodes a termination message. The last entry with a given key and type wins. It
+// returns an error if the message is truncated or was not written by the entrypoint.
 func parseMessage(message string) ([]messageEntry, error) {
 	if message == "" {
 		return nil, nil
@@ -92,7 +88,7 @@ func parseMessage(message string) ([]messageEntry, error) {
 	return entries, nil
 }
 
-// decompress gives back messages that are not compressed.
+// decompress returns an uncompressed message unchanged.
 func decompress(message string) (string, error) {
 	encoded, ok := strings.CutPrefix(message, compressedPrefix)
 	if !ok {
@@ -112,15 +108,15 @@ func decompress(message string) (string, error) {
 	return string(text), nil
 }
 
-// A report is what a step's entrypoint told about itself.
+// A stepReport holds the contents of a step's termination message.
 type stepReport struct {
-	startedAt   *metav1.Time   // nil: the entrypoint did not get to tell
-	reason      string         // Skipped, TimeoutExceeded, Cancelled or none
-	exitCode    *int32         // of the command, where the container's own is 0 by onError: continue
-	userMessage string         // the message without what is only between entrypoint and controller
-	results     []messageEntry // of the task, declared or not
+	startedAt   *metav1.Time   // nil if the entrypoint wrote no message
+	reason      string         // Skipped, TimeoutExceeded, Cancelled or empty
+	exitCode    *int32         // the command's exit code under onError: continue
+	userMessage string         // the message without internal entries
+	results     []messageEntry // task results, including undeclared ones
 
-	stepResults []messageEntry // of the step itself, likewise
+	stepResults []messageEntry // step results, including undeclared ones
 
 	stepArtifacts, taskArtifacts string // JSON as the step wrote it
 
@@ -129,7 +125,7 @@ type stepReport struct {
 	resultError string // why a result could not be read
 }
 
-// parseReport never fails: what cannot be understood is shown as it is.
+// parseReport returns a message that it cannot parse as the userMessage.
 func parseReport(message string) stepReport {
 	entries, err := parseMessage(message)
 	if err != nil {

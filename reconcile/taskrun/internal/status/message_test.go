@@ -12,7 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-func TestReadReport(t *testing.T) {
+func TestParseReport(t *testing.T) {
 	at := metav1.NewTime(time.Date(2026, 1, 2, 3, 4, 5, 678e6, time.UTC))
 	seven := int32(7)
 	for name, c := range map[string]struct {
@@ -38,7 +38,7 @@ func TestReadReport(t *testing.T) {
 }
 
 // What is small when it is compressed may be endless when it is not.
-func TestCompressedMessageHasAnEnd(t *testing.T) {
+func TestDecompressedSizeIsLimited(t *testing.T) {
 	for size, fine := range map[int]bool{maxDecompressedBytes: true, maxDecompressedBytes + 1: false} {
 		var packed bytes.Buffer
 		w := must(flate.NewWriter(&packed, flate.BestCompression))
@@ -62,7 +62,7 @@ func FuzzReadReport(f *testing.F) {
 
 // A termination message says for its step what results it has left, and nothing
 // about the run, about other steps or about results that nobody declared.
-func TestMessagesSayNothingElse(t *testing.T) {
+func TestMessageAffectsOnlyDeclaredResults(t *testing.T) {
 	spec := parseRun(t, "taskSpec: {results: [{name: r}], steps: [{name: a, image: x, script: x}, {name: b, image: x, script: x, results: [{name: own}]}]}").Spec.TaskSpec
 	pod := &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}, {Name: "step-b"}}}}
 	for _, name := range []string{"step-a", "step-b"} {

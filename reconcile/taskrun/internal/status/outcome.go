@@ -13,13 +13,13 @@ import (
 )
 
 const (
-	oomKilled        = "OOMKilled"
-	podEvicted       = "Evicted"
-	stepTimeout      = "TimeoutExceeded"
-	stepSignalFailed = "NextStepNotTold"
+	reasonOOMKilled      = "OOMKilled"
+	reasonEvicted        = "Evicted"
+	reasonStepTimeout    = "TimeoutExceeded"
+	reasonPostFileFailed = "NextStepNotTold"
 )
 
-// IsComplete tells whether nothing more can come of the pod's steps.
+// IsComplete reports whether the pod's steps can make no more progress.
 func IsComplete(pod *corev1.Pod) bool {
 	if pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed {
 		return true
@@ -40,49 +40,43 @@ func allStepsTerminated(pod *corev1.Pod) bool {
 	return len(statuses) > 0 && len(statuses) == countSteps(pod)
 }
 
-// blockingStep names a step that has failed without its entrypoint having told so:
-// killed from outside (exit 137, reason Error), never started (StartError), or on a
-// node whose disk is full or read-only.
-// Then nobody has written the file that the next step waits for, and it would
-// wait until the time-out: Tekton's issues 10371 and 3330.
+// blockingStep returns a step that failed without writing its post file, because it was killed,
+// never started or could not write to disk. The next step would wait until the timeout.
 func blockingStep(pod *corev1.Pod) string {
 	for _, status := range stepStatuses(pod) {
 		terminated := status.State.Terminated
 		if terminated == nil || terminated.ExitCode == 0 {
 			continue
 		}
-		if report := parseReport(terminated.Message); report.startedAt == nil || report.reason == stepSignalFailed {
+		if report := parseReport(terminated.Message); report.startedAt == nil || report.reason == reasonPostFileFailed {
 			return status.Name
 		}
 	}
 	return ""
 }
 
-// IsPending is also true of a pod that the kubelet has not reported on. A pod
-// stays so while any of its containers has not started, though others run.
+// IsPending reports whether the pod's phase is Pending or unset. Some containers may be running.
 func IsPending(pod *corev1.Pod) bool {
 	return pod.Status.Phase == corev1.PodPending || pod.Status.Phase == ""
 }
 
-// NeedsStop tells whether a container of the pod runs or may yet run that does not end
-// by itself when the steps have, and nobody has seen to that it stops.
+// NeedsStop reports whether the pod has containers that will not exit unless the pod is stopped.
 func NeedsStop(pod *corev1.Pod) bool {
 	ended := pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed
 	stopped := pod.Spec.ActiveDeadlineSeconds != nil && *pod.Spec.ActiveDeadlineSeconds <= layout.StopDeadline
 	return !ended && !stopped && pod.DeletionTimestamp == nil && (!allStepsTerminated(pod) || sidecarKeepsPodRunning(pod))
 }
 
-// sidecarKeepsPodRunning tells of a container that would keep the pod running after its
-// steps: a regular sidecar, declared or injected. A supervised sidecar stops by itself,
-// unless a failed step was killed before it could write its post file.
+// sidecarKeepsPodRunning reports whether a declared or injected sidecar would outlive the steps. A
+// supervised sidecar stops by itself, unless a failed step never wrote its post file.
 func sidecarKeepsPodRunning(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool {
 		return !layout.IsStep(s.Name) && s.State.Terminated == nil && (!isSupervised(pod, s.Name) || PodFailed(pod))
 	})
 }
 
-// PodFailed tells whether a complete pod fails its run. One whose steps have all
-// succeeded does not, unless the pod was stopped while one of them ran.
+// PodFailed reports whether a complete pod fails its run. A pod whose steps all succeeded fails
+// only if it was stopped while a step ran.
 func PodFailed(pod *corev1.Pod) bool {
 	if pod.Status.Phase == corev1.PodFailed && !allStepsTerminated(pod) || beingStopped(pod) && stepSignalled(pod) {
 		return true
@@ -95,13 +89,12 @@ func PodFailed(pod *corev1.Pod) bool {
 	return false
 }
 
-// stepFailed counts a step that lost a child to the out-of-memory killer as
-// failed even if it then went on to end well: what it made cannot be trusted.
+// stepFailed treats an OOM kill as a failure even with exit code 0, since a child process died.
 func stepFailed(terminated *corev1.ContainerStateTerminated) bool {
-	return terminated != nil && (terminated.ExitCode != 0 || terminated.Reason == oomKilled)
+	return terminated != nil && (terminated.ExitCode != 0 || terminated.Reason == reasonOOMKilled)
 }
 
-// FinishedAt is when the last step ended, or the zero time where that is not known.
+// FinishedAt returns when the last step terminated, or the zero time if that is unknown.
 func FinishedAt(pod *corev1.Pod) time.Time {
 	var last time.Time
 	for _, status := range stepStatuses(pod) {
@@ -112,7 +105,6 @@ func FinishedAt(pod *corev1.Pod) time.Time {
 	return last
 }
 
-// finalCondition is the condition of a run whose pod is complete.
 func finalCondition(pod *corev1.Pod) crds.Condition {
 	if !PodFailed(pod) {
 		return crds.Condition{
@@ -125,11 +117,9 @@ func finalCondition(pod *corev1.Pod) crds.Condition {
 	return Failed(failureCause(pod))
 }
 
-// failureCause finds why a pod failed: what happened to the whole pod, then to an init
-// container, then to a step, then whatever the kubelet says. Reason and message
-// are always about the same container.
+// failureCause explains a failed pod. It checks the pod, then init containers, then steps.
 func failureCause(pod *corev1.Pod) (crds.TaskRunReason, string) {
-	if pod.Status.Reason == podEvicted {
+	if pod.Status.Reason == reasonEvicted {
 		return crds.TaskRunReasonPodEvicted, pod.Status.Message
 	}
 	if message := deletionMessage(pod); message != "" {
@@ -153,8 +143,7 @@ func failureCause(pod *corev1.Pod) (crds.TaskRunReason, string) {
 	return crds.TaskRunReasonFailed, "the pod failed without reporting a reason; check its events"
 }
 
-// initStatuses leaves out init containers that go on beside the steps (native
-// sidecars): that they end with an error when they are stopped means nothing.
+// initStatuses omits native sidecars, which normally exit with an error when they are stopped.
 func initStatuses(pod *corev1.Pod) []corev1.ContainerStatus {
 	var statuses []corev1.ContainerStatus
 	for _, container := range pod.Spec.InitContainers {
@@ -168,10 +157,10 @@ func initStatuses(pod *corev1.Pod) []corev1.ContainerStatus {
 	return statuses
 }
 
-// firstFailure takes the first container that ran out of memory, else the first that failed.
+// firstFailure describes the first OOM-killed container, or else the first failed container.
 func firstFailure(statuses []corev1.ContainerStatus, oom, failed crds.TaskRunReason) (crds.TaskRunReason, string, bool) {
 	for _, status := range statuses {
-		if t := status.State.Terminated; t != nil && t.Reason == oomKilled {
+		if t := status.State.Terminated; t != nil && t.Reason == reasonOOMKilled {
 			return oom, exitMessage(status), true
 		}
 	}
@@ -186,22 +175,21 @@ func firstFailure(statuses []corev1.ContainerStatus, oom, failed crds.TaskRunRea
 func exitMessage(status corev1.ContainerStatus) string {
 	terminated := status.State.Terminated
 	report := parseReport(terminated.Message)
-	if report.reason == stepTimeout {
+	if report.reason == reasonStepTimeout {
 		return fmt.Sprintf("%q exited because the step exceeded the specified timeout limit", status.Name)
 	}
 	message := fmt.Sprintf("%q exited with code %d: %s", status.Name, terminated.ExitCode, terminated.Reason)
-	if report.reason == stepSignalFailed {
+	if report.reason == reasonPostFileFailed {
 		message += ": it could not signal the next step; check its log and the node's free disk space"
 	}
-	// A container that could not start has no log; its message is all there is.
+	// A container that could not start has no log, so include its message.
 	if !hasRun(terminated) && report.userMessage != "" {
 		message += ": " + strings.TrimSpace(report.userMessage)
 	}
 	return message
 }
 
-// deletionMessage says that somebody had the pod deleted while it had steps to run;
-// empty if nobody had, or if a step had failed before.
+// deletionMessage returns "" unless the pod was deleted before any step failed.
 func deletionMessage(pod *corev1.Pod) string {
 	requestedAt, reason := deletionRequest(pod)
 	if requestedAt.IsZero() {
@@ -219,8 +207,7 @@ func deletionMessage(pod *corev1.Pod) string {
 	return message
 }
 
-// deletionRequest is when the deletion of the pod was asked for, and why if it was
-// not a person but the cluster (a drain, a preemption, a lost node).
+// deletionRequest returns when the pod's deletion was requested, and any DisruptionTarget reason.
 func deletionRequest(pod *corev1.Pod) (requestedAt time.Time, reason string) {
 	if pod.DeletionTimestamp == nil {
 		return time.Time{}, ""
@@ -237,8 +224,7 @@ func deletionRequest(pod *corev1.Pod) (requestedAt time.Time, reason string) {
 	return requestedAt, reason
 }
 
-// applyPipelineOnError is a failure of the pod in the words for a run whose pipeline goes
-// on regardless, and has said so when it made the run.
+// applyPipelineOnError changes a failure's reason if the pipeline task has onError: continue.
 func applyPipelineOnError(run *crds.TaskRun, condition crds.Condition) crds.Condition {
 	if condition.Status == corev1.ConditionFalse && run.Annotations[annotationOnError] == "continue" {
 		condition.Reason = string(crds.TaskRunReasonFailureIgnored)
@@ -248,9 +234,8 @@ func applyPipelineOnError(run *crds.TaskRun, condition crds.Condition) crds.Cond
 
 const annotationOnError = "pipeline.tekton.dev/pipeline-task-on-error" // set by the parent PipelineRun
 
-// A step that is stopped with its pod can still exit 0: it traps SIGTERM, or has
-// onError: continue. The entrypoint reports the signal, and the pod shows
-// whether it came from the kubelet or from the step itself.
+// stepSignalled reports whether a step received a signal. Such a step can still exit with 0, if it
+// traps SIGTERM or has onError: continue.
 
 func stepSignalled(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(stepStatuses(pod), func(s corev1.ContainerStatus) bool {
@@ -266,9 +251,8 @@ func beingStopped(pod *corev1.Pod) bool {
 // evictionDelay exceeds the termination grace period of a run's pod.
 const evictionDelay = (corev1.DefaultTerminationGracePeriodSeconds + 10) * time.Second
 
-// EvictionWait returns how long to wait before a signalled step counts as
-// successful. The kubelet reports its own evictions only with the final phase,
-// after all containers have stopped.
+// EvictionWait returns how long to wait before a signalled step counts as successful. The kubelet
+// reports an eviction only with the final phase, after all containers have stopped.
 func EvictionWait(pod *corev1.Pod, now time.Time) time.Duration {
 	if pod.Status.Phase != corev1.PodRunning || !stepSignalled(pod) || PodFailed(pod) {
 		return 0

@@ -14,24 +14,22 @@ import (
 	"millrace/reconcile/taskrun/internal/layout"
 )
 
-// rawResults are the results that steps have left, declared or not, before anybody
-// has looked at what they are.
+// rawResults holds the results that steps wrote, before they are checked against declarations.
 type rawResults struct {
 	task     map[string]string
-	steps    map[string]map[string]string // by container
-	tooLarge []string                     // those that were too large to be told, in words
+	steps    map[string]map[string]string // by container, then by result name
+	tooLarge []string                     // descriptions of the results that exceed the size limit
 
-	containers []string       // of the steps, in order
+	containers []string       // step container names, in order
 	firstStep  map[string]int // by task result: index of the first step whose message has it
 
 	unreadable []string // results that the collector could not read, and why
 
-	artifacts     *crds.Artifacts           // of the run; nil if there are none
-	stepArtifacts map[string]crds.Artifacts // by container
+	artifacts     *crds.Artifacts           // the run's artifacts; nil if there are none
+	stepArtifacts map[string]crds.Artifacts // by container name
 }
 
-// find reads the messages of the steps, and the log of the collector if the pod
-// has one. A line of the log that cannot be read is nobody's result.
+// readResults parses the termination messages and the collector's log. It skips malformed lines.
 func readResults(pod *corev1.Pod, log []byte) rawResults {
 	raw := rawResults{task: map[string]string{}, steps: map[string]map[string]string{}, firstStep: map[string]int{}}
 	reports := map[string]stepReport{}
@@ -67,7 +65,7 @@ func readResults(pod *corev1.Pod, log []byte) rawResults {
 		case line.Size > 0:
 			raw.tooLarge = append(raw.tooLarge, fmt.Sprintf("%q has %d bytes", line.Name, line.Size))
 		case line.Step == "":
-			raw.task[line.Name] += line.Value // lines have an end, values need not
+			raw.task[line.Name] += line.Value // a long value spans several lines
 		default:
 			raw.setStepResult(line.Step, line.Name, raw.steps[line.Step][line.Name]+line.Value)
 		}
@@ -83,8 +81,8 @@ func (raw rawResults) setStepResult(container, name, value string) {
 	raw.steps[container][name] = value
 }
 
-// addToSteps puts the results of the steps into their states. What is known of a step stays
-// where the pod tells of none: on an old view, a step that had ended goes on.
+// addToSteps adds results and artifacts to the step states. A state keeps its results if the pod
+// reports none, because the cached pod may be stale.
 func (raw rawResults) addToSteps(spec *crds.TaskSpec, states []crds.StepState) []crds.StepState {
 	for i := range states {
 		if a, ok := raw.stepArtifacts[states[i].Container]; ok {
@@ -111,8 +109,7 @@ func (raw rawResults) addToSteps(spec *crds.TaskSpec, states []crds.StepState) [
 	return states
 }
 
-// readArtifacts parses the descriptions in termination messages and in the collector's log.
-// As in Tekton, the run's artifacts include those of its steps.
+// readArtifacts parses the artifacts. As in Tekton, the run's artifacts include those of its steps.
 func (raw *rawResults) readArtifacts(steps []corev1.ContainerStatus, reports map[string]stepReport) {
 	var parsed []crds.Artifacts
 	parse := func(text, owner string) (a crds.Artifacts) {
@@ -130,7 +127,7 @@ func (raw *rawResults) readArtifacts(steps []corev1.ContainerStatus, reports map
 	raw.stepArtifacts = map[string]crds.Artifacts{}
 	for _, step := range steps {
 		parse(reports[step.Name].taskArtifacts, "the task")
-		if text := reports[step.Name].stepArtifacts + raw.steps[step.Name][layout.ArtifactsFile]; text != "" { // a pod uses only one transport
+		if text := reports[step.Name].stepArtifacts + raw.steps[step.Name][layout.ArtifactsFile]; text != "" { // a pod uses either messages or the log, never both
 			raw.stepArtifacts[step.Name] = parse(text, step.Name)
 		}
 	}

@@ -14,17 +14,15 @@ import (
 	"millrace/reconcile/taskrun/internal/layout"
 )
 
-// A harvest is what the steps of a pod have left as results.
+// taskResults holds a task's valid results and the problems with the others.
 type taskResults struct {
 	results     []crds.TaskRunResult
-	invalid     []string // results that are not what the task declares
+	invalid     []string // descriptions of the results that differ from their declarations
 	missingKeys map[string][]string
-	tooLarge    []string // results that were too large to be told
+	tooLarge    []string // descriptions of the results that exceed the size limit
 }
 
-// parseTaskResults takes the declared results of a task from what its steps have left. If two
-// steps write the same result, the later value counts; if a name is declared twice, the
-// later declaration does. Undeclared names are ignored.
+// parseTaskResults returns the declared results. The last duplicate value or declaration wins.
 func parseTaskResults(spec *crds.TaskSpec, raw rawResults) taskResults {
 	written := map[string]writtenResult{}
 	for _, declared := range spec.Results {
@@ -46,7 +44,6 @@ func parseTaskResults(spec *crds.TaskSpec, raw rawResults) taskResults {
 	return t
 }
 
-// A writtenResult is a task result that has a value.
 type writtenResult struct {
 	declared   crds.TaskResult
 	value      string
@@ -54,8 +51,7 @@ type writtenResult struct {
 	stepResult string // name of the step result that supplies the value, if any
 }
 
-// compareResults is Tekton's order of status.results: by step, and within a step first
-// the results that it wrote directly and then those taken from its step results, by name.
+// compareResults uses Tekton's order: by step, then by source step result (none first), then name.
 func compareResults(a, b writtenResult) int {
 	return cmp.Or(cmp.Compare(a.step, b.step), cmp.Compare(a.stepResult, b.stepResult), cmp.Compare(a.declared.Name, b.declared.Name))
 }
@@ -73,7 +69,6 @@ func unquoteUntyped(spec *crds.TaskSpec, from layout.StepResult, text string) st
 	return text
 }
 
-// add adds a result if it is what it was declared to be.
 func (t *taskResults) add(declared crds.TaskResult, text string) {
 	want := resultType(declared.Type, declared.Properties)
 	value := parseValue(want, text)
@@ -89,8 +84,7 @@ func (t *taskResults) add(declared crds.TaskResult, text string) {
 	t.results = append(t.results, crds.TaskRunResult{Name: declared.Name, Type: want, Value: value})
 }
 
-// check is why the run fails though its steps did not; nil if it need not. The limit
-// is how many bytes a result could have.
+// check returns why the results fail the run, or nil. limit is the maximum result size in bytes.
 func (t taskResults) check(limit string) *failure.Error {
 	switch {
 	case len(t.tooLarge) > 0:
@@ -115,8 +109,7 @@ func resultType(declared crds.ParamType, properties map[string]crds.PropertySpec
 	}
 }
 
-// parseValue reads what a step has written. A text is taken as it is, whatever it
-// looks like; an array, an object or a step result without a type is read as JSON.
+// parseValue returns a string result verbatim, and parses any other result as JSON.
 func parseValue(want crds.ParamType, text string) crds.ParamValue {
 	var value crds.ParamValue
 	if want == crds.ParamTypeString || json.Unmarshal([]byte(text), &value) != nil {
@@ -128,15 +121,14 @@ func parseValue(want crds.ParamType, text string) crds.ParamValue {
 	return value
 }
 
-var stepResultValue = regexp.MustCompile(`^\$\((steps\.[^.]+\.results\..+)\)$`)
+var stepResultValuePattern = regexp.MustCompile(`^\$\((steps\.[^.]+\.results\..+)\)$`)
 
-// sourceStepResult is the result of a step that a result of the task takes its value from;
-// ok is false for one that steps write themselves.
+// sourceStepResult returns the step result that supplies a task result's value, if there is one.
 func sourceStepResult(spec *crds.TaskSpec, result crds.TaskResult) (from layout.StepResult, ok bool) {
 	if result.Value == nil {
 		return layout.StepResult{}, false
 	}
-	match := stepResultValue.FindStringSubmatch(result.Value.StringVal)
+	match := stepResultValuePattern.FindStringSubmatch(result.Value.StringVal)
 	if match == nil {
 		return layout.StepResult{}, false
 	}

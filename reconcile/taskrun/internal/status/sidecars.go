@@ -13,8 +13,7 @@ import (
 	"millrace/reconcile/taskrun/internal/layout"
 )
 
-// sidecarStatuses are the statuses of the task's sidecars, in the order of the
-// pod's spec.
+// sidecarStatuses returns the statuses of the task's sidecars, in the order of the pod's spec.
 func sidecarStatuses(pod *corev1.Pod) []corev1.ContainerStatus {
 	var statuses []corev1.ContainerStatus
 	all := slices.Concat(pod.Status.ContainerStatuses, pod.Status.InitContainerStatuses)
@@ -29,12 +28,10 @@ func sidecarStatuses(pod *corev1.Pod) []corev1.ContainerStatus {
 	return statuses
 }
 
-// isNativeSidecar tells init containers that run beside the steps.
 func isNativeSidecar(container corev1.Container) bool {
 	return container.RestartPolicy != nil && *container.RestartPolicy == corev1.ContainerRestartPolicyAlways
 }
 
-// sidecarStates is the sidecars part of a run's status.
 func sidecarStates(pod *corev1.Pod) []crds.SidecarState {
 	statuses := sidecarStatuses(pod)
 	states := make([]crds.SidecarState, 0, len(statuses))
@@ -64,12 +61,10 @@ func WithStoppedSidecars(states []crds.SidecarState, pod *corev1.Pod) []crds.Sid
 	return states
 }
 
-// A native sidecar that ends badly is started again by the kubelet, which waits longer
-// each time. While steps run that is all; but one that has never come up so often
-// keeps the steps from starting, and is not waited for until the time-out.
+// maxSidecarStarts is how often a native sidecar may fail to start before its run fails.
 const maxSidecarStarts = 4
 
-// CrashLoopingSidecar is why the steps will not start; nil if they may.
+// CrashLoopingSidecar returns an error if a crashing sidecar keeps the steps from starting.
 func CrashLoopingSidecar(pod *corev1.Pod) *failure.Error {
 	if PodStarted(pod) && markedReady(pod) {
 		return nil
@@ -81,7 +76,7 @@ func CrashLoopingSidecar(pod *corev1.Pod) *failure.Error {
 			continue
 		}
 		reason := crds.TaskRunReasonSidecarFailed
-		if last.Reason == oomKilled {
+		if last.Reason == reasonOOMKilled {
 			reason = crds.TaskRunReasonSidecarOOM
 		}
 		return failure.Newf(reason, "%q exited with code %d: %s; it was started %d times, and the steps wait for it", status.Name, last.ExitCode, last.Reason, status.RestartCount+1)
@@ -96,8 +91,7 @@ func lastTermination(status corev1.ContainerStatus) *corev1.ContainerStateTermin
 	return status.LastTerminationState.Terminated
 }
 
-// sidecarCrashes tells of sidecars that have ended badly beside a step that
-// failed: they may be why.
+// sidecarCrashes describes earlier sidecar crashes, which may explain a step's failure.
 func sidecarCrashes(pod *corev1.Pod) string {
 	var message strings.Builder
 	for _, status := range sidecarStatuses(pod) {
@@ -150,8 +144,7 @@ func isSupervised(pod *corev1.Pod, container string) bool {
 	})
 }
 
-// supervisedState replaces the supervisor's exit code with the one that it reported for
-// the sidecar's command.
+// supervisedState replaces the supervisor's exit code with that of the sidecar's command.
 func supervisedState(state corev1.ContainerState) corev1.ContainerState {
 	if state.Terminated == nil {
 		return state

@@ -57,6 +57,7 @@ func WithContainers(status crds.TaskRunStatus, pod *corev1.Pod) crds.TaskRunStat
 	return status
 }
 
+// Failed returns the condition of a failed run.
 func Failed(reason crds.TaskRunReason, message string) crds.Condition {
 	if reason == crds.TaskRunReasonFailedValidation || reason == crds.TaskRunReasonInvalidParamValue {
 		message = pure.UserError(message)
@@ -64,13 +65,12 @@ func Failed(reason crds.TaskRunReason, message string) crds.Condition {
 	return crds.Condition{Type: crds.ConditionSucceeded, Status: corev1.ConditionFalse, Reason: string(reason), Message: truncateMessage(message)}
 }
 
+// InProgress returns the condition of a run that has not completed.
 func InProgress(reason crds.TaskRunReason, message string) crds.Condition {
 	return crds.Condition{Type: crds.ConditionSucceeded, Status: corev1.ConditionUnknown, Reason: string(reason), Message: truncateMessage(message)}
 }
 
-// maxConditionMessage is more than a person reads. Messages go into the status, an event
-// and tables, and what they cite (every unknown variable of a script, the whole
-// value that the server finds invalid) may be as large as the run itself.
+// maxConditionMessage limits messages, which may quote user input as large as the run itself.
 const maxConditionMessage = 4 << 10
 
 func truncateMessage(message string) string {

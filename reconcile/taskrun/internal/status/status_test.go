@@ -34,7 +34,7 @@ func check(err error) {
 }
 
 // A message may cite what the author wrote, and that may be long.
-func TestMessagesHaveAnEnd(t *testing.T) {
+func TestConditionMessageIsTruncated(t *testing.T) {
 	var script strings.Builder
 	for i := range 5000 {
 		fmt.Fprintf(&script, "$(steps.stäp%d.results.r) ", i)

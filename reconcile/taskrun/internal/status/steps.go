@@ -11,9 +11,7 @@ import (
 	"millrace/reconcile/taskrun/internal/layout"
 )
 
-// stepStatuses are the statuses of the step containers in the order of the
-// pod's spec. The kubelet reports them in an order of its own, and leaves out
-// containers that it has not come to.
+// stepStatuses returns the step statuses that the kubelet has reported, in spec order.
 func stepStatuses(pod *corev1.Pod) []corev1.ContainerStatus {
 	var statuses []corev1.ContainerStatus
 	for _, container := range pod.Spec.Containers {
@@ -35,7 +33,6 @@ func findStatus(statuses []corev1.ContainerStatus, name string) (corev1.Containe
 	return statuses[i], true
 }
 
-// countSteps is how many step containers the pod is to have.
 func countSteps(pod *corev1.Pod) int {
 	n := 0
 	for _, container := range pod.Spec.Containers {
@@ -46,9 +43,8 @@ func countSteps(pod *corev1.Pod) int {
 	return n
 }
 
-// stepStates is the steps part of a run's status. A step that has been seen to
-// end stays as it was seen then, also if the pod is now seen as it was before that:
-// after a restart a cache may be behind what this program's predecessor wrote.
+// stepStates returns status.steps. A terminated step keeps its previous state, because after a
+// restart the cached pod may be older than the stored status.
 func stepStates(pod *corev1.Pod, previous []crds.StepState) []crds.StepState {
 	var states []crds.StepState
 	for _, container := range pod.Spec.Containers {
@@ -68,7 +64,6 @@ func stepStates(pod *corev1.Pod, previous []crds.StepState) []crds.StepState {
 	return states
 }
 
-// findStep is the step that the container runs.
 func findStep(spec *crds.TaskSpec, container string) crds.Step {
 	for i, step := range spec.Steps {
 		if layout.StepContainer(step, i) == container {
@@ -121,8 +116,7 @@ func terminationReason(containerReason string, report stepReport) string {
 	}
 }
 
-// TerminateSteps marks steps that had not ended as ended by the run's own end. Those
-// that waited for a step that failed were skipped, though nobody told them.
+// TerminateSteps marks the unfinished steps as terminated. After a failed step, they are skipped.
 func TerminateSteps(states []crds.StepState, reason string, finishedAt metav1.Time) []crds.StepState {
 	terminationReason := reason
 	if reason == string(crds.TaskRunReasonStepFailed) || reason == string(crds.TaskRunReasonStepOOM) {
@@ -143,13 +137,13 @@ func TerminateSteps(states []crds.StepState, reason string, finishedAt metav1.Ti
 	return updated
 }
 
-// StepsStarted tells whether the first step was ever seen to run. The others' containers
-// run from the start and wait inside.
+// StepsStarted reports whether the status shows that the first step has run. The containers of
+// later steps start early and wait, so their states prove nothing.
 func StepsStarted(states []crds.StepState) bool {
 	return len(states) > 0 && (states[0].Running != nil || hasRun(states[0].Terminated))
 }
 
-// PodStarted is begun for what the pod itself says.
+// PodStarted reports whether the pod shows that the first step has run.
 func PodStarted(pod *corev1.Pod) bool {
 	statuses := stepStatuses(pod)
 	if len(statuses) == 0 {
@@ -159,8 +153,7 @@ func PodStarted(pod *corev1.Pod) bool {
 	return first.Running != nil || hasRun(first.Terminated)
 }
 
-// hasRun is false for a container that could not be started at all, or that never
-// came to be because its pod was deleted: the kubelet reports both as ended.
+// hasRun is false for a container that is reported as terminated but never started.
 func hasRun(terminated *corev1.ContainerStateTerminated) bool {
 	if terminated == nil {
 		return false

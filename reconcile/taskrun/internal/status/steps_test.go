@@ -11,7 +11,7 @@ import (
 
 // A restart after which the cache shows the pod as it was before its first step
 // ended, or began: seed=1 workload="quota refuses at first" stale=pods:12:14.
-func TestAStepThatHasEndedStaysSoWhenItsPodIsSeenAsItWasBefore(t *testing.T) {
+func TestTerminatedStepStateSurvivesStalePod(t *testing.T) {
 	ended := crds.StepState{Name: "first", Container: "step-first"}
 	ended.Terminated = &corev1.ContainerStateTerminated{ExitCode: 0, Reason: "Completed"}
 	running := corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}
@@ -30,7 +30,7 @@ func TestAStepThatHasEndedStaysSoWhenItsPodIsSeenAsItWasBefore(t *testing.T) {
 }
 
 // A step whose node has no room left for a file: the next one would wait for ever.
-func TestAStepThatCouldNotTellTheNextOneEndsThePod(t *testing.T) {
+func TestStepWithoutPostFileCompletesThePod(t *testing.T) {
 	pod := &corev1.Pod{}
 	pod.Spec.Containers = []corev1.Container{{Name: "step-first"}, {Name: "step-second"}}
 	pod.Status.Phase = corev1.PodRunning
@@ -39,7 +39,7 @@ func TestAStepThatCouldNotTellTheNextOneEndsThePod(t *testing.T) {
 	second := corev1.ContainerStatus{Name: "step-second"}
 	second.State.Running = &corev1.ContainerStateRunning{}
 	pod.Status.ContainerStatuses = []corev1.ContainerStatus{first, second}
-	for _, reason := range []string{"", stepSignalFailed} {
+	for _, reason := range []string{"", reasonPostFileFailed} {
 		first.State.Terminated.Message = `[{"key":"StartedAt","value":"2026-01-01T00:00:00.000Z","type":3},{"key":"Reason","value":"` + reason + `","type":3}]`
 		if told := reason != ""; IsComplete(pod) != told || strings.Contains(finalCondition(pod).Message, "could not signal the next step") != told {
 			t.Errorf("%q: complete %t, %s", reason, IsComplete(pod), finalCondition(pod).Message)
@@ -49,7 +49,7 @@ func TestAStepThatCouldNotTellTheNextOneEndsThePod(t *testing.T) {
 
 // The pod's cache may be behind what was written: a step that had ended goes on there, and
 // has left nothing.
-func TestOnAnOldViewAStepThatHasEndedKeepsItsResults(t *testing.T) {
+func TestStepResultsSurviveStalePod(t *testing.T) {
 	spec := parseRun(t, "taskSpec: {steps: [{name: a, image: x, script: x, results: [{name: own}]}]}").Spec.TaskSpec
 	pod := &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}}}}
 	view := func(state corev1.ContainerState, before []crds.StepState) []crds.StepState {

@@ -15,7 +15,7 @@ import (
 // GracePeriods limit how long a container may fail to start before its run fails.
 type GracePeriods struct{ ImagePull, CreateContainer time.Duration }
 
-// Reasons for which a kubelet keeps a container waiting.
+// The kubelet's reasons for a waiting container.
 const (
 	waitConfigError      = "CreateContainerConfigError"
 	waitCreateError      = "CreateContainerError"
@@ -24,16 +24,16 @@ const (
 	waitInvalidImageName = "InvalidImageName"
 )
 
-// A hold is a container that does not start, and why.
+// A waitingContainer describes a container that cannot start.
 type waitingContainer struct {
 	kind    string // "step", "sidecar" or "init container"
-	name    string // as the task names it
+	name    string // without the step- or sidecar- prefix
 	image   string
 	reason  string
 	message string
 }
 
-// waitingContainers lists the waiting containers that say why, steps first.
+// waitingContainers returns the containers that wait for an unusual reason, steps first.
 func waitingContainers(pod *corev1.Pod) []waitingContainer {
 	var waitingList []waitingContainer
 	add := func(kind, name string, status corev1.ContainerStatus) {
@@ -45,7 +45,7 @@ func waitingContainers(pod *corev1.Pod) []waitingContainer {
 	for _, status := range stepStatuses(pod) {
 		add("step", strings.TrimPrefix(status.Name, layout.StepPrefix), status)
 	}
-	if !PodStarted(pod) || IsPending(pod) { // later, only a native sidecar waits, for its restart
+	if !PodStarted(pod) || IsPending(pod) { // after the start, a waiting sidecar is only being restarted
 		for _, status := range sidecarStatuses(pod) {
 			add("sidecar", strings.TrimPrefix(status.Name, layout.SidecarPrefix), status)
 		}
@@ -56,8 +56,7 @@ func waitingContainers(pod *corev1.Pod) []waitingContainer {
 	return waitingList
 }
 
-// specImage is the image as the spec has it: a status names it by what was pulled,
-// which is nothing when the pull fails.
+// specImage returns the image from the pod's spec, because the status lacks it after a failed pull.
 func specImage(pod *corev1.Pod, status corev1.ContainerStatus) string {
 	for _, containers := range [][]corev1.Container{pod.Spec.Containers, pod.Spec.InitContainers} {
 		for _, container := range containers {
@@ -78,8 +77,7 @@ func (w waitingContainer) isPullError() bool {
 	}
 }
 
-// gracePeriod is how long a run bears with the hold; ok is false for holds that
-// the kubelet may get over.
+// gracePeriod returns how long the container may wait. ok is false if the kubelet may recover.
 func (w waitingContainer) gracePeriod(periods GracePeriods) (grace time.Duration, ok bool) {
 	switch w.reason {
 	case waitInvalidImageName, "ErrImageNeverPull":
@@ -92,14 +90,13 @@ func (w waitingContainer) gracePeriod(periods GracePeriods) (grace time.Duration
 		if strings.Contains(w.message, "context deadline exceeded") {
 			return periods.CreateContainer, true
 		}
-		// A kubelet that has not fetched a Secret yet reports it in these words.
+		// "failed to sync" means that the kubelet has not fetched a Secret yet.
 		return 0, !strings.Contains(w.message, "failed to sync")
 	default:
 		return 0, false
 	}
 }
 
-// asFailure is the end of a run that has lost patience with the hold.
 func (w waitingContainer) asFailure(run *crds.TaskRun) *failure.Error {
 	switch {
 	case w.isPullError():
@@ -114,8 +111,8 @@ func (w waitingContainer) asFailure(run *crds.TaskRun) *failure.Error {
 	}
 }
 
-// StartFailure is the first hold that the run bears with no longer; else, if there
-// is one that it bears with for a time, when that time is over.
+// StartFailure returns an error for the first container that has exceeded its grace period.
+// Otherwise failAt is when the earliest grace period ends, or zero.
 func StartFailure(pod *corev1.Pod, run *crds.TaskRun, now time.Time, periods GracePeriods) (failed *failure.Error, failAt time.Time) {
 	since := pod.CreationTimestamp.Time
 	if pod.Status.StartTime != nil {
@@ -137,8 +134,7 @@ func StartFailure(pod *corev1.Pod, run *crds.TaskRun, now time.Time, periods Gra
 	return nil, failAt
 }
 
-// PendingCondition is the condition of a run whose pod has not started. sure is false
-// while it is what every pod goes through on its way.
+// PendingCondition returns the condition for a pending pod. abnormal is false for a normal startup.
 func PendingCondition(pod *corev1.Pod) (condition crds.Condition, abnormal bool) {
 	if exceedsNodeResources(pod) {
 		return InProgress(crds.TaskRunReasonExceededNodeResources, "TaskRun Pod exceeded available resources"), true
@@ -188,8 +184,8 @@ func (w waitingContainer) containerName() string {
 	}
 }
 
-// IsSilent tells a pod that is on a node, has not started, and does not say why: what
-// is wrong with its volumes, or its network, the kubelet tells in events alone.
+// IsSilent reports whether a scheduled, pending pod shows no reason for waiting. The kubelet
+// reports volume and network problems only in events.
 func IsSilent(pod *corev1.Pod) bool {
 	if pod.Spec.NodeName == "" {
 		return false
@@ -202,7 +198,7 @@ func IsSilent(pod *corev1.Pod) bool {
 	return true
 }
 
-// UnschedulableMessage is why there is no node for the pod, in the scheduler's words.
+// UnschedulableMessage returns the scheduler's message for an unscheduled pod, or "".
 func UnschedulableMessage(pod *corev1.Pod) string {
 	for _, c := range pod.Status.Conditions {
 		if c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse {

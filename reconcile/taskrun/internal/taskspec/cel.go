@@ -11,11 +11,10 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// maxCELExpressions is how many conditions in CEL a task can have: each takes its time.
+// maxCELExpressions bounds the time that evaluating a task's when expressions takes.
 const maxCELExpressions = 25
 
-// ForAttempt is the spec as the attempt runs it: with its number in place of the
-// reference to that, and with every expression decided that uses no step result.
+// ForAttempt substitutes the attempt number, and evaluates CEL that uses no step result.
 func ForAttempt(run *crds.TaskRun, spec *crds.TaskSpec) (*crds.TaskSpec, *failure.Error) {
 	var err error
 	if run.Spec.Retries > 0 {
@@ -33,7 +32,7 @@ func ForAttempt(run *crds.TaskRun, spec *crds.TaskSpec) (*crds.TaskSpec, *failur
 	return &out, nil
 }
 
-// evaluateWhen puts what has come of each expression in its place.
+// evaluateWhen replaces each CEL expression with an equivalent constant when expression.
 func evaluateWhen(when crds.WhenExpressions) (crds.WhenExpressions, error) {
 	evaluated := slices.Clone(when)
 	for i, w := range when {
@@ -49,8 +48,7 @@ func evaluateWhen(when crds.WhenExpressions) (crds.WhenExpressions, error) {
 	return evaluated, nil
 }
 
-// withoutCEL are the conditions with nothing in the place of expressions,
-// which apply would take for any other text.
+// withoutCEL clears the CEL expressions, which variables.Apply would treat as ordinary strings.
 func withoutCEL(when crds.WhenExpressions) crds.WhenExpressions {
 	out := slices.Clone(when)
 	for i := range out {
@@ -59,7 +57,6 @@ func withoutCEL(when crds.WhenExpressions) crds.WhenExpressions {
 	return out
 }
 
-// checkCEL refuses expressions where Tekton would, too.
 func checkCEL(spec *crds.TaskSpec, c Config) *failure.Error {
 	n := 0
 	for i, step := range spec.Steps {

@@ -34,7 +34,7 @@ func decided(run *crds.TaskRun) string {
 	return spec.Steps[1].When[0].Input
 }
 
-func TestExpressionsAreDecided(t *testing.T) {
+func TestCELExpressionsAreEvaluated(t *testing.T) {
 	for _, c := range []struct {
 		expression string
 		params     []string
@@ -64,7 +64,7 @@ func TestExpressionsAreDecided(t *testing.T) {
 
 // What a parameter is given is text, also where it looks like a part of the
 // expression: it is what the expression compares it with, and nothing else is true.
-func TestValuesInExpressionsAreText(t *testing.T) {
+func TestParamValuesInCELAreLiteral(t *testing.T) {
 	values := []string{
 		`' == '' || '' == '`, `" == "" || "" == "`, `\`, `\'`, `''' || true || '''`, "a\nb", "a\r", "// x", `$(params.p1)`,
 		`$(steps.ask.results.r)`, `$(context.task.retry-count)`, "$$(context.task.retry-count)", "ü", "\u2028", `\u0041`, "",
@@ -97,7 +97,7 @@ func TestValuesInExpressionsAreText(t *testing.T) {
 }
 
 // A task has few expressions, and short ones.
-func TestExpressionsAreFewAndShort(t *testing.T) {
+func TestCELExpressionCountAndLengthAreLimited(t *testing.T) {
 	run := asks(t, "true")
 	step := &run.Spec.TaskSpec.Steps[1]
 	step.When = slices.Repeat(step.When, maxCELExpressions+1)
@@ -111,7 +111,7 @@ func TestExpressionsAreFewAndShort(t *testing.T) {
 }
 
 // Without Tekton's flag a condition in CEL is refused, as Tekton does.
-func TestExpressionsNeedTheFlag(t *testing.T) {
+func TestCELRequiresFeatureFlag(t *testing.T) {
 	_, refused := Resolve(asks(t, "true"), nil, nil, testConfig(validation.Options{}))
 	if got := refusalText(refused); got != `TaskRunValidationFailed: step "go": feature flag enable-cel-in-whenexpression should be set to true to use CEL: true in WhenExpression` {
 		t.Error(got)

@@ -9,8 +9,7 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// paramValues returns the value of each param of a run. A cycle among defaults is an
-// error only if the task uses one of its params.
+// paramValues returns a run's param values. A cycle among defaults is an error only if it is used.
 func paramValues(spec *crds.TaskSpec, passed crds.Params, budget *variables.Budget) (map[string]crds.ParamValue, error) {
 	specs := pinDefaults(spec.Params, budget)
 	if values, err := variables.Resolve(specs, passed, budget); err == nil {
@@ -59,13 +58,12 @@ func paramReferences(s string) []string {
 	return slices.Compact(names)
 }
 
-// RunVariables returns the params of a run, for the fields of the run
-// itself: workspace bindings and the pod template. They are
-// replaced in one pass, so no value is expanded.
+// RunVariables returns the params to substitute into workspace bindings and the pod template.
+// Substitution takes one pass, so references inside values are not expanded.
 func RunVariables(run *crds.TaskRun, spec *crds.TaskSpec) variables.Set {
 	v := variables.New()
 	values, err := paramValues(spec, run.Spec.Params, variables.NewBudget())
-	if err != nil { // resolve reports it, unless an earlier version started the run
+	if err != nil { // Resolve reports the error, unless an earlier release started the run
 		values = variables.Values(spec.Params, run.Spec.Params)
 	}
 	v.SetParams(values)

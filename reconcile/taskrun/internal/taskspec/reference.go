@@ -14,8 +14,7 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// Source tells where the task of a run comes from, or refuses the run. ref is
-// empty for an embedded task.
+// Source validates a run's taskRef. ref is empty unless the Task is an object in the cluster.
 func Source(run *crds.TaskRun, c Config) (ref types.NamespacedName, failed *failure.Error) {
 	task := run.Spec.TaskRef
 	if task == nil {
@@ -51,7 +50,7 @@ func Source(run *crds.TaskRun, c Config) (ref types.NamespacedName, failed *fail
 	}
 }
 
-// Name is what $(context.task.name) and messages call the task.
+// Name returns the task's name for $(context.task.name) and for messages.
 func Name(run *crds.TaskRun) string {
 	ref := run.Spec.TaskRef
 	switch {
@@ -63,14 +62,13 @@ func Name(run *crds.TaskRun) string {
 	if key, err := resolution.Cluster(resolverRef(run), crds.KindTask, run.Namespace); err == nil && ref.Resolver == resolution.ClusterResolver {
 		return key.Name
 	}
-	if name := run.Labels[crds.LabelTask]; name != "" { // of what a resolver has found
+	if name := run.Labels[crds.LabelTask]; name != "" { // set after a resolver returned the Task
 		return name
 	}
 	return run.Name
 }
 
-// Reference returns where the Task of a run is. The child of a PipelineRun uses the
-// remote Task that its parent pinned.
+// Reference returns the location of a run's Task. A child run uses the Task that its parent pinned.
 func Reference(run *crds.TaskRun) resolution.Reference[crds.Task] {
 	if run.Spec.TaskRef == nil {
 		return resolution.Reference[crds.Task]{Embedded: &crds.Task{Spec: *run.Spec.TaskSpec}}
@@ -98,8 +96,7 @@ func resolverRef(run *crds.TaskRun) crds.ResolverRef {
 	return ref
 }
 
-// StepResolverRefs returns the resolver references of steps, by index, with params and
-// context replaced.
+// StepResolverRefs returns the substituted resolver references of the steps, by index.
 func StepResolverRefs(run *crds.TaskRun, task *crds.Task) (map[int]crds.ResolverRef, error) {
 	marked, err := variables.Unseal(&run.ObjectMeta, run.Spec)
 	if err != nil {
@@ -125,6 +122,7 @@ func StepResolverRefs(run *crds.TaskRun, task *crds.Task) (map[int]crds.Resolver
 	return refs, params.Overspent()
 }
 
+// UsesResolver reports whether the step's StepAction comes from a resolver.
 func UsesResolver(step crds.Step) bool {
 	return step.Ref != nil && step.Ref.Name == "" && step.Ref.Resolver != ""
 }

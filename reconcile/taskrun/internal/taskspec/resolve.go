@@ -24,13 +24,8 @@ type Config struct {
 	ResolverEnabled func(name string) bool
 }
 
-// Resolve turns the task of a run into what the run will execute: checked
-// against the run, and with its variables replaced. The result is stored in
-// status.Written before anything is started, and from then on only that copy is
-// read: a Task that is edited or deleted in mid-run changes nothing.
-//
-// task is the Task of spec.taskRef, and nil for an embedded one; actions are the
-// StepActions that its steps refer to.
+// Resolve returns the validated and substituted task, for status.taskSpec. task is the Task that
+// spec.taskRef names, or nil for an embedded task.
 func Resolve(run *crds.TaskRun, task *crds.Task, actions Actions, c Config) (*crds.TaskSpec, *failure.Error) {
 	spec := Written(run, task)
 	if failed := joinErrors(validation.TooMany(spec, specPath(run))); failed != nil {
@@ -71,7 +66,7 @@ func Resolve(run *crds.TaskRun, task *crds.Task, actions Actions, c Config) (*cr
 	return resolved, failed
 }
 
-// Written is what the author of the task wrote.
+// Written returns the run's task as its author wrote it, before substitution.
 func Written(run *crds.TaskRun, task *crds.Task) *crds.TaskSpec {
 	if task != nil {
 		return &task.Spec

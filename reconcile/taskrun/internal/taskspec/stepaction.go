@@ -16,7 +16,7 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// ActionLookup is what became of the look for a StepAction.
+// An ActionLookup is the result of looking up a StepAction.
 type ActionLookup struct {
 	Action *crds.StepAction
 	resolution.Outcome
@@ -66,8 +66,7 @@ func (a Actions) Provenance(written, resolved *crds.TaskSpec) []crds.StepState {
 	return states
 }
 
-// ActionKey identifies a step's StepAction: by name, or by the step's index if it
-// comes from a resolver.
+// ActionKey identifies a step's StepAction by name, or by step index if it comes from a resolver.
 func ActionKey(step crds.Step, i int) string {
 	if step.Ref == nil || UsesResolver(step) {
 		return fmt.Sprintf("steps[%d].ref", i)
@@ -75,7 +74,7 @@ func ActionKey(step crds.Step, i int) string {
 	return variables.Plain(step.Ref.Name)
 }
 
-// ActionNames are the StepActions that the steps of a task refer to, each once.
+// ActionNames returns the distinct names of the StepActions that a task refers to.
 func ActionNames(spec *crds.TaskSpec) []string {
 	var names []string
 	for _, step := range spec.Steps {
@@ -86,15 +85,14 @@ func ActionNames(spec *crds.TaskSpec) []string {
 	return names
 }
 
-// An actionError is a misuse of a StepAction, with the reason that Tekton fails the run with.
+// An actionError is an invalid use of a StepAction, with Tekton's failure reason.
 type actionError struct {
 	error
 
 	reason crds.TaskRunReason
 }
 
-// inlineAction copies what a StepAction runs into a step. given are the step's params, in
-// which the task's params have been replaced.
+// inlineAction copies a StepAction into a step. passed holds the step's substituted params.
 func (s substitution) inlineAction(step crds.Step, action crds.StepActionSpec, passed crds.Params) (crds.Step, error) {
 	err := checkAction(action, passed)
 	if err != nil {
@@ -115,7 +113,7 @@ func (s substitution) inlineAction(step crds.Step, action crds.StepActionSpec, p
 	step.Env, step.VolumeMounts = body.Env, body.VolumeMounts
 	step.WorkingDir = body.WorkingDir
 	step.Results = body.Results
-	for i, result := range step.Results { // unlike an inline step's, these always have a type
+	for i, result := range step.Results { // a StepAction's results always have a type
 		step.Results[i].Type = defaulting.ParamType(crds.ParamSpec{Type: result.Type, Properties: result.Properties})
 	}
 	if body.SecurityContext != nil {
@@ -131,8 +129,7 @@ func actionAsStep(spec crds.StepActionSpec) crds.Step {
 	}
 }
 
-// checkAction validates a StepAction, which may have bypassed admission, and the names
-// of the params that a step passes to it.
+// checkAction validates a StepAction, which may have bypassed admission, and the params passed.
 func checkAction(action crds.StepActionSpec, passed crds.Params) error {
 	extra := variables.Values(nil, passed)
 	unknown := unknownInDefaults(action.Params, extra)
@@ -179,8 +176,7 @@ func unknownInDefaults(specs crds.ParamSpecs, passed map[string]crds.ParamValue)
 	return unknown
 }
 
-// actionParams returns the params that a StepAction sees: its own, and those of the
-// task that it does not declare.
+// actionParams returns a StepAction's params, plus the task's params that it does not declare.
 func (s substitution) actionParams(action crds.StepActionSpec, passed crds.Params) (variables.Set, error) {
 	v := variables.New()
 	v.Budget, v.Faults = s.Params.Budget, &variables.Faults{}
@@ -229,7 +225,7 @@ func setActionParam(v variables.Set, spec crds.ParamSpec, value crds.ParamValue)
 	return true
 }
 
-// checkActionReferences rejects the param references that a StepAction has left over.
+// checkActionReferences rejects the param references that remain in a StepAction.
 func checkActionReferences(f *variables.Faults) error {
 	unknown := slices.DeleteFunc(f.Unknown, func(written string) bool { return !strings.HasPrefix(written, "$(params") })
 	switch {

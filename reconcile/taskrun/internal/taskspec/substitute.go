@@ -17,8 +17,7 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// substitute returns the task of a run with its variables replaced and its
-// StepActions inlined.
+// substitute returns the run's task with variables replaced and StepActions inlined.
 func substitute(run *crds.TaskRun, task *crds.Task, actions Actions, c Config) (*crds.TaskSpec, *failure.Error) {
 	marked, err := variables.Unseal(&run.ObjectMeta, run.Spec)
 	if err != nil {
@@ -45,7 +44,7 @@ func substitute(run *crds.TaskRun, task *crds.Task, actions Actions, c Config) (
 	}
 	s.Others.AttemptLater = run.Spec.Retries > 0
 	s.Others.Artifacts = c.Artifacts
-	out := *Written(run, task) // fields that are not substituted must carry no marks
+	out := *Written(run, task) // fields that are not substituted must not contain substitution marks
 	out.Workspaces = w.Declared
 	if failed := s.apply(spec, &out); failed != nil {
 		return nil, failed
@@ -53,7 +52,6 @@ func substitute(run *crds.TaskRun, task *crds.Task, actions Actions, c Config) (
 	return &out, joinTaskErrors(run, validation.TaskVariables(spec, s.paramValues, specPath(run)))
 }
 
-// contextVariables returns the $(context.*) variables of a run of the named task.
 func contextVariables(run *crds.TaskRun, task string) variables.Set {
 	v := variables.New()
 	v.Strings["context.taskRun.name"] = run.Name
@@ -64,7 +62,6 @@ func contextVariables(run *crds.TaskRun, task string) variables.Set {
 	return v
 }
 
-// setPathVariables makes known where a step finds and leaves files.
 func setPathVariables(v variables.Set, spec *crds.TaskSpec) {
 	v.Strings["credentials.path"] = crds.PathCredentials
 	for _, result := range spec.Results {
@@ -78,7 +75,7 @@ func setPathVariables(v variables.Set, spec *crds.TaskSpec) {
 	}
 }
 
-// resultPaths are where a step leaves results of its own.
+// resultPaths returns the $(step.results.<name>.path) variables of a step.
 func resultPaths(container string, results []crds.StepResult) map[string]string {
 	paths := map[string]string{}
 	for _, result := range results {
@@ -97,7 +94,7 @@ type substitution struct {
 	actions     Actions
 }
 
-// apply sets the fields of out that take variables.
+// apply substitutes the fields of spec that allow variables, and stores them in out.
 func (s substitution) apply(spec, out *crds.TaskSpec) *failure.Error {
 	var err error
 	if out.Volumes, err = variables.Apply(s.Passes, spec.Volumes); err != nil {
@@ -134,7 +131,7 @@ func (s substitution) substituteStep(step crds.Step, i int) (crds.Step, error) {
 		s.Others = s.Others.With(artifactPaths(container))
 	}
 	passed, when := step.Params, step.When
-	step.DisplayName = variables.Literal(variables.Plain(step.DisplayName)) // takes no variables
+	step.DisplayName = variables.Literal(variables.Plain(step.DisplayName)) // displayName does not allow variables
 	step.Params, step.When = nil, withoutCEL(when)
 	out, err := variables.Apply(s.Passes, step)
 	for j := range out.When {
@@ -143,7 +140,7 @@ func (s substitution) substituteStep(step crds.Step, i int) (crds.Step, error) {
 		}
 	}
 	if err != nil || step.Ref == nil {
-		out.Params = passed // for checkTask to reject
+		out.Params = passed // checkTask rejects params on a step without a ref
 		return out, err
 	}
 	name := ActionKey(step, i)
@@ -175,7 +172,6 @@ func (s substitution) checkReferences() *failure.Error {
 	}
 }
 
-// stepResultsDir is where a step leaves its results.
 func stepResultsDir(container string) string { return path.Join(crds.PathSteps, container, "results") }
 
 func artifactPaths(container string) map[string]string {

@@ -77,7 +77,7 @@ taskRef: {resolver: cluster, params: [{name: name, value: $(params.which)}, {nam
 }
 
 // A result in a parameter is text, wherever it is put and whatever it holds.
-func TestValuesAreText(t *testing.T) {
+func TestResultValuesAreNotExpanded(t *testing.T) {
 	for _, value := range []string{"$(params.secret)", "$(params.secret[*])", "$(workspaces.w.path)", "$(context.taskRun.uid)", "$(results.r.path)", "$(steps.a.results.r)", "$$(params.secret)", "$(params."} {
 		run := parseRun(t, `
 workspaces: [{name: w, emptyDir: {}}]
@@ -107,7 +107,7 @@ taskSpec:
 }
 
 // A value that is named often would be more text than there is memory.
-func TestWhatIsPutInHasAnEnd(t *testing.T) {
+func TestSubstitutionSizeIsLimited(t *testing.T) {
 	value := crds.NewString(strings.Repeat("v", 100<<10))
 	array := crds.NewArray(strings.Split(strings.Repeat("e", 20<<10), "")...)
 	for _, spec := range []string{
@@ -128,7 +128,7 @@ func TestWhatIsPutInHasAnEnd(t *testing.T) {
 }
 
 // Wrong references are found in time that grows with the text.
-func TestFaultsAreFoundInTime(t *testing.T) {
+func TestInvalidReferencesAreFoundInLinearTime(t *testing.T) {
 	unknown := parseRun(t, "taskSpec: {steps: [{image: x, script: x}]}")
 	var text strings.Builder
 	for i := range 80_000 {

@@ -5,20 +5,19 @@ import (
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/api/validate/content"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
 	"millrace/crds/defaulting"
 	"millrace/crds/validation"
+	"millrace/reconcile/internal/pure"
 	"millrace/reconcile/taskrun/internal/failure"
 	"millrace/reconcile/variables"
 )
 
-// maxReportedErrors is how many errors the message of a run has room for.
 const maxReportedErrors = 5
 
-// joinErrors is a refusal for these reasons; nil if there are none.
+// joinErrors combines validation errors into one failure, or returns nil if there are none.
 func joinErrors(errs field.ErrorList) *failure.Error {
 	if len(errs) == 0 {
 		return nil
@@ -33,7 +32,7 @@ func joinErrors(errs field.ErrorList) *failure.Error {
 	return failure.Invalid("%s", strings.Join(messages, "; "))
 }
 
-// checkTask finds what is wrong with a task whose variables have been replaced.
+// checkTask validates a substituted task. The admission webhook may not have run.
 func checkTask(run *crds.TaskRun, spec *crds.TaskSpec, o validation.Options) *failure.Error {
 	return joinTaskErrors(run, validation.ResolvedTask(spec, specPath(run), o))
 }
@@ -48,7 +47,7 @@ func causedByValues(run *crds.TaskRun, written, resolved *crds.TaskSpec, o valid
 	return !slices.ContainsFunc(validation.ResolvedTask(resolved, specPath(run), o), func(err *field.Error) bool { return writtenErrors[err.Error()] })
 }
 
-// joinTaskErrors is joinErrors for errors in a run's task. It names a referenced Task.
+// joinTaskErrors is like joinErrors, and names the Task if the run refers to one.
 func joinTaskErrors(run *crds.TaskRun, errs field.ErrorList) *failure.Error {
 	failed := joinErrors(errs)
 	if failed != nil && run.Spec.TaskSpec == nil {
@@ -57,7 +56,6 @@ func joinTaskErrors(run *crds.TaskRun, errs field.ErrorList) *failure.Error {
 	return failed
 }
 
-// specPath is where its author has written the task.
 func specPath(run *crds.TaskRun) *field.Path {
 	if run.Spec.TaskSpec != nil {
 		return field.NewPath("spec", "taskSpec")
@@ -65,13 +63,12 @@ func specPath(run *crds.TaskRun) *field.Path {
 	return field.NewPath("spec")
 }
 
-// checkRun finds what is wrong with what the run says itself.
 func checkRun(run *crds.TaskRun, c Config) *failure.Error {
 	if failed := joinErrors(validation.RunningTaskRun(run, c.Validation)); failed != nil {
 		return failed
 	}
-	if n := len(Name(run)); n > content.LabelValueMaxLength { // where a resolver has it from
-		return failure.Invalid("the Task's name has %d characters but is used as a label value, which allows %d: shorten it", n, content.LabelValueMaxLength)
+	if n := len(Name(run)); n > pure.MaxName { // a resolver may return a longer name
+		return failure.Invalid("the Task's name has %d characters but is used as a label value, which allows %d: shorten it", n, pure.MaxName)
 	}
 	return nil
 }
@@ -82,8 +79,7 @@ func CheckStored(run *crds.TaskRun) *failure.Error {
 	return checkTask(run, run.Status.TaskSpec, validation.Options{ParamEnum: true, CEL: true})
 }
 
-// checkStepRefs finds what is wrong with steps that refer to StepActions: once those are in
-// their place, nobody could tell who said what.
+// checkStepRefs validates steps that refer to StepActions, before inlining merges their fields.
 func checkStepRefs(run *crds.TaskRun, spec *crds.TaskSpec, o validation.Options) *failure.Error {
 	o.Strict = true
 	for i := range spec.Steps {
@@ -98,7 +94,7 @@ func checkStepRefs(run *crds.TaskRun, spec *crds.TaskSpec, o validation.Options)
 	return nil
 }
 
-// checkResourceOverrides refuses resources for what the task does not have.
+// checkResourceOverrides rejects stepSpecs and sidecarSpecs that match nothing in the task.
 func checkResourceOverrides(run *crds.TaskRun, spec *crds.TaskSpec) *failure.Error {
 	for _, override := range run.Spec.StepSpecs {
 		if !slices.ContainsFunc(spec.Steps, func(s crds.Step) bool { return s.Name == override.Name }) {
@@ -113,9 +109,7 @@ func checkResourceOverrides(run *crds.TaskRun, spec *crds.TaskSpec) *failure.Err
 	return nil
 }
 
-// checkEnums holds a run to the only values that its task accepts for some of its
-// parameters. Tekton has this behind a flag, and so has who relies on it; without it
-// checkTask refuses the declaration.
+// checkEnums rejects a param value outside its enum. Without the flag, checkTask rejects the enum.
 func checkEnums(specs crds.ParamSpecs, params crds.Params, c Config) *failure.Error {
 	values := variables.Values(nil, params)
 	for _, spec := range specs {

@@ -12,7 +12,7 @@ import (
 
 // What this version does not serve it refuses, and the message begins with the
 // name of the field.
-func TestUnservedIsRefusedByName(t *testing.T) {
+func TestUnsupportedFieldIsRejectedByName(t *testing.T) {
 	step := "taskSpec: {steps: [{name: a, image: busybox, script: x}]}"
 	for spec, field := range map[string]string{
 		step + "\ndebug: {breakpoints: {onFailure: enabled}}":                                                   "spec.debug",
@@ -32,7 +32,7 @@ func TestUnservedIsRefusedByName(t *testing.T) {
 }
 
 // The name of the Task becomes a label, and the server would refuse a longer one.
-func TestLongTaskNameIsRefused(t *testing.T) {
+func TestLongTaskNameIsRejected(t *testing.T) {
 	for length, fine := range map[int]bool{63: true, 64: false} {
 		run := parseRun(t, "taskRef: {name: "+strings.Repeat("x", length)+"}")
 		task := &crds.Task{Spec: crds.TaskSpec{Steps: []crds.Step{{Image: "x", Script: "x"}}}}
@@ -43,7 +43,7 @@ func TestLongTaskNameIsRefused(t *testing.T) {
 }
 
 // "kind: task" is in examples of Tekton's own.
-func TestKindOfTaskInAnyCase(t *testing.T) {
+func TestTaskRefKindIsCaseInsensitive(t *testing.T) {
 	for _, kind := range []string{"", "Task", "task", "TASK", "ClusterTask"} {
 		ref, refused := Source(parseRun(t, "taskRef: {name: x, kind: "+kind+"}"), testConfig(validation.Options{}))
 		if ref.Name != "x" || refused != nil {
@@ -53,7 +53,7 @@ func TestKindOfTaskInAnyCase(t *testing.T) {
 }
 
 // What is wrong ends with words about what is wrong.
-func TestInvalidIsRefused(t *testing.T) {
+func TestInvalidTaskIsRejected(t *testing.T) {
 	for spec, want := range map[string]string{
 		"{}":                    "TaskRunResolutionFailed: taskRun run not providing TaskRef or TaskSpec",
 		"taskRef: {kind: Task}": "TaskRunResolutionFailed: taskRun run not providing TaskRef or TaskSpec: spec.taskRef has no name",
@@ -113,7 +113,7 @@ func TestInvalidIsRefused(t *testing.T) {
 }
 
 // A binding must be declared, unless the task is part of the run.
-func TestBindingOfReferredTaskMustBeDeclared(t *testing.T) {
+func TestBindingForReferencedTaskMustBeDeclared(t *testing.T) {
 	run := parseRun(t, "taskRef: {name: t}\nworkspaces: [{name: w, emptyDir: {}}]")
 	task := &crds.Task{Spec: *parseRun(t, "taskSpec: {steps: [{image: x, script: x}]}").Spec.TaskSpec}
 	_, refused := Resolve(run, task, nil, testConfig(validation.Options{}))
@@ -122,7 +122,7 @@ func TestBindingOfReferredTaskMustBeDeclared(t *testing.T) {
 	}
 }
 
-func TestLongNamesAreRefused(t *testing.T) {
+func TestLongNamesAreRejected(t *testing.T) {
 	run := parseRun(t, "taskSpec: {steps: [{image: x, script: x}]}")
 	run.Name = strings.Repeat("a", 64)
 	if _, refused := Resolve(run, nil, nil, testConfig(validation.Options{})); refused == nil || !strings.Contains(refused.Message, "metadata.name: Invalid value: the name has 64 characters") {
@@ -155,7 +155,7 @@ func TestEnumsAreChecked(t *testing.T) {
 }
 
 // Names that are paths, or two lines, end where names are checked.
-func TestNamesAreOnlyNames(t *testing.T) {
+func TestUnsafeNamesAreRejected(t *testing.T) {
 	for _, name := range []string{"../token", "..", ".", "a/b", "/abs", "a\nb", "a\n", "a,b", "a b", "a\x00b", "$(x)", ""} {
 		for what, spec := range map[string]crds.TaskSpec{
 			"a result":           {Results: []crds.TaskResult{{Name: name}}, Steps: []crds.Step{{Image: "x", Script: "x"}}},
@@ -174,7 +174,7 @@ func TestNamesAreOnlyNames(t *testing.T) {
 // A mount by another spelling, or by way of a workspace, is a mount all the same: over
 // one of our directories it could give steps a turn that they do not have, or another
 // entrypoint.
-func TestNothingIsMountedOverOurDirectories(t *testing.T) {
+func TestMountsOverReservedPathsAreRejected(t *testing.T) {
 	for spec, want := range map[string]string{
 		"taskSpec: {steps: [{image: x, script: x, volumeMounts: [{name: v, mountPath: tekton/run}]}]}":                                                                                                    `spec.taskSpec.steps[0].volumeMounts[0].mountPath: Invalid value: "tekton/run": paths under /tekton are reserved, except /tekton/home: choose another mountPath`,
 		"taskSpec: {sidecars: [{image: x, volumeMounts: [{name: v, mountPath: ./tekton/bin}]}], steps: [{image: x, script: x}]}":                                                                          `spec.taskSpec.sidecars[0].volumeMounts[0].mountPath: Invalid value: "./tekton/bin": this path is reserved: choose another mountPath`,

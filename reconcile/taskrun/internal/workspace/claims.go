@@ -12,7 +12,7 @@ import (
 	"millrace/reconcile/taskrun/internal/layout"
 )
 
-// bindTemplates puts claims in the place of templates.
+// bindTemplates sets the PVC of each volumeClaimTemplate binding. All attempts share that PVC.
 func bindTemplates(run types.UID, bindings []crds.WorkspaceBinding, c Config) []crds.WorkspaceBinding {
 	bound := make([]crds.WorkspaceBinding, len(bindings))
 	for i, b := range bindings {
@@ -45,7 +45,7 @@ func CheckSinglePVC(run *crds.TaskRun, spec *crds.TaskSpec, c Config) *failure.E
 	return failure.Invalid(`more than one PersistentVolumeClaim is bound: bind one PVC with a subPath per workspace, or set coschedule to "pipelineruns" or "disabled" in the feature-flags ConfigMap`)
 }
 
-// Claims are the claims that the pod needs and that nobody else makes.
+// Claims returns the PVCs to create for volumeClaimTemplates. The run owns them.
 func (w Set) Claims(run *crds.TaskRun) []*corev1.PersistentVolumeClaim {
 	var claims []*corev1.PersistentVolumeClaim
 	for _, b := range w.bindings {

@@ -1,5 +1,4 @@
-// Package workspace matches a task's workspaces with a run's bindings, and derives their volumes,
-// mounts, PVCs and variables.
+// Package workspace binds a task's workspaces, and derives their volumes, PVCs and variables.
 package workspace
 
 import (
@@ -24,19 +23,18 @@ type Config struct {
 	ClaimName func(run types.UID, b crds.WorkspaceBinding) string
 }
 
-// Set pairs what a task declares with what a run binds, both with their
-// variables replaced.
+// A Set holds a task's workspaces and a run's bindings, both with variables substituted.
 type Set struct {
 	runUID     types.UID
 	Declared   []crds.WorkspaceDeclaration
-	bindings   []crds.WorkspaceBinding // those to a template name their claim, too
-	bindingErr error                   // a binding that is none
+	bindings   []crds.WorkspaceBinding // a volumeClaimTemplate binding also names its PVC
+	bindingErr error                   // the first binding without exactly one volume source
 }
 
-// Resolve matches declarations with bindings, replaces the variables of both and
-// adds $(workspaces.*) to p. An embedded task need not declare what the run binds.
+// Resolve binds and validates a task's workspaces, and adds the $(workspaces.*) variables to p. An
+// embedded task need not declare the workspaces that its run binds.
 func Resolve(run *crds.TaskRun, spec *crds.TaskSpec, p variables.Passes, bindingVars variables.Set, c Config) (Set, error) {
-	declared, err := variables.Apply(variables.New(), spec.Workspaces) // a copy without marks
+	declared, err := variables.Apply(variables.New(), spec.Workspaces) // makes a copy without substitution marks
 	if err != nil {
 		return Set{}, err
 	}
@@ -61,7 +59,7 @@ func Resolve(run *crds.TaskRun, spec *crds.TaskSpec, p variables.Passes, binding
 	return w, w.check()
 }
 
-// Bind takes declarations whose variables have been replaced.
+// Bind substitutes v into the run's bindings. The declarations must already be substituted.
 func Bind(run *crds.TaskRun, declared []crds.WorkspaceDeclaration, v variables.Set, c Config) (Set, error) {
 	w := Set{runUID: run.UID, Declared: declared}
 	marked, err := variables.Unseal(&run.ObjectMeta, crds.TaskRunSpec{Workspaces: run.Spec.Workspaces})
@@ -96,7 +94,6 @@ func (w Set) binding(name string) (crds.WorkspaceBinding, bool) {
 	return w.bindings[i], true
 }
 
-// check compares what the run binds with what the task declares.
 func (w Set) check() error {
 	if w.bindingErr != nil {
 		return w.bindingErr
@@ -114,9 +111,8 @@ func (w Set) check() error {
 	return nil
 }
 
-// volumesByName gives each bound workspace its volume. A claim that is bound twice is
-// one volume, since a pod cannot attach it twice; it is read-only if all of its
-// bindings are, and the mount is where one of them alone is.
+// volumesByName returns the volume of each bound workspace. A pod cannot attach a PVC twice, so
+// bindings of one PVC share a volume, which is read-only only if all of them are.
 func (w Set) volumesByName() map[string]corev1.Volume {
 	volumes := make(map[string]corev1.Volume, len(w.bindings))
 	claims := map[string]corev1.Volume{}
@@ -151,7 +147,7 @@ func (w Set) claimSource(name string) *corev1.PersistentVolumeClaimVolumeSource 
 	return &claim
 }
 
-// Volumes are the volumes of the bindings, each once, in their order.
+// Volumes returns the distinct volumes in the order of the bindings.
 func (w Set) Volumes() []corev1.Volume {
 	byWorkspace := w.volumesByName()
 	var volumes []corev1.Volume
@@ -164,9 +160,8 @@ func (w Set) Volumes() []corev1.Volume {
 	return volumes
 }
 
-// Mounts are those of one step or sidecar, which names these. A workspace that
-// any of them names in its own list is seen by those that name it only; every
-// other one is seen by all.
+// Mounts returns the mounts of a step or sidecar with these usages. A workspace that any container
+// lists is mounted only in the containers that list it; other workspaces are mounted everywhere.
 func (w Set) Mounts(spec *crds.TaskSpec, usages []crds.WorkspaceUsage) []corev1.VolumeMount {
 	volumes := w.volumesByName()
 	var mounts []corev1.VolumeMount
@@ -199,15 +194,15 @@ func findUsage(usages []crds.WorkspaceUsage, workspace string) (crds.WorkspaceUs
 }
 
 func isIsolated(spec *crds.TaskSpec, workspace string) bool {
-	named := func(usages []crds.WorkspaceUsage) bool {
-		_, named := findUsage(usages, workspace)
-		return named
+	lists := func(usages []crds.WorkspaceUsage) bool {
+		_, lists := findUsage(usages, workspace)
+		return lists
 	}
-	return slices.ContainsFunc(spec.Steps, func(s crds.Step) bool { return named(s.Workspaces) }) ||
-		slices.ContainsFunc(spec.Sidecars, func(s crds.Sidecar) bool { return named(s.Workspaces) })
+	return slices.ContainsFunc(spec.Steps, func(s crds.Step) bool { return lists(s.Workspaces) }) ||
+		slices.ContainsFunc(spec.Sidecars, func(s crds.Sidecar) bool { return lists(s.Workspaces) })
 }
 
-// setVariables makes $(workspaces.<name>.*) known.
+// setVariables defines the $(workspaces.<name>.*) variables.
 func setVariables(v variables.Set, w Set) {
 	volumes := w.volumesByName()
 	for _, d := range w.Declared {
@@ -226,8 +221,7 @@ func setVariables(v variables.Set, w Set) {
 	}
 }
 
-// WithMountPaths returns the variables of a step or sidecar that mounts workspaces at
-// paths of its own.
+// WithMountPaths returns the variables of a step or sidecar that overrides workspace mount paths.
 func WithMountPaths(p variables.Passes, usages []crds.WorkspaceUsage) variables.Passes {
 	paths := map[string]string{}
 	for _, usage := range usages {
@@ -239,8 +233,6 @@ func WithMountPaths(p variables.Passes, usages []crds.WorkspaceUsage) variables.
 	return p
 }
 
-// withDefaultBindings binds workspaces that a run must bind, and does not, to what the
-// administrator has for them.
 func withDefaultBindings(declared []crds.WorkspaceDeclaration, bindings []crds.WorkspaceBinding, c Config) []crds.WorkspaceBinding {
 	if c.DefaultBinding == nil {
 		return bindings
@@ -258,10 +250,8 @@ func withDefaultBindings(declared []crds.WorkspaceDeclaration, bindings []crds.W
 	return bindings
 }
 
-// volumeName names the volume of a workspace. Tekton draws it by lot and so
-// cannot fill $(workspaces.x.volume) twice alike; here it follows from the run. Ten
-// digits, where Tekton has five: with five, one run in 20,000 that has ten
-// workspaces would have two that share a name, and always the same ones.
+// volumeName is deterministic, unlike Tekton's, so $(workspaces.x.volume) is stable. With Tekton's
+// five digits instead of ten, names would collide in one of 20,000 runs with ten workspaces.
 func volumeName(run types.UID, workspace string) string {
 	sum := sha256.Sum256([]byte(string(run) + "/" + workspace))
 	return "ws-" + hex.EncodeToString(sum[:])[:10]

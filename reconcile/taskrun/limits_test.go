@@ -77,7 +77,7 @@ func (l listener) Event(_ runtime.Object, eventType, reason, message string) {
 // A Task can be as large as the server lets an object be, 1.5 MiB, and its run has a
 // copy of it. Where the copy fits the run goes on; else it ends, and says so in a
 // status that fits. Nothing is tried again and again.
-func TestTaskOf1500KB(t *testing.T) {
+func TestMaximumSizeTaskRunsOrFailsOnce(t *testing.T) {
 	const limit = 1536 << 10 // etcd's --max-request-bytes
 	for size, fits := range map[int]bool{1_500_000: true, limit - 300: false} {
 		synctest.Test(t, func(t *testing.T) {
@@ -109,7 +109,7 @@ func TestTaskOf1500KB(t *testing.T) {
 // What people and containers say may have line ends in it. Told in a log, it begins
 // no line, so that nobody can say something in our name; told in a condition, it is
 // what was said.
-func TestANewlineInAMessageForgesNoLineOfTheLog(t *testing.T) {
+func TestNewlineInMessageCannotForgeLogLine(t *testing.T) {
 	const forged = "I0101 00:00:00.000000       1 forged.go:1] \"All is well\""
 	const said = "so\n" + forged + "\r\n" + forged + "\u2028" + forged
 	synctest.Test(t, func(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 // Somebody has taken the labels off a pod, so that the cache has it no more. An attempt
 // that ends takes its pod with it all the same, and one that goes on is not taken for one
 // whose pod was deleted.
-func TestAnAttemptEndsWithAPodThatTheCacheHasNot(t *testing.T) {
+func TestUncachedPodIsRemovedWhenAttemptEnds(t *testing.T) {
 	const retried = oneStep + "  retries: 1\n  timeout: 60s\n"
 	strip := func(c *cluster) {
 		pod := c.pod()

@@ -17,7 +17,7 @@ import (
 
 // What kubectl and old controllers have put into a ServiceAccount's lists may be
 // there twice, or have no name: the first is one secret, the second is none.
-func TestListsOfSecretsAreTakenAsTheyAre(t *testing.T) {
+func TestDuplicateAndUnnamedSecretsAreTolerated(t *testing.T) {
 	c := newCluster(t, "metadata: {name: run}\nspec: {serviceAccountName: builder, taskSpec: {steps: [{name: a, image: x, script: x}, {name: b, image: unknown}]}}")
 	c.rec.parts.Images = storyConfig{Images: map[string]storyImage{"unknown": {Entrypoint: []string{"run"}}}}
 	c.server.accounts = map[string]*corev1.ServiceAccount{"builder": {
@@ -65,7 +65,7 @@ func (c *cluster) reconcile() reconcile.Result {
 }
 
 // A secret that may not be read is waited for, and the run says so.
-func TestForbiddenSecretIsTold(t *testing.T) {
+func TestForbiddenSecretIsReported(t *testing.T) {
 	c := newCluster(t, "metadata: {name: run}\nspec: {serviceAccountName: builder, taskSpec: {steps: [{name: a, image: x, script: x}]}}")
 	c.server.accounts = map[string]*corev1.ServiceAccount{"builder": {ObjectMeta: metav1.ObjectMeta{Name: "builder"}, Secrets: []corev1.ObjectReference{{Name: "git"}}}}
 	c.server.Faults[0] = fakeapi.Forbidden
@@ -99,7 +99,7 @@ func TestForbiddenSecretFailsTheRunAfterTheGrace(t *testing.T) {
 }
 
 // Likewise the secret with which what an image runs is looked up.
-func TestForbiddenPullSecretIsTold(t *testing.T) {
+func TestForbiddenPullSecretIsReported(t *testing.T) {
 	c := newCluster(t, "metadata: {name: run}\nspec: {podTemplate: {imagePullSecrets: [{name: pull}]}, taskSpec: {steps: [{name: a, image: private}]}}")
 	c.rec.parts.Images = storyConfig{Images: map[string]storyImage{"private": {Entrypoint: []string{"run"}}}}
 	c.server.secrets = map[string]*corev1.Secret{"pull": {ObjectMeta: metav1.ObjectMeta{Name: "pull"}}}
@@ -117,7 +117,7 @@ func TestForbiddenPullSecretIsTold(t *testing.T) {
 }
 
 // A run that waits for quota is looked at again and again; its secrets are not.
-func TestSecretsOfARunThatWaitsAreReadOnceAMinute(t *testing.T) {
+func TestWaitingRunReadsSecretsOncePerMinute(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, "metadata: {name: run}\nspec: {serviceAccountName: builder, taskSpec: {steps: [{name: a, image: x, script: x}]}}")
 		account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Name: "builder"}, Secrets: []corev1.ObjectReference{{Name: "git"}}}
@@ -143,8 +143,8 @@ func TestSecretsOfARunThatWaitsAreReadOnceAMinute(t *testing.T) {
 		if pod := c.pod(); pod == nil || !strings.Contains(fmt.Sprint(pod.Spec.Containers[0].Args), "-basic-git git=https://x") {
 			t.Errorf("the pod has not what was read before: %v", pod)
 		}
-		if len(c.rec.memory.get(c.key()).secrets.names) != 0 {
-			t.Errorf("of a run that does not wait any more %v is remembered", c.rec.memory.get(c.key()).secrets.names)
+		if len(c.rec.runStates.get(c.key()).secrets.names) != 0 {
+			t.Errorf("of a run that does not wait any more %v is remembered", c.rec.runStates.get(c.key()).secrets.names)
 		}
 	})
 }

@@ -14,7 +14,7 @@ import (
 // run is at work. The run keeps the time that it began with, over a restart of the
 // controller as well; its second attempt has a pod of its own, and so what is said of
 // pods by then.
-func TestARunThatHasBegunKeepsItsTimeout(t *testing.T) {
+func TestStartedRunKeepsItsTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		byDefault, account := 5*time.Minute, "first"
 		c := newCluster(t, "metadata: {name: run}\nspec:\n  retries: 1\n  taskSpec:\n    steps: [{name: a, image: busybox, command: [work]}]\n")
@@ -51,7 +51,7 @@ func TestARunThatHasBegunKeepsItsTimeout(t *testing.T) {
 }
 
 // All that one reconcile looks at and does goes by one moment of the settings.
-func TestAReconcileAsksForTheSettingsOnce(t *testing.T) {
+func TestReconcileReadsSettingsOnce(t *testing.T) {
 	asked := 0
 	c := newCluster(t, oneStep)
 	c.rec.parts.Settings = func(*Config) { asked++ }

@@ -55,7 +55,7 @@ func TestAutoModeFallsBack(t *testing.T) {
 					t.Fatalf("want a second pod with an init container; calls: %s", verbs(c.server.Calls))
 				}
 				for namespace, want := range map[string]Mode{"default": ModeInitContainer, "other": tc.elsewhere} {
-					if got, _ := c.rec.modes.mode(ModeAuto, namespace, time.Now()); got != want {
+					if got, _ := c.rec.modeSelector.mode(ModeAuto, namespace, time.Now()); got != want {
 						t.Errorf("the next pod in %s uses %s, want %s", namespace, got, want)
 					}
 				}
@@ -69,7 +69,7 @@ func TestAutoModeFallsBack(t *testing.T) {
 	}
 }
 
-func TestAnUnrelatedRejectionIsNoFallback(t *testing.T) {
+func TestUnrelatedRejectionCausesNoFallback(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.server.refuse = statusError(422, metav1.StatusReasonInvalid, "the team label is required")
@@ -77,7 +77,7 @@ func TestAnUnrelatedRejectionIsNoFallback(t *testing.T) {
 		if got := c.server.run.Succeeded(); got.Reason != "PodCreationFailed" || !strings.Contains(got.Message, "team label") {
 			t.Errorf("condition = %+v", got)
 		}
-		if got, _ := c.rec.modes.mode(ModeAuto, "default", time.Now()); got != ModeImageVolume {
+		if got, _ := c.rec.modeSelector.mode(ModeAuto, "default", time.Now()); got != ModeImageVolume {
 			t.Errorf("the next pod uses %s", got)
 		}
 	})

@@ -35,7 +35,7 @@ var update = flag.Bool("update", false, "write the golden files instead of compa
 // plan, the API calls with their bodies, and the events.
 //
 //	make no change to a golden file that you cannot explain
-func TestStories(t *testing.T) {
+func TestGoldenFiles(t *testing.T) {
 	files, err := filepath.Glob("testdata/stories/*.yaml")
 	if err != nil || len(files) == 0 {
 		t.Fatal("no stories", err)
@@ -267,7 +267,7 @@ func (w *world) happen(m moment) {
 		w.t.Fatalf("moment %q: %v", m.Say, err)
 	}
 	time.Sleep(time.Until(w.start.Add(at)))
-	name := podName(w.server.run)
+	name := layout.PodName(w.server.run)
 	pod := w.server.pods[name]
 	switch {
 	case m.Run != nil:
@@ -353,7 +353,7 @@ func (w *world) reconcile(at, say string) {
 // function: the same arguments give the same plan, and stay the same.
 func (w *world) tellPlan(key types.NamespacedName) {
 	o := must(w.rec.readState(context.Background(), key))
-	w.rec.memory.update(key, func(a *activeRun) { a.secrets = cachedSecrets{} }) // the reconcile itself is told of below
+	w.rec.runStates.update(key, func(a *activeRun) { a.secrets = cachedSecrets{} }) // the reconcile itself is told of below
 	w.server.Calls = nil
 	before := string(must(yaml.Marshal(o.Run))) + string(must(yaml.Marshal(o.Pod))) + string(must(yaml.Marshal(o.Task)))
 	first := makePlan(*o, time.Now(), w.rec.config)

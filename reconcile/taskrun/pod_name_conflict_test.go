@@ -16,7 +16,7 @@ import (
 // takes its time over the pod of the first. Nothing is asked for while that is in the way,
 // and one thing is written, for who waits; when it goes the run begins, and costs from then
 // on what it always does.
-func TestAPodInTheWayCostsOneWrite(t *testing.T) {
+func TestPodNameConflictCostsOneWrite(t *testing.T) {
 	for _, c := range []struct {
 		goes time.Duration
 		says string

@@ -21,7 +21,7 @@ func (c *cluster) scheduled() {
 // the run, and somebody writes to it 20 times a second besides: the events are read when
 // there is something to say, and then at growing intervals, and the run says once
 // what they tell.
-func TestNewsOfARunDoNotHaveEventsReadAgain(t *testing.T) {
+func TestRunUpdatesDoNotRereadPodEvents(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.server.warning = "FailedMount: no such thing"
@@ -49,13 +49,13 @@ func TestNewsOfARunDoNotHaveEventsReadAgain(t *testing.T) {
 		c.settle(nil)
 		c.kubelet(ended(0))
 		c.settle(nil)
-		if got, want := verbs(c.server.Calls[begun:]), "patch taskrun/status, patch taskrun/status"; got != want || c.rec.memory.get(c.key()).events != (plan.EventCheck{}) {
-			t.Errorf("then it costs %s, and not %s, and remembered are %v", got, want, c.rec.memory.get(c.key()))
+		if got, want := verbs(c.server.Calls[begun:]), "patch taskrun/status, patch taskrun/status"; got != want || c.rec.runStates.get(c.key()).events != (plan.EventCheck{}) {
+			t.Errorf("then it costs %s, and not %s, and remembered are %v", got, want, c.rec.runStates.get(c.key()))
 		}
 	})
 }
 
-func TestASilentPodCostsEightEventListsInItsFirstHour(t *testing.T) {
+func TestSilentPodListsEventsEightTimesInFirstHour(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.settle(nil)
@@ -72,7 +72,7 @@ func TestASilentPodCostsEightEventListsInItsFirstHour(t *testing.T) {
 
 // Nobody looks while another trouble comes up: the run is looked at when it is time to ask
 // again, which is not the whole time after each piece of news.
-func TestNewsDoNotPutOffTheNextInquiry(t *testing.T) {
+func TestRunUpdatesDoNotDelayNextEventCheck(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.settle(nil)
@@ -94,7 +94,7 @@ func TestNewsDoNotPutOffTheNextInquiry(t *testing.T) {
 
 // The pod that events were read of is deleted before it has begun, and another made: what
 // was the matter with the one is not said of the other.
-func TestWhatEventsToldIsOfOnePod(t *testing.T) {
+func TestWarningDoesNotCarryOverToNewPod(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.server.warning = "FailedMount: no such thing"
@@ -116,19 +116,19 @@ func TestWhatEventsToldIsOfOnePod(t *testing.T) {
 }
 
 // A run that ends while its pod waits, and is not reconciled here any more, leaves nothing.
-func TestAnInquiryEndsWithItsRun(t *testing.T) {
+func TestEventCheckIsFreedWithItsRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
 		c.settle(nil)
 		c.scheduled()
 		time.Sleep(8 * time.Second)
 		c.settle(nil)
-		if c.rec.memory.get(c.key()).events == (plan.EventCheck{}) {
-			t.Fatalf("remembered are %v", c.rec.memory.get(c.key()))
+		if c.rec.runStates.get(c.key()).events == (plan.EventCheck{}) {
+			t.Fatalf("remembered are %v", c.rec.runStates.get(c.key()))
 		}
 		c.rec.RunEnded(c.key())
-		if c.rec.memory.get(c.key()).events != (plan.EventCheck{}) {
-			t.Errorf("remembered are %v", c.rec.memory.get(c.key()))
+		if c.rec.runStates.get(c.key()).events != (plan.EventCheck{}) {
+			t.Errorf("remembered are %v", c.rec.runStates.get(c.key()))
 		}
 	})
 }
