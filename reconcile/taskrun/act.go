@@ -27,7 +27,7 @@ const maxLogBytes = 4 << 20
 const logRetryPeriod = time.Hour
 
 // readMissingInput performs the read that a plan requested.
-func (r *Reconciler) readMissingInput(ctx context.Context, key types.NamespacedName, o *observation, p Plan) (replan bool, result reconcile.Result, err error) {
+func (r *Reconciler) readMissingInput(ctx context.Context, key types.NamespacedName, o *observation, p plan.Plan) (replan bool, result reconcile.Result, err error) {
 	if len(p.Lookups) > 0 {
 		return true, result, r.lookUpImages(ctx, o, p.Lookups)
 	}
@@ -79,25 +79,25 @@ func (r *Reconciler) readLog(ctx context.Context, o *observation) error {
 	return nil
 }
 
-func actionVerb(action Action) string {
+func actionVerb(action plan.Action) string {
 	switch action.(type) {
-	case PatchMetadata:
+	case plan.PatchMetadata:
 		return "patch metadata of TaskRun"
-	case PatchStatus:
+	case plan.PatchStatus:
 		return "patch status of TaskRun"
-	case CreatePod:
+	case plan.CreatePod:
 		return "create pod"
-	case CreateClaim:
+	case plan.CreateClaim:
 		return "create PersistentVolumeClaim"
-	case FindClaim:
+	case plan.FindClaim:
 		return "look for PersistentVolumeClaim"
-	case CreateRequest:
+	case plan.CreateRequest:
 		return "create ResolutionRequest"
-	case DeletePod:
+	case plan.DeletePod:
 		return "delete pod"
-	case MarkPodReady:
+	case plan.MarkPodReady:
 		return "mark pod ready"
-	case StopPod:
+	case plan.StopPod:
 		return "stop pod"
 	case plan.UnblockPod:
 		return "check the peers of the pod"
@@ -106,36 +106,36 @@ func actionVerb(action Action) string {
 	}
 }
 
-func (r *Reconciler) execute(ctx context.Context, key types.NamespacedName, o *observation, action Action) (replan bool, err error) {
+func (r *Reconciler) execute(ctx context.Context, key types.NamespacedName, o *observation, action plan.Action) (replan bool, err error) {
 	switch a := action.(type) {
-	case PatchMetadata:
+	case plan.PatchMetadata:
 		return call.Judged(&o.StoreErr, r.runs.PatchMetadata(ctx, key, o.Run, a.Labels, a.Annotations))
-	case PatchStatus:
+	case plan.PatchStatus:
 		return call.Judged(&o.StoreErr, r.patchStatus(ctx, key, o, a))
-	case CreatePod:
+	case plan.CreatePod:
 		return r.createPod(ctx, key, o, a.Pod)
-	case CreateClaim:
+	case plan.CreateClaim:
 		return r.createClaim(ctx, o, a.Claim)
-	case FindClaim:
+	case plan.FindClaim:
 		return r.findClaim(ctx, o, types.NamespacedName{Namespace: key.Namespace, Name: a.Name})
-	case CreateRequest:
+	case plan.CreateRequest:
 		return r.createRequest(ctx, o, a.Request)
-	case DeletePod:
+	case plan.DeletePod:
 		version, err := r.deletePod(ctx, key, o, a)
 		if apierrors.IsConflict(err) {
 			r.parts.Gate.Doubt(key) // the cache may take a long time to catch up
 		}
 		r.parts.Gate.Wrote(key, r.parts.Caches.Pods, version)
 		return false, err
-	case StopPod:
+	case plan.StopPod:
 		version, err := r.parts.Client.StopPod(ctx, types.NamespacedName{Namespace: key.Namespace, Name: a.Name}, a.UID)
 		r.parts.Gate.Wrote(key, r.parts.Caches.Pods, version)
 		return false, err
 	case plan.UnblockPod:
 		return r.unblockPod(ctx, key, o, a)
-	case MarkPodReady:
+	case plan.MarkPodReady:
 		return false, r.markReady(ctx, key, a)
-	case FallBack:
+	case plan.FallBack:
 		r.fallBack(ctx, key, o, a)
 		return false, nil
 	default:
@@ -143,7 +143,7 @@ func (r *Reconciler) execute(ctx context.Context, key types.NamespacedName, o *o
 	}
 }
 
-func (r *Reconciler) deletePod(ctx context.Context, key types.NamespacedName, o *observation, a DeletePod) (resourceVersion string, err error) {
+func (r *Reconciler) deletePod(ctx context.Context, key types.NamespacedName, o *observation, a plan.DeletePod) (resourceVersion string, err error) {
 	if err := r.confirmRunUnchanged(ctx, key, o); err != nil {
 		return "", err
 	}
@@ -163,7 +163,7 @@ func (r *Reconciler) confirmRunUnchanged(ctx context.Context, key types.Namespac
 	return nil
 }
 
-func (r *Reconciler) patchStatus(ctx context.Context, key types.NamespacedName, o *observation, action PatchStatus) error {
+func (r *Reconciler) patchStatus(ctx context.Context, key types.NamespacedName, o *observation, action plan.PatchStatus) error {
 	patch, err := call.StatusPatch(o.Run.Status, action.Status, o.Run.ResourceVersion)
 	if err != nil {
 		return err
@@ -192,10 +192,10 @@ func (r *Reconciler) createPod(ctx context.Context, key types.NamespacedName, o 
 		r.parts.Gate.Wrote(key, r.parts.Caches.Pods, created.ResourceVersion)
 		o.Pod = created
 		if o.imageVolumeErr != nil {
-			r.fallBack(ctx, key, o, FallBack{Because: o.imageVolumeErr.Error()})
+			r.fallBack(ctx, key, o, plan.FallBack{Because: o.imageVolumeErr.Error()})
 		}
 		if status.NeedsReadyMark(created) {
-			return false, r.markReady(ctx, key, MarkPodReady{Name: created.Name, UID: created.UID})
+			return false, r.markReady(ctx, key, plan.MarkPodReady{Name: created.Name, UID: created.UID})
 		}
 		return false, nil
 	case apierrors.IsAlreadyExists(err):
@@ -264,7 +264,7 @@ func (r *Reconciler) createRequest(ctx context.Context, o *observation, request 
 	}
 }
 
-func (r *Reconciler) fallBack(ctx context.Context, key types.NamespacedName, o *observation, a FallBack) {
+func (r *Reconciler) fallBack(ctx context.Context, key types.NamespacedName, o *observation, a plan.FallBack) {
 	klog.FromContext(ctx).Info("A pod cannot use the image volume of the entrypoint; new pods get an init container for a while",
 		"because", a.Because, "for", fallbackPeriod)
 	namespace := key.Namespace
@@ -299,7 +299,7 @@ func taskRefName(run *crds.TaskRun) string {
 	return run.Spec.TaskRef.Name
 }
 
-func (r *Reconciler) markReady(ctx context.Context, key types.NamespacedName, a MarkPodReady) error {
+func (r *Reconciler) markReady(ctx context.Context, key types.NamespacedName, a plan.MarkPodReady) error {
 	marker, ok := r.parts.Client.(ReadyMarker)
 	if !ok {
 		return errors.New("the pod waits for the ready annotation: implement ReadyMarker in the Client")

@@ -42,7 +42,7 @@ func TestObservedStartMarksClaimsUsed(t *testing.T) {
 	used := func(o observation) bool {
 		t.Helper()
 		p := makePlan(o, time.Unix(10_000, 0), Config{})
-		return p.Actions[0].(PatchStatus).Status.Annotations["millrace.dev/workspace-claims"] == "in-use"
+		return p.Actions[0].(plan.PatchStatus).Status.Annotations["millrace.dev/workspace-claims"] == "in-use"
 	}
 	outOfTime := func(bindings ...crds.WorkspaceBinding) *crds.TaskRun {
 		run := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Name: "a", UID: "uid"}}

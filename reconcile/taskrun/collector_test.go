@@ -35,10 +35,10 @@ func collecting(t *testing.T, collector corev1.ContainerState) *observation {
 	return &observation{Observation: plan.Observation{Run: run, Pod: pod, ResultsLog: []byte{}}}
 }
 
-func conclusion(t *testing.T, p Plan) crds.Condition {
+func conclusion(t *testing.T, p plan.Plan) crds.Condition {
 	t.Helper()
 	for _, action := range p.Actions {
-		if patch, ok := action.(PatchStatus); ok {
+		if patch, ok := action.(plan.PatchStatus); ok {
 			c, _ := patch.Status.Conditions.Get(crds.ConditionSucceeded)
 			return c
 		}

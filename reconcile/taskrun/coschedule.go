@@ -13,9 +13,9 @@ import (
 
 // applyCoscheduling adds the affinity that the parent run requested to a planned pod. A user's copy
 // of a child run has no parent, and the affinity assistant that the copy names no longer exists.
-func applyCoscheduling(p Plan, run *crds.TaskRun, previousNode string) {
+func applyCoscheduling(p plan.Plan, run *crds.TaskRun, previousNode string) {
 	for _, action := range p.Actions {
-		if create, ok := action.(CreatePod); ok {
+		if create, ok := action.(plan.CreatePod); ok {
 			if metav1.GetControllerOf(run) == nil {
 				delete(create.Pod.Annotations, coschedule.AnnotationAssistant)
 			}

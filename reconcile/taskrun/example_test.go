@@ -26,8 +26,8 @@ func Example() {
 	fmt.Println(p)
 
 	// The plan is carried out: the status is stored, the pod is made, and fails.
-	run.Status = p.Actions[0].(PatchStatus).Status
-	pod := p.Actions[1].(CreatePod).Pod
+	run.Status = p.Actions[0].(plan.PatchStatus).Status
+	pod := p.Actions[1].(plan.CreatePod).Pod
 	pod.UID = "pod-1"
 	pod.Status = corev1.PodStatus{Phase: corev1.PodFailed, ContainerStatuses: []corev1.ContainerStatus{{
 		Name:  "step-make",

@@ -365,7 +365,7 @@ func (w *world) tellPlan(key types.NamespacedName) {
 	if diff := cmp.Diff(first, second); diff != "" {
 		w.t.Errorf("two plans for one observation:\n%s", diff)
 	}
-	fmt.Fprintf(&w.out, "plan: %s\n", first)
+	fmt.Fprintf(&w.out, "plan: %s\n", exportPlan(first))
 }
 
 func indent(text string) string {

@@ -152,7 +152,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, key types.NamespacedName) (r
 
 // act performs a plan's actions in order, then its lookups, and stops at the first failure.
 // It returns replan if a response changed the observation.
-func (r *Reconciler) act(ctx context.Context, key types.NamespacedName, o *observation, p Plan) (replan bool, result reconcile.Result, err error) {
+func (r *Reconciler) act(ctx context.Context, key types.NamespacedName, o *observation, p plan.Plan) (replan bool, result reconcile.Result, err error) {
 	uid := o.Run.UID
 	for _, action := range p.Actions {
 		if replan, err = r.execute(ctx, key, o, action); err != nil {
@@ -170,14 +170,14 @@ func (r *Reconciler) act(ctx context.Context, key types.NamespacedName, o *obser
 }
 
 // plan calls the pure planner and reports the plan to the log and the trace hooks.
-func (r *Reconciler) plan(ctx context.Context, key types.NamespacedName, o *observation) Plan {
+func (r *Reconciler) plan(ctx context.Context, key types.NamespacedName, o *observation) plan.Plan {
 	p := makePlan(*o, time.Now(), o.config)
 	if o.isFinalPlan(p) {
 		r.runStates.markSettled(key, o)
 	}
 	klog.FromContext(ctx).V(4).Info("Planned", "plan", p)
 	if r.parts.Trace.Planned != nil {
-		r.parts.Trace.Planned(key, p)
+		r.parts.Trace.Planned(key, exportPlan(p))
 	}
 	if len(p.Actions) == 0 && !plan.NeedsRead(p) && r.parts.Trace.Noop != nil {
 		r.parts.Trace.Noop(key)

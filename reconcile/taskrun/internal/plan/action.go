@@ -11,10 +11,7 @@ import (
 )
 
 // An Action is one idempotent step of a Plan.
-type Action interface {
-	fmt.Stringer
-	action()
-}
+type Action interface{ fmt.Stringer }
 
 // PatchMetadata adds labels and annotations to the run.
 type PatchMetadata struct {
@@ -59,17 +56,6 @@ type MarkPodReady struct {
 // FallBack makes new pods copy the entrypoint with an init container for a limited time.
 type FallBack struct{ Because string }
 
-func (PatchMetadata) action() {}
-func (PatchStatus) action()   {}
-func (CreatePod) action()     {}
-func (CreateClaim) action()   {}
-func (FindClaim) action()     {}
-func (CreateRequest) action() {}
-func (DeletePod) action()     {}
-func (StopPod) action()       {}
-func (MarkPodReady) action()  {}
-func (FallBack) action()      {}
-
 func (a PatchMetadata) String() string { return pure.DescribeMetadata(a.Labels, a.Annotations) }
 func (a PatchStatus) String() string   { return pure.DescribeStatus(a.Status.Conditions) }
 
@@ -92,5 +78,4 @@ func (a FallBack) String() string  { return "fall back to the init container: " 
 // UnblockPod checks a pod that cannot join the node of its coscheduled peers, and may recreate it.
 type UnblockPod struct{ Recreate DeletePod }
 
-func (UnblockPod) action()          {}
 func (a UnblockPod) String() string { return "check the peers of pod " + a.Recreate.Name }

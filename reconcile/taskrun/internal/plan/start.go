@@ -28,7 +28,11 @@ func (pl planner) planWithoutPod() Plan {
 		if failed := taskspec.CheckStored(pl.Run); failed != nil {
 			return pl.fail(failed)
 		}
-		return pl.createPod("the run has no pod", nil, pl.currentAttemptStatus())
+		runStatus := pl.Run.Status
+		if !pl.Run.HasStarted() && pl.Run.Succeeded().Reason == string(crds.TaskRunReasonToBeRetried) {
+			runStatus = pl.startedStatus(runStatus) // only for a retry, not during a wait for quota
+		}
+		return pl.createPod("the run has no pod", nil, runStatus)
 	}
 	_, failed := taskspec.Source(pl.Run, pl.config.Task)
 	switch {
@@ -86,14 +90,6 @@ func withFrozenSpec(run *crds.TaskRun, c Config, runStatus crds.TaskRunStatus, s
 func (pl planner) startedStatus(runStatus crds.TaskRunStatus) crds.TaskRunStatus {
 	runStatus.StartTime = pl.clock.startTime()
 	return pl.withCondition(runStatus, status.InProgress(crds.TaskRunReasonStarted, ""))
-}
-
-// currentAttemptStatus sets a retry's start time. A wait for quota leaves the start time unset.
-func (pl planner) currentAttemptStatus() crds.TaskRunStatus {
-	if pl.Run.HasStarted() || pl.Run.Succeeded().Reason != string(crds.TaskRunReasonToBeRetried) {
-		return pl.Run.Status
-	}
-	return pl.startedStatus(pl.Run.Status)
 }
 
 // createPod plans the preceding actions, the status write, the PVCs and the pod, in that order.

@@ -42,11 +42,11 @@ func previousStatus(c crds.Condition) string {
 
 // removePod returns the action that deletes the pod, or stops a started pod if keep is set.
 func removePod(run *crds.TaskRun, pod *corev1.Pod, keep bool) Action {
-	override := run.IsCancelled() || run.IsDone()
+	noMoreAttempts := run.IsCancelled() || run.IsDone()
 	switch {
 	case keep && status.PodStarted(pod):
 		return StopPod{pod.Name, pod.UID}
-	case status.PodStarted(pod) || !keep && (override || !run.IsRetriable()):
+	case status.PodStarted(pod) || !keep && (noMoreAttempts || !run.IsRetriable()):
 		return DeletePod{Name: pod.Name, UID: pod.UID}
 	default:
 		return deleteIfUnchanged(pod)

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"millrace/crds"
 	"millrace/reconcile/internal/pure"
 	"millrace/reconcile/taskrun/internal/failure"
@@ -15,7 +17,7 @@ import (
 func (pl planner) trackPod() Plan {
 	pod := pl.Pod
 	if cause := status.ImageVolumeFailure(pod, pl.Events.warningFor(pod.UID), pl.config.Pod.EntrypointImage); cause != "" && pl.MayFallBack && pod.DeletionTimestamp == nil {
-		return pl.replaceImageVolumePod(cause)
+		return replaceImageVolumePod(pod, pl.PodFromServer, cause)
 	}
 	runStatus := pl.statusForPod()
 	notStarted := !status.PodStarted(pod) && !status.StepsStarted(runStatus.Steps)
@@ -51,13 +53,13 @@ func (pl planner) trackPod() Plan {
 }
 
 // replaceImageVolumePod confirms the failure with the API server, because it affects all new pods.
-func (pl planner) replaceImageVolumePod(cause string) Plan {
-	if !pl.PodFromServer {
+func replaceImageVolumePod(pod *corev1.Pod, fromServer bool, cause string) Plan {
+	if !fromServer {
 		return Plan{Why: "the pod cannot mount the entrypoint's image, according to the cache", FindPod: true}
 	}
 	return Plan{
 		Why:     "the pod cannot mount the entrypoint's image",
-		Actions: []Action{FallBack{cause}, deleteIfUnchanged(pl.Pod)},
+		Actions: []Action{FallBack{cause}, deleteIfUnchanged(pod)},
 		Requeue: time.Second,
 	}
 }

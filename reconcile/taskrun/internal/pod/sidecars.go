@@ -153,3 +153,24 @@ func sidecarCommand(image Image, args []string) []string {
 	}
 	return append(command, args...)
 }
+
+const (
+	downwardVolume = layout.VolumePrefix + "downward"
+	downwardDir    = "/tekton/downward"
+	readyFile      = "ready"
+)
+
+// awaitsReady reports whether the pod is created without the annotation.
+func (b builder) awaitsReady() bool {
+	c := b.Config
+	return !c.NoReadyMarker && !c.SkipSidecarReadiness && (!c.NoInjectedSidecars || len(b.Spec.Sidecars) > 0)
+}
+
+func readyVolume() corev1.Volume {
+	return corev1.Volume{Name: downwardVolume, VolumeSource: corev1.VolumeSource{DownwardAPI: &corev1.DownwardAPIVolumeSource{
+		Items: []corev1.DownwardAPIVolumeFile{{
+			Path:     readyFile,
+			FieldRef: &corev1.ObjectFieldSelector{FieldPath: "metadata.annotations['" + layout.AnnotationReady + "']"},
+		}},
+	}}}
+}

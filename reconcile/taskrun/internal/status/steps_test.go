@@ -10,7 +10,7 @@ import (
 )
 
 // A restart after which the cache shows the pod as it was before its first step
-// ended, or began: seed=1 workload="quota refuses at first" stale=pods:12:14.
+// ended, or began.
 func TestTerminatedStepStateSurvivesStalePod(t *testing.T) {
 	ended := crds.StepState{Name: "first", Container: "step-first"}
 	ended.Terminated = &corev1.ContainerStateTerminated{ExitCode: 0, Reason: "Completed"}

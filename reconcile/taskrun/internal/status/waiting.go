@@ -2,6 +2,7 @@ package status
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -123,12 +124,12 @@ func StartFailure(pod *corev1.Pod, run *crds.TaskRun, now time.Time, periods Gra
 		if !ok {
 			continue
 		}
-		override := since.Add(grace)
-		if grace == 0 || !now.Before(override) {
+		deadline := since.Add(grace)
+		if grace == 0 || !now.Before(deadline) {
 			return w.asFailure(run), time.Time{}
 		}
-		if failAt.IsZero() || override.Before(failAt) {
-			failAt = override
+		if failAt.IsZero() || deadline.Before(failAt) {
+			failAt = deadline
 		}
 	}
 	return nil, failAt
@@ -206,4 +207,54 @@ func UnschedulableMessage(pod *corev1.Pod) string {
 		}
 	}
 	return ""
+}
+
+// UsesImageVolume reports whether the pod mounts the entrypoint as an image volume.
+func UsesImageVolume(pod *corev1.Pod) bool {
+	for _, volume := range pod.Spec.Volumes {
+		if volume.Name == layout.BinVolume {
+			return volume.Image != nil
+		}
+	}
+	return false
+}
+
+// ImageVolumeFailure returns why the entrypoint's image volume prevents the pod from starting, or
+// "". A runtime without image volumes fails to create the container, or starts it without the
+// mount. A kubelet without the feature reports it only in an event.
+func ImageVolumeFailure(pod *corev1.Pod, warningEvent, entrypointImage string) string {
+	switch {
+	case PodStarted(pod):
+		return ""
+	case lostImageVolume(pod):
+		return "admission removed the image source of volume " + layout.BinVolume
+	case !UsesImageVolume(pod):
+		return ""
+	case strings.Contains(warningEvent, `"`+layout.BinVolume+`" err=no volume plugin matched`):
+		return warningEvent
+	}
+	for _, w := range waitingContainers(pod) {
+		if w.reason == waitCreateError || w.reason == waitRunError {
+			return w.reason + ": " + w.message
+		}
+		if w.isPullError() && w.image != entrypointImage && strings.Contains(w.message, entrypointImage) {
+			return w.reason + ": " + w.message
+		}
+	}
+	for _, status := range slices.Concat(stepStatuses(pod), sidecarStatuses(pod)) {
+		if t := lastTermination(status); t != nil && !hasRun(t) && strings.Contains(t.Message, layout.Entrypoint) {
+			return t.Reason + ": " + t.Message
+		}
+	}
+	return ""
+}
+
+// lostImageVolume reports whether the entrypoint's volume is an emptyDir that no init
+// container fills. The API server defaults a volume without a source to emptyDir.
+func lostImageVolume(pod *corev1.Pod) bool {
+	fills := func(c corev1.Container) bool {
+		return slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name == layout.BinVolume && !m.ReadOnly })
+	}
+	return !slices.ContainsFunc(pod.Spec.InitContainers, fills) &&
+		slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.Name == layout.BinVolume && v.EmptyDir != nil })
 }

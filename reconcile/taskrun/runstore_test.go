@@ -43,7 +43,7 @@ func TestStandbyRecordsStartedAttempts(t *testing.T) {
 }
 
 // The cache of runs may be behind that of pods by as long as a list takes: a run that
-// is not in it when its pod has gone may come yet (seed 420). Who never comes is
+// is not in it when its pod has gone may come yet. Who never comes is
 // remembered for a while, and makes room for others.
 func TestStartOfUncachedRunIsRecorded(t *testing.T) {
 	yes := true
