@@ -92,7 +92,7 @@ lint: $(BUILD)/bin/golangci-lint ## golangci-lint, import rules, documentation c
 
 .PHONY: interfaces
 interfaces: ## compare flags, config keys, routes and metrics with the committed lists (UPDATE=1: record additions)
-	$(GO) test -run '^TestReleased' ./internal/cli ./internal/config ./internal/metrics ./test/lint
+	$(GO) test -run '^TestReleased' ./internal/cli ./internal/config ./internal/metrics ./internal/runs/prune ./test/lint
 
 .PHONY: apidiff
 apidiff: $(BUILD)/bin/apidiff $(RELEASED:%=$(BUILD)/api-%) ## check that the exported Go API is compatible with each release

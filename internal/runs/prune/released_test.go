@@ -1,0 +1,30 @@
+package prune
+
+import (
+	"reflect"
+	"testing"
+
+	"millrace/internal/testing/released"
+)
+
+func TestReleasedPolicyKeys(t *testing.T) {
+	released.Check(t, "pruner", policyKeys(globalKey, reflect.TypeFor[globalSpec]()))
+}
+
+// policyKeys returns the path of every field below a type. A namespace's policy has the
+// fields of global-config.namespaces.
+func policyKeys(path string, t reflect.Type) (keys []string) {
+	switch t.Kind() {
+	case reflect.Pointer, reflect.Slice, reflect.Map:
+		return policyKeys(path, t.Elem())
+	case reflect.Struct:
+		for _, field := range reflect.VisibleFields(t) {
+			if !field.Anonymous {
+				keys = append(keys, policyKeys(path+"."+field.Tag.Get("json"), field.Type)...)
+			}
+		}
+		return keys
+	default:
+		return []string{path}
+	}
+}
