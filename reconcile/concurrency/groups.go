@@ -42,7 +42,7 @@ type Groups struct {
 
 	mu      sync.Mutex // taken before the locks of the indexers and queues
 	members map[groupKey]map[types.UID]*member
-	synced  map[groupKey]bool
+	synced  map[groupKey]*syncState
 
 	newcomers newcomers
 }
@@ -66,7 +66,7 @@ func (g *Groups) Watch(cache *indexer.Indexer, api rest.Interface, enqueue func(
 	s.index = indexer.AddIndex(cache, "concurrency", s.indexKeys)
 	s.observeWait = metrics(cache.Name(), func() int { return s.index.Len(groupKey{}) })
 	g.sources = append(g.sources, s)
-	g.members, g.synced = map[groupKey]map[types.UID]*member{}, map[groupKey]bool{}
+	g.members, g.synced = map[groupKey]map[types.UID]*member{}, map[groupKey]*syncState{}
 	g.newcomers.byUID = map[types.UID]*newcomer{}
 	s.descendants = g.addOccupants(cache, func(run *wire.Object) bool { return !s.completed(run) && !run.Deleting() })
 	return func(c indexer.Change) {
@@ -118,7 +118,7 @@ func enqueueHead(q queue) {
 // queueLocked reads a group from the caches. It decodes only the runs that have changed.
 func (g *Groups) queueLocked(group groupKey) queue {
 	before := g.members[group]
-	defer g.invalidateSyncLocked(group, startedMembers(before))
+	defer g.invalidateSyncLocked(group, slotHolders(before))
 	current, q := make(map[types.UID]*member, len(before)), make(queue, 0, len(before))
 	for _, s := range g.sources {
 		for _, cached := range s.index.Glances(group) {
@@ -210,7 +210,7 @@ func (g *Groups) decide(group groupKey, run metav1.Object) (d decision) {
 	switch {
 	case m.version != run.GetResourceVersion():
 		return decision{wait: &Wait{Retry: time.Second}}
-	case !g.synced[group] && (free || len(superseded) > 0):
+	case !g.synced[group].isDone() && (free || len(superseded) > 0):
 		d.needsSync, d.wait.Retry = true, time.Second
 	case slices.Contains(superseded, m):
 		d.supersededBy, d.cancel, d.wait = newest.key.Name, []member{*m}, &Wait{Retry: reconcile.Pause(age)}
@@ -246,7 +246,26 @@ func (g *Groups) hasSlotLocked(group groupKey, q queue, m *member) bool {
 	return ahead < limit
 }
 
+// A syncState records that the caches have caught up with a list of one group. Invalidation
+// removes it from Groups.synced, so a list that began before the invalidation does not count.
+type syncState struct{ done bool }
+
+func (s *syncState) isDone() bool { return s != nil && s.done }
+
+func (g *Groups) beginSync(group groupKey) *syncState {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.synced[group] == nil {
+		if len(g.synced) >= maxSynced {
+			clear(g.synced)
+		}
+		g.synced[group] = &syncState{}
+	}
+	return g.synced[group]
+}
+
 func (g *Groups) sync(ctx context.Context, group groupKey) error {
+	state := g.beginSync(group)
 	for _, s := range g.sources {
 		if err := s.catchUp(ctx, group.namespace, Label+"="+group.label); err != nil {
 			return fmt.Errorf("list the %s of the concurrency group: %w", s.cache.Name(), err)
@@ -259,9 +278,6 @@ func (g *Groups) sync(ctx context.Context, group groupKey) error {
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if len(g.synced) >= maxSynced {
-		clear(g.synced)
-	}
-	g.synced[group] = true
+	state.done = true
 	return nil
 }

@@ -34,6 +34,7 @@ type rig struct {
 	podCache            *indexer.Indexer
 	podHandler          func(indexer.Change)
 	listedPods          []*corev1.Pod
+	afterPodList        func()
 	handler             func(indexer.Change)
 	version             int
 	runs                map[string]*crds.TaskRun
@@ -61,6 +62,9 @@ func withRig(t *testing.T, test func(*rig)) {
 			var items any = r.listed
 			if path.Base(request.URL.Path) == "pods" {
 				items = r.listedPods
+				if r.afterPodList != nil {
+					r.afterPodList()
+				}
 			}
 			return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(bytes.NewReader(must(json.Marshal(map[string]any{"items": items}))))}, nil
 		})}

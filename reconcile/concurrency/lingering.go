@@ -106,13 +106,14 @@ func (g *Groups) heldLocked(s slot) bool {
 	return m != nil && m.holdsSlot()
 }
 
-func startedMembers(members map[types.UID]*member) (started []*member) {
+// slotHolders includes admitted runs, because a member is not refreshed when its run starts.
+func slotHolders(members map[types.UID]*member) (holders []*member) {
 	for _, m := range members {
-		if m.started {
-			started = append(started, m)
+		if m.holdsSlot() {
+			holders = append(holders, m)
 		}
 	}
-	return started
+	return holders
 }
 
 // invalidateSyncLocked makes the next admission list the group again if one of these

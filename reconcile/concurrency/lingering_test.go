@@ -161,3 +161,33 @@ func TestUncachedPodOfADeletedHolderKeepsItsSlot(t *testing.T) {
 		r.admit("b", "b")
 	})
 }
+
+// No other run reads the group between the holder's admission and its deletion.
+func TestUncachedPodOfAHolderWithoutWaitersKeepsItsSlot(t *testing.T) {
+	withRig(t, func(r *rig) {
+		r.create("a", "1", crds.ConcurrencyQueue)
+		r.admit("a", "a")
+		r.runs["a"].Status.TaskSpec = &crds.TaskSpec{}
+		r.set("a", corev1.ConditionUnknown, "Running")
+		r.listedPods = []*corev1.Pod{{ObjectMeta: metav1.ObjectMeta{Name: "a-pod", ResourceVersion: "99"}}}
+		r.apply(r.cache, r.handler, fifo.Deleted, r.runs["a"])
+		r.create("b", "1", crds.ConcurrencyQueue)
+		r.admit("b", "")
+		r.listedPods = nil
+		r.admit("b", "b")
+	})
+}
+
+func TestListThatPrecedesAHoldersDeletionAdmitsNothing(t *testing.T) {
+	withRig(t, func(r *rig) {
+		r.create("ab", "1", crds.ConcurrencyQueue)
+		r.admit("ab", "a")
+		r.afterPodList = func() { r.apply(r.cache, r.handler, fifo.Deleted, r.runs["a"]) }
+		group := groupKey{"ns", labelOf("g")}
+		if err := r.sync(r.t.Context(), group); err != nil {
+			r.t.Fatal(err)
+		}
+		r.afterPodList, r.listedPods = nil, []*corev1.Pod{{ObjectMeta: metav1.ObjectMeta{Name: "a-pod", ResourceVersion: "99"}}}
+		r.admit("b", "")
+	})
+}
