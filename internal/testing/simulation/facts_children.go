@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
 	"millrace/internal/testing/simulation/apiserver"
@@ -29,6 +30,8 @@ type making struct {
 	// forgotten: it is gone, its maker had died before, nobody else has met it, and the
 	// PipelineRun did not tell of it. It is as if it had never been.
 	forgotten bool
+	// deletedUnmet is true if the child was deleted before any process but its creator could see it.
+	deletedUnmet bool
 }
 
 // heard takes note that a process is at the run: what it has of children it can find.
@@ -59,7 +62,17 @@ func tells(told []crds.ChildStatusReference, c *Child) bool {
 // forgets takes note that a child is gone.
 func (f *Facts) forgets(p *PipelineRun, c *Child) {
 	told := apiserver.As[crds.PipelineRun](p.Last).Status.ChildReferences
+	c.deletedUnmet = !c.met
 	c.forgotten = f.dead[c.by] && !c.met && !tells(told, c)
+}
+
+// forgetAfterCrash covers the other order of the same documented gap: a child of the task was
+// deleted first, and its creator then died without having written its reference.
+func (f *Facts) forgetAfterCrash(p *PipelineRun, name types.NamespacedName) {
+	told := apiserver.As[crds.PipelineRun](p.Last).Status.ChildReferences
+	for _, c := range p.Children {
+		c.forgotten = c.forgotten || c.Key == name && c.deletedUnmet && f.dead[c.by] && !tells(told, c)
+	}
 }
 
 // notBegun are tasks of the graph that did not begin, and rightly so: what fails stops

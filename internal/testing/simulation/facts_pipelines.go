@@ -73,6 +73,7 @@ func (f *Facts) seeChild(e apiserver.Exchange, done func(*apiserver.Object) bool
 			p.follows(e.Actor)
 			p.shownTo[e.Actor] = true
 			late := !p.Completed.IsZero() && e.Sent.Before(p.Completed)
+			f.forgetAfterCrash(p, e.Key)
 			p.Children[e.After.GetUID()] = &Child{Key: e.Key, Late: late, Task: e.After.GetLabels()["tekton.dev/pipelineTask"], making: making{by: e.Actor, unheard: e.Lost}}
 		}
 		return
