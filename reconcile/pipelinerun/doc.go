@@ -14,7 +14,7 @@
 //	children   a pipeline task ──▶ a TaskRun, CustomRun or nested PipelineRun
 //	runstatus  conditions, messages and pipeline results
 //	scope      a run's params and their substitution
-//	matrix, expand, runinfo, failure: building blocks of the above
+//	matrix, expand, runinfo and failure hold helpers for the packages above
 //
 // # Guarantees
 //
@@ -38,6 +38,5 @@
 //
 // Reasons, messages, labels and names are Tekton's, because scripts, dashboards and tkn
 // depend on them. The status may skip states that a child passes between two reconciles.
-//
-// The package starts no goroutines. Reconcile blocks only on the API server.
+// The package starts no goroutines, and Reconcile blocks only on the API server.
 package pipelinerun

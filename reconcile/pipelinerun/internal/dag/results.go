@@ -35,7 +35,12 @@ func artifactJSON[T *crds.Artifacts | []crds.ArtifactValue](value T) string {
 }
 
 // NeededResults returns the children whose results the caller must add to Input.Results.
-func (d *DAG) NeededResults() []string { return slices.Sorted(maps.Keys(d.needed)) }
+func (d *DAG) NeededResults() []string {
+	if len(d.needed) == 0 {
+		return nil // the common case; iterating would allocate
+	}
+	return slices.Sorted(maps.Keys(d.needed))
+}
 
 func (d *DAG) loadInputs(t *Task) bool {
 	return d.LoadResults(slices.Concat(t.WhenRefs, t.Refs, d.Scope.BindingRefs()))
