@@ -64,7 +64,7 @@ build: ## build the controller and the entrypoint for this machine, into .build/
 	$(GO) build -trimpath -ldflags "-s -w" -o $(BUILD)/bin/entrypoint ./entrypoint
 
 # make unit runs these packages under the race detector; make verify runs all of them so.
-CONCURRENT := ^millrace/(reflector|fifo|indexer|handler|workqueue|reconcile|shard|examples/foo|internal/(leader|manager|runs|inspect|resolver|settings|testing/chaintest))$$
+CONCURRENT := ^millrace/(reflector|fifo|indexer|handler|workqueue|reconcile|shard|examples/foo|internal/(leader|manager|runs|inspect|resolver|settings|testing/stagetest))$$
 # These tests are too slow for make unit. .ci/run runs the last three, and make verify all of them.
 SLOW := EachMutation|BeforeItExpires|RecordedTraffic|OnlyUsedPermissions|ShardsWriteOnly|ShardedSimulationIs
 

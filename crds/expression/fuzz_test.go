@@ -7,7 +7,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"millrace/internal/testing/intime"
+	"millrace/internal/testing/cputime"
 )
 
 // Whatever a value is, where it may stand it is a value: the expression that it is put
@@ -55,7 +55,7 @@ func FuzzEvaluate(f *testing.F) {
 	f.Fuzz(func(t *testing.T, expression string) {
 		var holds bool
 		var err error
-		intime.Within(t, 10*time.Second, expression, func() { holds, err = Evaluate(expression) })
+		cputime.Within(t, 10*time.Second, expression, func() { holds, err = Evaluate(expression) })
 		if holds && err != nil {
 			t.Errorf("%q holds, and %v", expression, err)
 		}

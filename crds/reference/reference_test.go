@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"millrace/crds"
-	"millrace/internal/testing/intime"
+	"millrace/internal/testing/cputime"
 )
 
 func TestEach(t *testing.T) {
@@ -40,7 +40,7 @@ func TestEachOf(t *testing.T) {
 func TestEachIsLinear(t *testing.T) {
 	for _, piece := range []string{"$(", ")", "$()", "$(a", "$(params.x)"} {
 		in := strings.Repeat(piece, 1<<20/len(piece))
-		intime.Within(t, 2*time.Second, piece+" over and over", func() { Each(in, func(string) {}) })
+		cputime.Within(t, 2*time.Second, piece+" over and over", func() { Each(in, func(string) {}) })
 	}
 }
 

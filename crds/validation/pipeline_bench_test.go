@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
-	"millrace/internal/testing/intime"
+	"millrace/internal/testing/cputime"
 )
 
 // pipelineOf has so many tasks in rows of ten, of which each needs five of the row
@@ -173,7 +173,7 @@ func TestWorstCasePipelinesValidateQuickly(t *testing.T) {
 		for _, o := range []Options{{CEL: true, Alpha: true}, {CEL: true, Alpha: true, Strict: true}} {
 			var errs field.ErrorList
 			var warnings []string
-			intime.Within(t, 5*time.Second, name, func() { errs, warnings = Pipeline(&crds.Pipeline{Spec: *spec}, o) })
+			cputime.Within(t, 5*time.Second, name, func() { errs, warnings = Pipeline(&crds.Pipeline{Spec: *spec}, o) })
 			if said := printed(errs, warnings); len(said) > 1<<20 {
 				t.Errorf("%s: %d bytes are said about it, beginning with %.300s", name, len(said), said)
 			}

@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
-	"millrace/internal/testing/intime"
+	"millrace/internal/testing/cputime"
 )
 
 // paramsOfSize is a task whose parameters are so many bytes, each of which each of ten
@@ -98,7 +98,7 @@ func TestWorstCaseTasksValidateQuickly(t *testing.T) {
 		task := &crds.Task{Spec: *spec}
 		var errs field.ErrorList
 		var warnings []string
-		intime.Within(t, 5*time.Second, name, func() { errs, warnings = Task(task, Options{}) })
+		cputime.Within(t, 5*time.Second, name, func() { errs, warnings = Task(task, Options{}) })
 		if said := printed(errs, warnings); len(said) > 100<<10 {
 			t.Errorf("%s: %d bytes are said about it, beginning with %.300s", name, len(said), said)
 		}

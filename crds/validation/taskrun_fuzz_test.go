@@ -13,7 +13,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/defaulting"
-	"millrace/internal/testing/intime"
+	"millrace/internal/testing/cputime"
 )
 
 // FuzzTaskRun: whatever decodes is judged, in time; defaults are filled in once, refuse
@@ -133,7 +133,7 @@ func judged[T any](t *testing.T, raw []byte, judge func(*T, Options) (field.Erro
 	}
 	var before field.ErrorList
 	var warnings []string
-	intime.Within(t, 5*time.Second, "an object", func() { before, warnings = judge(&object, o) })
+	cputime.Within(t, 5*time.Second, "an object", func() { before, warnings = judge(&object, o) })
 	if len(before) > maxErrors || len(warnings) > maxWarnings {
 		t.Errorf("%d errors, %d warnings", len(before), len(warnings))
 	}

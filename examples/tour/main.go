@@ -23,7 +23,7 @@ import (
 
 	"k8s.io/klog/v2"
 
-	"millrace/internal/testing/chaintest"
+	"millrace/internal/testing/stagetest"
 )
 
 //go:embed life.txt
@@ -76,8 +76,8 @@ func (p player) play(ctx context.Context, script string) error {
 		return err
 	}
 	ctx, stop := context.WithCancel(klog.NewContext(ctx, klog.Logger{})) // discards logs, which would duplicate the output
-	var w *chaintest.World
-	w = chaintest.New(func() { pollUntil(ctx, w.CaughtUp) })
+	var w *stagetest.World
+	w = stagetest.New(func() { pollUntil(ctx, w.CaughtUp) })
 	done := make(chan error, 1)
 	go func() { done <- w.Run(ctx) }()
 	for i, scene := range scenes {
@@ -105,7 +105,7 @@ func pollUntil(ctx context.Context, condition func() bool) {
 	}
 }
 
-func (p player) playScene(ctx context.Context, w *chaintest.World, scene scene) error {
+func (p player) playScene(ctx context.Context, w *stagetest.World, scene scene) error {
 	output, err := w.Do(ctx, scene.command)
 	if err != nil {
 		return err

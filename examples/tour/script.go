@@ -7,14 +7,14 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
-	"millrace/internal/testing/chaintest"
+	"millrace/internal/testing/stagetest"
 )
 
 // A scene is one step of the tour: narration and a command.
 type scene struct {
 	sentences []string
 	line      string // the command's source text
-	command   chaintest.Command
+	command   stagetest.Command
 }
 
 // parseScript parses the scenes of a script and ignores its recorded output.
@@ -49,7 +49,7 @@ func parseScene(block string) (s scene, err error) {
 			if err != nil {
 				return s, fmt.Errorf("read %q: %w", line, err)
 			}
-			s.command = chaintest.CommandOf(verb, args)
+			s.command = stagetest.CommandOf(verb, args)
 		}
 	}
 	return s, nil

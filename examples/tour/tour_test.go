@@ -10,20 +10,20 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
-	"millrace/internal/testing/chaintest"
+	"millrace/internal/testing/stagetest"
 )
 
 // What is written down is what the stages say (-rewrite writes it anew).
 func TestScriptMatchesGoldenOutput(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, stop := context.WithCancel(t.Context())
-		var w *chaintest.World
-		w = chaintest.New(func() { pollUntil(ctx, w.CaughtUp); synctest.Wait() })
+		var w *stagetest.World
+		w = stagetest.New(func() { pollUntil(ctx, w.CaughtUp); synctest.Wait() })
 		over := make(chan error)
 		go func() { over <- w.Run(ctx) }()
 		datadriven.RunTestAny(t, "life.txt", func(tb testing.TB, d *datadriven.TestData) string {
 			tb.Helper()
-			said, err := w.Do(ctx, chaintest.CommandOf(d.Cmd, d.CmdArgs))
+			said, err := w.Do(ctx, stagetest.CommandOf(d.Cmd, d.CmdArgs))
 			if err != nil {
 				d.Fatalf(tb, "%v", err)
 			}

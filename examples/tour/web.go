@@ -16,7 +16,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"millrace/internal/inspect"
-	"millrace/internal/testing/chaintest"
+	"millrace/internal/testing/stagetest"
 )
 
 //go:embed page/tour.html
@@ -30,7 +30,7 @@ var pageJS []byte
 
 // A webTour shows the tour next to the pipeline's live debug page. All browsers share its progress.
 type webTour struct {
-	world     *chaintest.World
+	world     *stagetest.World
 	scenes    []scene
 	debugPage http.Handler
 
@@ -58,7 +58,7 @@ func serveWeb(ctx context.Context, listener net.Listener, script string) error {
 	ctx = klog.NewContext(ctx, klog.Logger{})
 	inspector := inspect.New("tour", func() bool { return true })
 	s := &webTour{scenes: scenes, debugPage: inspector.Handler()}
-	s.world = chaintest.NewInspected(func() { pollUntil(ctx, s.world.CaughtUp) }, inspector)
+	s.world = stagetest.NewInspected(func() { pollUntil(ctx, s.world.CaughtUp) }, inspector)
 	server := &http.Server{Handler: s.handler(ctx), ReadHeaderTimeout: 10 * time.Second}
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return s.world.Run(ctx) })

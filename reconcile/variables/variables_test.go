@@ -9,7 +9,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/reference"
-	"millrace/internal/testing/intime"
+	"millrace/internal/testing/cputime"
 )
 
 func someVariables() Set {
@@ -99,7 +99,7 @@ func TestFaults(t *testing.T) {
 func TestTextIsLinear(t *testing.T) {
 	v := someVariables()
 	for _, hostile := range []string{strings.Repeat("$(", 1<<20) + ")", strings.Repeat("$(a)", 1<<18), strings.Repeat("$($(params.x)", 1<<17)} {
-		intime.Within(t, 2*time.Second, hostile[:20]+"...", func() { v.Text(hostile) })
+		cputime.Within(t, 2*time.Second, hostile[:20]+"...", func() { v.Text(hostile) })
 	}
 }
 

@@ -16,126 +16,144 @@ import (
 	"testing"
 )
 
-// A row says which packages of ours a package may import, in its tests too.
-// Both sides are paths below the module.
+// table lists the packages of this module that each package may import, in its tests too.
 var table = map[string][]string{
-	// 0: know nobody, but how two watch one stage
-	"internal/hook":           {},
-	"internal/testing/intime": {},
-	"internal/yamlread":       {},
-	"wire":                    {},
+	// The informer pipeline.
+	"fifo":                    {"wire"},
+	"handler":                 {"indexer", "predicate", "wire", "workqueue"},
+	"indexer":                 {"fifo", "wire"},
+	"predicate":               {"indexer", "wire"},
+	"reconcile":               {"internal/hook", "workqueue"},
+	"reflector":               {"internal/hook", "wire"},
+	"shard":                   {"fifo", "reflector", "wire"},
+	"transform":               {"wire"},
+	"wire":                    {"wire/internal/compress", "wire/internal/facet", "wire/internal/fieldpath", "wire/internal/input", "wire/internal/jsonscan", "wire/internal/metadata", "wire/internal/protoscan"},
+	"wire/internal/compress":  {},
+	"wire/internal/facet":     {"wire/internal/input"},
+	"wire/internal/fieldpath": {},
+	"wire/internal/input":     {},
+	"wire/internal/jsonscan":  {"wire/internal/facet", "wire/internal/fieldpath", "wire/internal/input", "wire/internal/metadata"},
+	"wire/internal/metadata":  {"wire/internal/facet", "wire/internal/input"},
+	"wire/internal/protoscan": {"wire/internal/facet", "wire/internal/fieldpath", "wire/internal/input", "wire/internal/metadata"},
 	"workqueue":               {"internal/hook"},
-	"crds/fields":             {},
-	"crds":                    {"crds/fields"},
-	"entrypoint":              {},
-	// 1
-	"crds/expression": {"internal/testing/intime"},
-	"crds/reference":  {"internal/testing/intime", "crds"},
-	"entrypoint/cel":  {"crds/expression"},
-	"crds/conversion": {"crds"},
-	"crds/defaulting": {"crds"},
-	"reflector":       {"internal/hook", "wire"},
-	"fifo":            {"wire"},
-	"transform":       {"wire"},
-	"reconcile":       {"internal/hook", "workqueue"},
-	// 2
-	"crds/graph":      {"crds/reference", "crds"},
-	"crds/validation": {"internal/testing/intime", "crds/defaulting", "crds/expression", "crds/graph", "crds/reference", "crds"},
-	"indexer":         {"fifo", "wire"},
-	"shard":           {"reflector", "fifo", "wire"},
-	// 3
-	"predicate": {"indexer", "fifo", "wire"},
-	"handler":   {"indexer", "predicate", "workqueue", "fifo", "wire"},
-	// 4
-	"reconcile/call":           {"reconcile", "crds"},
-	"reconcile/frozen":         {},
-	"reconcile/resolution":     {"internal/yamlread", "reconcile/variables", "crds/validation", "crds/conversion", "crds/defaulting", "crds/fields", "crds"},
-	"reconcile/variables":      {"internal/testing/intime", "crds/defaulting", "crds/expression", "crds/reference", "crds"},
-	"reconcile/internal/shell": {"reconcile", "reconcile/call", "crds"},
-	// The built-in resolvers.
-	"internal/egress":          {},
-	"internal/resolver/git":    {"internal/egress"},
-	"internal/registry":        {"internal/egress"},
-	"internal/resolver":        {"internal/egress", "internal/resolver/git", "internal/registry", "internal/testing/remotes", "internal/yamlread", "reconcile/resolution", "crds"},
-	"internal/testing/remotes": {},
-	// Optional features of runs.
-	"reconcile/coschedule":  {"reconcile/call", "indexer", "wire", "crds/defaulting", "crds"},
-	"reconcile/concurrency": {"reconcile", "reconcile/call", "reconcile/variables", "crds/validation", "crds", "indexer", "fifo", "wire"},
-	"internal/runs/runcopy": {"reconcile/concurrency"},
-	"internal/runs/reuse":   {"reconcile/variables", "crds/graph", "crds/reference", "crds"},
-	"internal/cli/rerun":    {"internal/runs/reuse", "reconcile/coschedule", "reconcile/pipelinerun", "reconcile/resolution", "reconcile/variables", "crds/defaulting", "internal/cli/terminal", "internal/runs/runcopy", "reconcile/call", "crds"},
-	// 5
-	"reconcile/taskrun":     {"reconcile/concurrency", "reconcile/coschedule", "internal/egress", "internal/registry", "reconcile/internal/shell", "internal/testing/intime", "internal/testing/verdicts", "reconcile", "crds/conversion", "reconcile/call", "reconcile/frozen", "reconcile/resolution", "reconcile/variables", "crds/expression", "workqueue", "indexer", "fifo", "wire", "crds/validation", "crds/defaulting", "crds/graph", "crds/reference", "crds"},
-	"reconcile/pipelinerun": {"internal/runs/reuse", "internal/runs/runcopy", "reconcile/concurrency", "reconcile/coschedule", "reconcile/internal/shell", "internal/testing/verdicts", "reconcile", "crds/conversion", "reconcile/call", "reconcile/frozen", "reconcile/resolution", "reconcile/variables", "crds/expression", "workqueue", "indexer", "fifo", "wire", "crds/validation", "crds/defaulting", "crds/graph", "crds/reference", "crds"},
-	// The webhook's rules are pure, and so is the plan for its certificate.
-	"webhook":             {"webhook/certificate", "reconcile/variables", "crds/conversion", "crds/defaulting", "crds/fields", "crds/validation", "crds"}, // certificate, in a test
-	"webhook/certificate": {},
-	// A program of somebody else's, on the same stages.
-	"examples/foo":  {"reconcile", "reconcile/call", "handler", "predicate", "indexer", "reflector", "fifo", "transform", "workqueue", "wire", "internal/testing/simulation/apiserver"},
-	"examples/pods": {"reconcile", "handler", "indexer", "reflector", "fifo", "transform", "workqueue", "wire", "internal/testing/simulation/apiserver"},
-	"examples/tour": {"internal/testing/chaintest", "internal/inspect"},
-	"examples/wait": {"reconcile", "handler", "indexer", "reflector", "fifo", "workqueue", "crds", "internal/testing/simulation/apiserver"},
-	// Beside the chain: what a cluster is measured and tried with.
-	"test/acceptance":             {},
-	"internal/testing/audit":      {},
-	"test/latency":                {"internal/testing/audit"},
-	"internal/cli/complete":       {"crds"},
-	"internal/cli/man":            {},
-	"internal/testing/chaintest":  {"reflector", "fifo", "transform", "indexer", "predicate", "handler", "workqueue", "reconcile", "wire", "crds", "internal/inspect", "internal/testing/simulation/apiserver"},
-	"internal/testing/cgroup":     {},
-	"test/e2e":                    {"internal/trust", "internal/testing/remotes", "internal/testing/audit", "internal/testing/cgroup"},
-	"test/e2efaults":              {"crds", "internal/testing/faultproxy", "internal/testing/simulation", "internal/testing/simulation/apiserver"},
-	"internal/testing/faultproxy": {"internal/testing/simulation", "internal/testing/simulation/apiserver"},
-	"internal/guard":              {},
-	"internal/inspect":            {"handler", "predicate", "indexer", "reflector", "fifo", "wire", "workqueue", "reconcile"},
-	"test/library":                {"fifo", "indexer", "reflector", "transform", "wire", "internal/testing/simulation/apiserver"},
-	"test/parity":                 {"crds"},
-	"test/lint":                   {"internal/testing/released", "crds"},
-	"internal/testing/released":   {},
-	"internal/cli/logs":           {"crds", "internal/cli/terminal"},
-	"internal/metrics":            {"internal/testing/released", "internal/runs", "internal/runs/cloudevents", "internal/runs/prune", "internal/settings", "handler", "indexer", "reflector", "fifo", "wire", "workqueue", "reconcile", "reconcile/taskrun", "reconcile/pipelinerun", "shard", "webhook", "internal/tracing", "crds"},
-	"internal/config/option":      {},
-	"internal/testing/verdicts":   {},
-	"test/operate":                {"crds", "internal/testing/audit", "internal/testing/cgroup"},
-	"test/oracle":                 {"indexer", "reflector", "fifo", "transform", "wire", "workqueue"},
-	"test/scale":                  {"internal/testing/audit"},
-	"internal/dryrun":             {"reconcile/resolution", "reconcile/call", "crds"},
-	"internal/trust":              {"reconcile/resolution", "crds/defaulting", "crds"},
-	"internal/settings":           {"internal/yamlread", "reconcile/coschedule", "internal/trust", "internal/config/option", "reconcile/taskrun", "reconcile/pipelinerun", "crds", "transform"},
-	"internal/cli/terminal":       {},
-	"internal/tracing":            {"internal/hook", "internal/testing/tracetest", "indexer", "reflector", "fifo", "handler", "wire", "workqueue", "reconcile", "reconcile/taskrun", "reconcile/pipelinerun", "crds"}, // tracetest, fifo, handler: in tests
-	"internal/cli/why":            {"internal/guard", "internal/cli/terminal", "internal/inspect", "shard", "workqueue"},
-	// The simulated world: it knows the API, and nothing of the chain that it tries. So
-	// does the collector of traces.
-	"hack/pictures":                           {"crds", "internal/testing/modelcluster", "internal/inspect", "fifo", "indexer", "reconcile", "reflector", "workqueue"},
-	"internal/testing/modelcluster":           {"internal/testing/simulation/apiserver", "internal/testing/simulation/kubelet", "internal/testing/simulation/schedule"},
-	"internal/testing/simulation":             {"crds", "internal/testing/simulation/apiserver", "internal/testing/simulation/kubelet", "internal/testing/simulation/schedule"},
-	"internal/testing/simulation/conformance": {"internal/testing/simulation/apiserver"},
-	"internal/testing/simulation/schedule":    {},
-	"internal/testing/tracetest":              {},
-	"internal/testing/simulation/mutation":    {"internal/testing/simulation", "internal/testing/simulation/schedule"},
-	"internal/testing/simulation/apiserver":   {"crds", "wire", "internal/testing/simulation/schedule"}, // wire, in a test: it reads what was spoilt
-	"internal/testing/simulation/kubelet":     {"crds", "internal/testing/simulation/apiserver", "internal/testing/simulation/schedule"},
-	// Features outside the reconcile path.
-	"internal/runs/cloudevents": {"crds", "crds/conversion", "indexer", "reconcile/call", "wire"},
-	"internal/runs/prune":       {"internal/runs/reuse", "internal/yamlread", "crds", "fifo", "indexer", "reconcile", "reconcile/call", "wire", "internal/testing/simulation/apiserver"},
-	"internal/cli/lint":         {"crds/fields", "internal/yamlread", "crds", "crds/conversion", "crds/graph", "crds/reference", "crds/validation", "reconcile/variables", "webhook"},
-	"internal/cli/preflight":    {"crds", "crds/validation", "internal/cli/terminal", "internal/config", "internal/manager", "internal/settings", "reconcile/resolution"},
-	// 6: the process around the stages. Package main may import everything.
-	"internal/testing/race": {},
-	"internal/config":       {"internal/testing/released", "internal/yamlread", "internal/egress", "internal/config/option", "internal/settings", "internal/tracing", "reconcile/taskrun", "shard"},
-	"internal/runs":         {"crds", "reconcile/pipelinerun", "fifo", "handler", "indexer", "wire", "workqueue"},
-	"internal/leader":       {"internal/config", "internal/testing/race", "reconcile", "shard"},
 
-	"internal/manager/events": {"reconcile/call"},
-	"internal/manager": {"internal/dryrun", "internal/runs/cloudevents", "internal/runs/prune", "internal/manager/events", "reconcile/call", "internal/resolver", "internal/egress", "reconcile/resolution", "internal/config", "internal/guard", "internal/inspect", "internal/leader", "internal/metrics", "internal/runs", "internal/settings", "internal/tracing",
-		"crds", "crds/defaulting", "crds/validation", "fifo", "handler", "indexer", "reconcile", "reconcile/pipelinerun", "reconcile/taskrun", "reflector", "shard", "transform", "webhook", "webhook/certificate", "wire", "workqueue"},
-	"internal/cli": {"internal/testing/released", "internal/cli/rerun", "internal/cli/lint", "internal/cli/preflight", "internal/runs/prune", "internal/cli/complete", "internal/cli/logs", "internal/cli/man", "internal/cli/why", "internal/config", "internal/config/option", "internal/leader", "internal/manager", "internal/settings",
-		"internal/inspect", "internal/runs", "internal/testing/simulation/apiserver", "crds", "fifo", "handler", "indexer", "reconcile", "reflector", "wire", "workqueue"}, // this line: in tests
+	// API types, admission and the entrypoint.
+	"crds":                {"crds/fields"},
+	"crds/conversion":     {"crds"},
+	"crds/defaulting":     {"crds"},
+	"crds/expression":     {"internal/testing/cputime"},
+	"crds/fields":         {},
+	"crds/graph":          {"crds", "crds/reference"},
+	"crds/reference":      {"crds", "internal/testing/cputime"},
+	"crds/validation":     {"crds", "crds/defaulting", "crds/expression", "crds/graph", "crds/reference", "internal/testing/cputime"},
+	"entrypoint":          {},
+	"entrypoint/cel":      {"crds/expression"},
+	"webhook":             {"crds", "crds/conversion", "crds/defaulting", "crds/fields", "crds/validation", "reconcile/variables", "webhook/certificate"},
+	"webhook/certificate": {},
+
+	// The reconcilers. walls_test.go has further rules for them.
+	"reconcile/call":                           {"crds", "reconcile"},
+	"reconcile/concurrency":                    {"crds", "crds/validation", "fifo", "indexer", "reconcile", "reconcile/call", "reconcile/variables", "wire"},
+	"reconcile/coschedule":                     {"crds", "crds/defaulting", "indexer", "reconcile/call", "wire"},
+	"reconcile/frozen":                         {},
+	"reconcile/internal/pure":                  {"crds"},
+	"reconcile/internal/shell":                 {"crds", "reconcile", "reconcile/call"},
+	"reconcile/pipelinerun":                    {"crds", "crds/defaulting", "crds/validation", "fifo", "indexer", "internal/testing/fakeapi", "internal/testing/verdicts", "reconcile", "reconcile/call", "reconcile/concurrency", "reconcile/coschedule", "reconcile/internal/shell", "reconcile/pipelinerun/internal/check", "reconcile/pipelinerun/internal/children", "reconcile/pipelinerun/internal/dag", "reconcile/pipelinerun/internal/expand", "reconcile/pipelinerun/internal/failure", "reconcile/pipelinerun/internal/planner", "reconcile/pipelinerun/internal/runinfo", "reconcile/rerun", "reconcile/resolution", "reconcile/variables", "wire"},
+	"reconcile/pipelinerun/internal/check":     {"crds", "crds/defaulting", "crds/graph", "crds/reference", "crds/validation", "reconcile/internal/pure", "reconcile/pipelinerun/internal/expand", "reconcile/pipelinerun/internal/failure", "reconcile/pipelinerun/internal/matrix", "reconcile/pipelinerun/internal/runinfo", "reconcile/pipelinerun/internal/scope", "reconcile/rerun", "reconcile/resolution", "reconcile/variables"},
+	"reconcile/pipelinerun/internal/children":  {"crds", "crds/defaulting", "crds/graph", "crds/reference", "reconcile/pipelinerun/internal/expand", "reconcile/pipelinerun/internal/matrix", "reconcile/pipelinerun/internal/runinfo", "reconcile/pipelinerun/internal/scope", "reconcile/rerun", "reconcile/resolution", "reconcile/variables"},
+	"reconcile/pipelinerun/internal/dag":       {"crds", "crds/expression", "crds/graph", "crds/reference", "reconcile/pipelinerun/internal/expand", "reconcile/pipelinerun/internal/failure", "reconcile/pipelinerun/internal/matrix", "reconcile/pipelinerun/internal/runinfo", "reconcile/pipelinerun/internal/scope", "reconcile/rerun", "reconcile/variables"},
+	"reconcile/pipelinerun/internal/expand":    {"crds", "crds/reference", "reconcile/variables"},
+	"reconcile/pipelinerun/internal/failure":   {"crds"},
+	"reconcile/pipelinerun/internal/matrix":    {"crds", "reconcile/pipelinerun/internal/expand", "reconcile/pipelinerun/internal/failure", "reconcile/variables"},
+	"reconcile/pipelinerun/internal/planner":   {"crds", "crds/defaulting", "reconcile/frozen", "reconcile/internal/pure", "reconcile/pipelinerun/internal/check", "reconcile/pipelinerun/internal/children", "reconcile/pipelinerun/internal/dag", "reconcile/pipelinerun/internal/expand", "reconcile/pipelinerun/internal/failure", "reconcile/pipelinerun/internal/runinfo", "reconcile/pipelinerun/internal/runstatus", "reconcile/pipelinerun/internal/scope", "reconcile/rerun", "reconcile/resolution", "reconcile/variables"},
+	"reconcile/pipelinerun/internal/runinfo":   {"crds", "reconcile/frozen", "reconcile/internal/pure", "reconcile/pipelinerun/internal/expand", "reconcile/rerun", "reconcile/resolution", "reconcile/variables"},
+	"reconcile/pipelinerun/internal/runstatus": {"crds", "crds/reference", "reconcile/internal/pure", "reconcile/pipelinerun/internal/dag", "reconcile/pipelinerun/internal/expand", "reconcile/pipelinerun/internal/failure", "reconcile/pipelinerun/internal/runinfo", "reconcile/rerun", "reconcile/variables"},
+	"reconcile/pipelinerun/internal/scope":     {"crds", "crds/graph", "crds/reference", "reconcile/pipelinerun/internal/expand", "reconcile/pipelinerun/internal/failure", "reconcile/pipelinerun/internal/matrix", "reconcile/pipelinerun/internal/runinfo", "reconcile/rerun", "reconcile/variables"},
+	"reconcile/rerun":                          {"crds", "crds/defaulting", "crds/graph", "crds/reference", "reconcile/internal/pure", "reconcile/variables"},
+	"reconcile/resolution":                     {"crds", "crds/conversion", "crds/defaulting", "crds/fields", "crds/validation", "internal/yamlread", "reconcile/variables"},
+	"reconcile/taskrun":                        {"crds", "crds/defaulting", "crds/validation", "internal/egress", "internal/registry", "internal/testing/fakeapi", "internal/testing/verdicts", "reconcile", "reconcile/call", "reconcile/concurrency", "reconcile/coschedule", "reconcile/internal/shell", "reconcile/resolution", "reconcile/taskrun/internal/layout", "reconcile/taskrun/internal/plan", "reconcile/taskrun/internal/pod", "reconcile/taskrun/internal/status", "reconcile/taskrun/internal/taskspec", "reconcile/taskrun/internal/workspace", "reconcile/variables"},
+	"reconcile/taskrun/internal/failure":       {"crds"},
+	"reconcile/taskrun/internal/layout":        {"crds", "reconcile/internal/pure"},
+	"reconcile/taskrun/internal/plan":          {"crds", "reconcile", "reconcile/frozen", "reconcile/internal/pure", "reconcile/resolution", "reconcile/taskrun/internal/failure", "reconcile/taskrun/internal/layout", "reconcile/taskrun/internal/pod", "reconcile/taskrun/internal/status", "reconcile/taskrun/internal/taskspec", "reconcile/taskrun/internal/workspace", "reconcile/variables"},
+	"reconcile/taskrun/internal/pod":           {"crds", "crds/defaulting", "crds/reference", "crds/validation", "internal/testing/cputime", "reconcile/resolution", "reconcile/taskrun/internal/failure", "reconcile/taskrun/internal/layout", "reconcile/taskrun/internal/taskspec", "reconcile/taskrun/internal/workspace", "reconcile/variables"},
+	"reconcile/taskrun/internal/status":        {"crds", "reconcile/internal/pure", "reconcile/taskrun/internal/failure", "reconcile/taskrun/internal/layout", "reconcile/taskrun/internal/taskspec"},
+	"reconcile/taskrun/internal/taskspec":      {"crds", "crds/defaulting", "crds/expression", "crds/reference", "crds/validation", "internal/testing/cputime", "reconcile/internal/pure", "reconcile/resolution", "reconcile/taskrun/internal/failure", "reconcile/taskrun/internal/layout", "reconcile/taskrun/internal/workspace", "reconcile/variables"},
+	"reconcile/taskrun/internal/workspace":     {"crds", "crds/validation", "reconcile/taskrun/internal/failure", "reconcile/taskrun/internal/layout", "reconcile/variables"},
+	"reconcile/variables":                      {"crds", "crds/defaulting", "crds/expression", "crds/reference", "internal/testing/cputime"},
+
+	// Test support.
+	"internal/testing/audit":                  {},
+	"internal/testing/benchreport":            {},
+	"internal/testing/cgroup":                 {},
+	"internal/testing/cputime":                {},
+	"internal/testing/fakeapi":                {"crds", "reconcile/call"},
+	"internal/testing/faultproxy":             {"internal/testing/simulation", "internal/testing/simulation/apiserver"},
+	"internal/testing/modelcluster":           {"internal/testing/simulation/apiserver", "internal/testing/simulation/kubelet", "internal/testing/simulation/schedule"},
+	"internal/testing/race":                   {},
+	"internal/testing/released":               {},
+	"internal/testing/remotes":                {},
+	"internal/testing/simulation":             {"crds", "internal/testing/simulation/apiserver", "internal/testing/simulation/kubelet", "internal/testing/simulation/schedule"},
+	"internal/testing/simulation/apiserver":   {"crds", "wire"},
+	"internal/testing/simulation/conformance": {"internal/testing/simulation/apiserver"},
+	"internal/testing/simulation/kubelet":     {"internal/testing/simulation/apiserver", "internal/testing/simulation/schedule"},
+	"internal/testing/simulation/mutation":    {"internal/testing/simulation", "internal/testing/simulation/schedule"},
+	"internal/testing/simulation/schedule":    {},
+	"internal/testing/stagetest":              {"crds", "fifo", "handler", "indexer", "internal/inspect", "internal/testing/simulation/apiserver", "predicate", "reconcile", "reflector", "transform", "wire", "workqueue"},
+	"internal/testing/tracetest":              {},
+	"internal/testing/verdicts":               {},
+
+	// The process around the stages. Package main may import everything.
+	"internal/cli":              {"crds", "fifo", "handler", "indexer", "internal/cli/complete", "internal/cli/lint", "internal/cli/logs", "internal/cli/man", "internal/cli/preflight", "internal/cli/rerun", "internal/cli/why", "internal/config", "internal/config/option", "internal/inspect", "internal/leader", "internal/manager", "internal/runs", "internal/runs/prune", "internal/settings", "internal/testing/released", "internal/testing/simulation/apiserver", "reconcile", "reflector", "wire", "workqueue"},
+	"internal/cli/complete":     {"crds"},
+	"internal/cli/lint":         {"crds", "crds/conversion", "crds/fields", "crds/graph", "crds/reference", "crds/validation", "internal/yamlread", "reconcile/variables", "webhook"},
+	"internal/cli/logs":         {"crds", "internal/cli/terminal"},
+	"internal/cli/man":          {},
+	"internal/cli/preflight":    {"crds", "crds/validation", "internal/cli/terminal", "internal/config", "internal/manager", "internal/settings", "reconcile/resolution"},
+	"internal/cli/rerun":        {"crds", "crds/defaulting", "internal/cli/terminal", "reconcile/call", "reconcile/concurrency", "reconcile/coschedule", "reconcile/pipelinerun", "reconcile/rerun", "reconcile/resolution", "reconcile/variables"},
+	"internal/cli/terminal":     {},
+	"internal/cli/why":          {"internal/cli/terminal", "internal/guard", "internal/inspect", "shard", "workqueue"},
+	"internal/config":           {"internal/config/option", "internal/egress", "internal/settings", "internal/testing/released", "internal/tracing", "internal/yamlread", "reconcile/taskrun", "shard"},
+	"internal/config/option":    {},
+	"internal/dryrun":           {"crds", "reconcile/call", "reconcile/resolution"},
+	"internal/egress":           {},
+	"internal/guard":            {},
+	"internal/hook":             {},
+	"internal/inspect":          {"fifo", "handler", "indexer", "predicate", "reconcile", "reflector", "wire", "workqueue"},
+	"internal/leader":           {"internal/config", "internal/testing/race", "reconcile", "shard"},
+	"internal/manager":          {"crds", "crds/defaulting", "crds/validation", "fifo", "handler", "indexer", "internal/config", "internal/dryrun", "internal/egress", "internal/guard", "internal/inspect", "internal/leader", "internal/manager/events", "internal/metrics", "internal/resolver", "internal/runs", "internal/runs/cloudevents", "internal/runs/prune", "internal/settings", "internal/tracing", "reconcile", "reconcile/call", "reconcile/pipelinerun", "reconcile/resolution", "reconcile/taskrun", "reflector", "shard", "transform", "webhook", "webhook/certificate", "wire", "workqueue"},
+	"internal/manager/events":   {"reconcile/call"},
+	"internal/metrics":          {"crds", "fifo", "handler", "indexer", "internal/runs", "internal/runs/cloudevents", "internal/runs/prune", "internal/settings", "internal/testing/released", "internal/tracing", "reconcile", "reconcile/pipelinerun", "reconcile/taskrun", "reflector", "shard", "webhook", "wire", "workqueue"},
+	"internal/registry":         {"internal/egress"},
+	"internal/resolver":         {"crds", "internal/egress", "internal/registry", "internal/resolver/git", "internal/testing/remotes", "internal/yamlread", "reconcile/resolution"},
+	"internal/resolver/git":     {"internal/egress"},
+	"internal/runs":             {"crds", "fifo", "handler", "indexer", "reconcile/pipelinerun", "wire", "workqueue"},
+	"internal/runs/cloudevents": {"crds", "crds/conversion", "indexer", "reconcile/call", "wire"},
+	"internal/runs/prune":       {"crds", "fifo", "indexer", "internal/testing/released", "internal/testing/simulation/apiserver", "internal/yamlread", "reconcile", "reconcile/call", "reconcile/rerun", "wire"},
+	"internal/settings":         {"crds", "internal/config/option", "internal/trust", "internal/yamlread", "reconcile/coschedule", "reconcile/pipelinerun", "reconcile/taskrun", "transform"},
+	"internal/tracing":          {"crds", "fifo", "handler", "indexer", "internal/hook", "internal/testing/tracetest", "reconcile", "reconcile/pipelinerun", "reconcile/taskrun", "reflector", "wire", "workqueue"},
+	"internal/trust":            {"crds", "crds/defaulting", "reconcile/resolution"},
+	"internal/yamlread":         {},
+
+	// Examples, tests and tools.
+	"examples/foo":    {"fifo", "handler", "indexer", "internal/testing/simulation/apiserver", "predicate", "reconcile", "reconcile/call", "reflector", "transform", "wire", "workqueue"},
+	"examples/pods":   {"fifo", "handler", "indexer", "internal/testing/simulation/apiserver", "reconcile", "reflector", "transform", "wire", "workqueue"},
+	"examples/tour":   {"internal/inspect", "internal/testing/stagetest"},
+	"examples/wait":   {"crds", "fifo", "handler", "indexer", "internal/testing/simulation/apiserver", "reconcile", "reflector", "workqueue"},
+	"hack/pictures":   {"crds", "fifo", "indexer", "internal/inspect", "internal/testing/modelcluster", "reconcile", "reflector", "workqueue"},
+	"test/acceptance": {},
+	"test/e2e":        {"internal/testing/audit", "internal/testing/cgroup", "internal/testing/remotes", "internal/trust"},
+	"test/e2efaults":  {"crds", "internal/testing/faultproxy", "internal/testing/simulation", "internal/testing/simulation/apiserver"},
+	"test/latency":    {"internal/testing/audit", "internal/testing/benchreport"},
+	"test/library":    {"fifo", "indexer", "internal/testing/simulation/apiserver", "reflector", "transform", "wire"},
+	"test/lint":       {"crds", "internal/testing/released"},
+	"test/operate":    {"crds", "internal/testing/audit", "internal/testing/cgroup"},
+	"test/oracle":     {"fifo", "indexer", "reflector", "transform", "wire", "workqueue"},
+	"test/parity":     {"crds"},
+	"test/scale":      {"internal/testing/audit", "internal/testing/benchreport"},
 }
 
 // ofTests are those that only tests import.
-var ofTests = []string{"internal/testing/released", "internal/testing/remotes", "internal/testing/intime", "internal/testing/verdicts"}
+var ofTests = []string{"internal/testing/released", "internal/testing/remotes", "internal/testing/cputime", "internal/testing/verdicts"}
 
 var update = flag.Bool("update", false, "write docs/architecture.md anew")
 
@@ -152,9 +170,9 @@ var forbidden = []string{
 }
 
 type pkg struct {
-	ImportPath                         string
+	ImportPath                                                      string
 	Imports, TestImportsOnlyStandardLibraryWithoutNet, XTestImports []string
-	Deps                               []string
+	Deps                                                            []string
 }
 
 func packages(t *testing.T) (all []pkg) {

@@ -10,7 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/internal/testing/intime"
+	"millrace/internal/testing/cputime"
 	"millrace/reconcile/taskrun/internal/workspace"
 )
 
@@ -46,7 +46,7 @@ func TestMergeIsLinear(t *testing.T) {
 		spec.StepTemplate.Env = append(spec.StepTemplate.Env, corev1.EnvVar{Name: fmt.Sprint("a", i)})
 		spec.Steps[0].Env = append(spec.Steps[0].Env, corev1.EnvVar{Name: fmt.Sprint("b", i)})
 	}
-	intime.Within(t, 20*time.Second, "many variables", func() {
+	cputime.Within(t, 20*time.Second, "many variables", func() {
 		if merged := must(mergeTemplate(spec, workspace.Set{})); len(merged[0].container.Env) != 100_000 {
 			t.Errorf("%d variables", len(merged[0].container.Env))
 		}

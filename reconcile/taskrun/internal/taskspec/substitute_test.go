@@ -10,7 +10,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/validation"
-	"millrace/internal/testing/intime"
+	"millrace/internal/testing/cputime"
 	"millrace/reconcile/taskrun/internal/workspace"
 	"millrace/reconcile/variables"
 )
@@ -137,6 +137,6 @@ func TestInvalidReferencesAreFoundInLinearTime(t *testing.T) {
 	unknown.Spec.TaskSpec.Steps[0].Script = text.String()
 	results := parseRun(t, "taskSpec: {steps: [{name: a, image: x, script: x, results: [{name: r}]}, {image: x, args: ['"+strings.Repeat("$(steps.a.results.r)", 60_000)+"']}]}")
 	for what, run := range map[string]*crds.TaskRun{"unknown parameters": unknown, "results": results} {
-		intime.Within(t, 10*time.Second, what, func() { _, _ = Resolve(run, nil, nil, testConfig(validation.Options{})) })
+		cputime.Within(t, 10*time.Second, what, func() { _, _ = Resolve(run, nil, nil, testConfig(validation.Options{})) })
 	}
 }

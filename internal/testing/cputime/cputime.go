@@ -3,7 +3,7 @@
 //
 // Work that exceeds the limit is tried twice more and the lowest time counts, because a virtual
 // machine can be charged for its neighbours.
-package intime
+package cputime
 
 import (
 	"syscall"

@@ -1,4 +1,4 @@
-package intime_test
+package cputime_test
 
 import (
 	"fmt"
@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"millrace/internal/testing/intime"
+	"millrace/internal/testing/cputime"
 )
 
 // printed is a test that says on standard output what it has to say.
@@ -18,6 +18,6 @@ func (printed) Errorf(format string, args ...any) { fmt.Printf(format+"\n", args
 // A parser is given a megabyte of nothing but beginnings.
 func ExampleWithin() {
 	text := strings.Repeat("$(", 1<<19)
-	intime.Within(printed{}, 2*time.Second, "a megabyte of brackets", func() { fmt.Println(strings.Count(text, "$(")) })
+	cputime.Within(printed{}, 2*time.Second, "a megabyte of brackets", func() { fmt.Println(strings.Count(text, "$(")) })
 	// Output: 524288
 }

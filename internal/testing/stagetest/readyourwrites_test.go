@@ -1,4 +1,4 @@
-package chaintest_test
+package stagetest_test
 
 import (
 	"context"

@@ -1,4 +1,4 @@
-package chaintest
+package stagetest
 
 import (
 	"context"

@@ -1,4 +1,4 @@
-package chaintest_test
+package stagetest_test
 
 import (
 	"context"
@@ -8,7 +8,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
-	"millrace/internal/testing/chaintest"
+	"millrace/internal/testing/stagetest"
 )
 
 // Each story is played, and is to come out as it is written down.
@@ -21,7 +21,7 @@ func TestStoriesAreTrue(t *testing.T) {
 		t.Run(filepath.Base(story), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				ctx, stop := context.WithCancel(t.Context())
-				w := chaintest.New(synctest.Wait)
+				w := stagetest.New(synctest.Wait)
 				over := make(chan error)
 				go func() { over <- w.Run(ctx) }()
 				defer func() {
@@ -37,10 +37,10 @@ func TestStoriesAreTrue(t *testing.T) {
 }
 
 // player does each command of a story.
-func player(ctx context.Context, w *chaintest.World) func(testing.TB, *datadriven.TestData) string {
+func player(ctx context.Context, w *stagetest.World) func(testing.TB, *datadriven.TestData) string {
 	return func(tb testing.TB, d *datadriven.TestData) string {
 		tb.Helper()
-		out, err := w.Do(ctx, chaintest.CommandOf(d.Cmd, d.CmdArgs))
+		out, err := w.Do(ctx, stagetest.CommandOf(d.Cmd, d.CmdArgs))
 		if err != nil {
 			d.Fatalf(tb, "%v", err)
 		}

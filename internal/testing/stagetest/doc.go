@@ -17,4 +17,4 @@
 //
 // Each output line starts with the stage that produced it. The output is deterministic, and
 // go test ./internal/testing/stagetest -rewrite records it. The commands are in commands.go.
-package chaintest
+package stagetest

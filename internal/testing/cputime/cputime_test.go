@@ -1,4 +1,4 @@
-package intime
+package cputime
 
 import (
 	"fmt"
