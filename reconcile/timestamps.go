@@ -4,29 +4,23 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/reconcile/internal/pure"
 )
 
 // MaxSkew is how far the API server's clock may be ahead of the local clock before its timestamps
 // are ignored.
-const MaxSkew = time.Minute
+const MaxSkew = pure.MaxSkew
 
 // StartTime returns the start time for a run, in whole seconds. It is not earlier than created,
 // unless the clocks differ by more than MaxSkew. Timeouts use the local clock, so a start time far
 // in the future would delay them.
 func StartTime(now time.Time, created metav1.Time) *metav1.Time {
-	timestamp := metav1.NewTime(now.Truncate(time.Second))
-	if timestamp.Time.Before(created.Time) && created.Sub(timestamp.Time) <= MaxSkew {
-		timestamp = created
-	}
-	return &timestamp
+	return pure.StartTime(now, created)
 }
 
 // CompletionTime returns the completion time for a run, in whole seconds and not earlier than
 // started.
 func CompletionTime(now time.Time, started metav1.Time) *metav1.Time {
-	timestamp := metav1.NewTime(now.Truncate(time.Second))
-	if timestamp.Time.Before(started.Time) {
-		timestamp = started
-	}
-	return &timestamp
+	return pure.CompletionTime(now, started)
 }

@@ -4,21 +4,18 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"reflect"
 	"strconv"
 	"strings"
 
 	jsonpatch "gopkg.in/evanphx/json-patch.v4"
 	"k8s.io/apimachinery/pkg/api/equality"
+
+	"millrace/reconcile/internal/pure"
 )
 
 // Same reports whether two statuses have the same JSON encoding.
-func Same[T any](a, b T) bool {
-	rawA, errA := json.Marshal(a)
-	rawB, errB := json.Marshal(b)
-	return errA == nil && errB == nil && bytes.Equal(rawA, rawB)
-}
+func Same[T any](a, b T) bool { return pure.Same(a, b) }
 
 // StatusPatch returns a JSON merge patch (RFC 7386) with a resourceVersion precondition. It skips
 // unchanged fields and does not diff lists, so that a large PipelineRun is cheap to patch.
@@ -116,14 +113,7 @@ func Missing(from, existing map[string]string) map[string]string {
 }
 
 // Merged returns a new map with the entries of base and overrides.
-func Merged(base, overrides map[string]string) map[string]string {
-	out := maps.Clone(base)
-	if out == nil {
-		out = map[string]string{}
-	}
-	maps.Copy(out, overrides)
-	return out
-}
+func Merged(base, overrides map[string]string) map[string]string { return pure.Merged(base, overrides) }
 
 // MetadataPatch returns a merge patch that adds labels and annotations at one resourceVersion.
 func MetadataPatch(labels, annotations map[string]string, resourceVersion string) ([]byte, error) {

@@ -72,7 +72,7 @@ func live(b *testing.B, run *crds.PipelineRun) {
 // runPlain is reconcile without the checks.
 func (w *world) runPlain() {
 	o := planner.Observation{
-		Run: w.run, Children: pointers(w.children),
+		Run: w.run, Confirmed: true, Children: pointers(w.children),
 		Gone: map[string]bool{}, Results: map[string][]crds.TaskRunResult{}, Rejected: planner.Rejections{},
 	}
 	for {

@@ -137,20 +137,8 @@ func collectFieldsAs(name string, goType reflect.Type, fields map[string]bool) {
 func testNames(t *testing.T) map[string]bool {
 	t.Helper()
 	names := map[string]bool{}
-	for _, dir := range []string{"test/lint", "entrypoint", "crds", "reconcile/taskrun", "reconcile/pipelinerun", "reconcile/resolution", "internal/resolver", "internal/settings"} {
-		files, err := filepath.Glob("../../" + dir + "/*_test.go")
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, file := range files {
-			text, err := os.ReadFile(file)
-			if err != nil {
-				t.Fatal(err)
-			}
-			for _, match := range regexp.MustCompile(`(?m)^func (Test\w+)\(`).FindAllStringSubmatch(string(text), -1) {
-				names[match[1]] = true
-			}
-		}
+	for _, inPackage := range tests(t) {
+		maps.Copy(names, inPackage)
 	}
 	return names
 }

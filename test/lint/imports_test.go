@@ -23,7 +23,7 @@ var table = map[string][]string{
 	"handler":                 {"indexer", "predicate", "wire", "workqueue"},
 	"indexer":                 {"fifo", "wire"},
 	"predicate":               {"indexer", "wire"},
-	"reconcile":               {"internal/hook", "workqueue"},
+	"reconcile":               {"internal/hook", "reconcile/internal/pure", "workqueue"},
 	"reflector":               {"internal/hook", "wire"},
 	"shard":                   {"fifo", "reflector", "wire"},
 	"transform":               {"wire"},
@@ -52,11 +52,12 @@ var table = map[string][]string{
 	"webhook/certificate": {},
 
 	// The reconcilers. walls_test.go has further rules for them.
-	"reconcile/call":                           {"crds", "reconcile"},
+	"reconcile/call":                           {"crds", "reconcile", "reconcile/internal/pure"},
 	"reconcile/concurrency":                    {"crds", "crds/validation", "fifo", "indexer", "reconcile", "reconcile/call", "reconcile/variables", "wire"},
 	"reconcile/coschedule":                     {"crds", "crds/defaulting", "indexer", "reconcile/call", "wire"},
 	"reconcile/frozen":                         {},
-	"reconcile/internal/pure":                  {"crds"},
+	"reconcile/internal/describe":              {"crds"},
+	"reconcile/internal/pure":                  {},
 	"reconcile/internal/shell":                 {"crds", "reconcile", "reconcile/call"},
 	"reconcile/pipelinerun":                    {"crds", "crds/defaulting", "crds/validation", "fifo", "indexer", "internal/testing/fakeapi", "internal/testing/verdicts", "reconcile", "reconcile/call", "reconcile/concurrency", "reconcile/coschedule", "reconcile/internal/shell", "reconcile/pipelinerun/internal/check", "reconcile/pipelinerun/internal/children", "reconcile/pipelinerun/internal/dag", "reconcile/pipelinerun/internal/expand", "reconcile/pipelinerun/internal/failure", "reconcile/pipelinerun/internal/planner", "reconcile/pipelinerun/internal/runinfo", "reconcile/rerun", "reconcile/resolution", "reconcile/variables", "wire"},
 	"reconcile/pipelinerun/internal/check":     {"crds", "crds/defaulting", "crds/graph", "crds/reference", "crds/validation", "reconcile/internal/pure", "reconcile/pipelinerun/internal/expand", "reconcile/pipelinerun/internal/failure", "reconcile/pipelinerun/internal/matrix", "reconcile/pipelinerun/internal/runinfo", "reconcile/pipelinerun/internal/scope", "reconcile/rerun", "reconcile/resolution", "reconcile/variables"},
@@ -65,18 +66,18 @@ var table = map[string][]string{
 	"reconcile/pipelinerun/internal/expand":    {"crds", "crds/reference", "reconcile/variables"},
 	"reconcile/pipelinerun/internal/failure":   {"crds"},
 	"reconcile/pipelinerun/internal/matrix":    {"crds", "reconcile/pipelinerun/internal/expand", "reconcile/pipelinerun/internal/failure", "reconcile/variables"},
-	"reconcile/pipelinerun/internal/planner":   {"crds", "crds/defaulting", "reconcile/frozen", "reconcile/internal/pure", "reconcile/pipelinerun/internal/check", "reconcile/pipelinerun/internal/children", "reconcile/pipelinerun/internal/dag", "reconcile/pipelinerun/internal/expand", "reconcile/pipelinerun/internal/failure", "reconcile/pipelinerun/internal/runinfo", "reconcile/pipelinerun/internal/runstatus", "reconcile/pipelinerun/internal/scope", "reconcile/rerun", "reconcile/resolution", "reconcile/variables"},
+	"reconcile/pipelinerun/internal/planner":   {"crds", "crds/defaulting", "reconcile/frozen", "reconcile/internal/describe", "reconcile/internal/pure", "reconcile/pipelinerun/internal/check", "reconcile/pipelinerun/internal/children", "reconcile/pipelinerun/internal/dag", "reconcile/pipelinerun/internal/expand", "reconcile/pipelinerun/internal/failure", "reconcile/pipelinerun/internal/runinfo", "reconcile/pipelinerun/internal/runstatus", "reconcile/pipelinerun/internal/scope", "reconcile/rerun", "reconcile/resolution", "reconcile/variables"},
 	"reconcile/pipelinerun/internal/runinfo":   {"crds", "reconcile/frozen", "reconcile/internal/pure", "reconcile/pipelinerun/internal/expand", "reconcile/rerun", "reconcile/resolution", "reconcile/variables"},
-	"reconcile/pipelinerun/internal/runstatus": {"crds", "crds/reference", "reconcile/internal/pure", "reconcile/pipelinerun/internal/dag", "reconcile/pipelinerun/internal/expand", "reconcile/pipelinerun/internal/failure", "reconcile/pipelinerun/internal/runinfo", "reconcile/rerun", "reconcile/variables"},
+	"reconcile/pipelinerun/internal/runstatus": {"crds", "crds/reference", "reconcile/internal/describe", "reconcile/internal/pure", "reconcile/pipelinerun/internal/dag", "reconcile/pipelinerun/internal/expand", "reconcile/pipelinerun/internal/failure", "reconcile/pipelinerun/internal/runinfo", "reconcile/rerun", "reconcile/variables"},
 	"reconcile/pipelinerun/internal/scope":     {"crds", "crds/graph", "crds/reference", "reconcile/pipelinerun/internal/expand", "reconcile/pipelinerun/internal/failure", "reconcile/pipelinerun/internal/matrix", "reconcile/pipelinerun/internal/runinfo", "reconcile/rerun", "reconcile/variables"},
 	"reconcile/rerun":                          {"crds", "crds/defaulting", "crds/graph", "crds/reference", "reconcile/internal/pure", "reconcile/variables"},
 	"reconcile/resolution":                     {"crds", "crds/conversion", "crds/defaulting", "crds/fields", "crds/validation", "internal/yamlread", "reconcile/variables"},
 	"reconcile/taskrun":                        {"crds", "crds/defaulting", "crds/validation", "internal/egress", "internal/registry", "internal/testing/fakeapi", "internal/testing/verdicts", "reconcile", "reconcile/call", "reconcile/concurrency", "reconcile/coschedule", "reconcile/internal/shell", "reconcile/resolution", "reconcile/taskrun/internal/layout", "reconcile/taskrun/internal/plan", "reconcile/taskrun/internal/pod", "reconcile/taskrun/internal/status", "reconcile/taskrun/internal/taskspec", "reconcile/taskrun/internal/workspace", "reconcile/variables"},
 	"reconcile/taskrun/internal/failure":       {"crds"},
 	"reconcile/taskrun/internal/layout":        {"crds", "reconcile/internal/pure"},
-	"reconcile/taskrun/internal/plan":          {"crds", "reconcile", "reconcile/frozen", "reconcile/internal/pure", "reconcile/resolution", "reconcile/taskrun/internal/failure", "reconcile/taskrun/internal/layout", "reconcile/taskrun/internal/pod", "reconcile/taskrun/internal/status", "reconcile/taskrun/internal/taskspec", "reconcile/taskrun/internal/workspace", "reconcile/variables"},
+	"reconcile/taskrun/internal/plan":          {"crds", "reconcile", "reconcile/frozen", "reconcile/internal/describe", "reconcile/internal/pure", "reconcile/resolution", "reconcile/taskrun/internal/failure", "reconcile/taskrun/internal/layout", "reconcile/taskrun/internal/pod", "reconcile/taskrun/internal/status", "reconcile/taskrun/internal/taskspec", "reconcile/taskrun/internal/workspace", "reconcile/variables"},
 	"reconcile/taskrun/internal/pod":           {"crds", "crds/defaulting", "crds/reference", "crds/validation", "internal/testing/cputime", "reconcile/resolution", "reconcile/taskrun/internal/failure", "reconcile/taskrun/internal/layout", "reconcile/taskrun/internal/taskspec", "reconcile/taskrun/internal/workspace", "reconcile/variables"},
-	"reconcile/taskrun/internal/status":        {"crds", "reconcile/internal/pure", "reconcile/taskrun/internal/failure", "reconcile/taskrun/internal/layout", "reconcile/taskrun/internal/taskspec"},
+	"reconcile/taskrun/internal/status":        {"crds", "reconcile/internal/describe", "reconcile/taskrun/internal/failure", "reconcile/taskrun/internal/layout", "reconcile/taskrun/internal/taskspec"},
 	"reconcile/taskrun/internal/taskspec":      {"crds", "crds/defaulting", "crds/expression", "crds/reference", "crds/validation", "internal/testing/cputime", "reconcile/internal/pure", "reconcile/resolution", "reconcile/taskrun/internal/failure", "reconcile/taskrun/internal/layout", "reconcile/taskrun/internal/workspace", "reconcile/variables"},
 	"reconcile/taskrun/internal/workspace":     {"crds", "crds/validation", "reconcile/taskrun/internal/failure", "reconcile/taskrun/internal/layout", "reconcile/variables"},
 	"reconcile/variables":                      {"crds", "crds/defaulting", "crds/expression", "crds/reference", "internal/testing/cputime"},
@@ -153,7 +154,7 @@ var table = map[string][]string{
 }
 
 // ofTests are those that only tests import.
-var ofTests = []string{"internal/testing/released", "internal/testing/remotes", "internal/testing/cputime", "internal/testing/verdicts"}
+var ofTests = []string{"internal/testing/released", "internal/testing/remotes", "internal/testing/cputime", "internal/testing/verdicts", "internal/testing/fakeapi"}
 
 var update = flag.Bool("update", false, "write docs/architecture.md anew")
 

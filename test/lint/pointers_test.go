@@ -62,7 +62,7 @@ func TestTheReadmeAnswersWhatANewcomerAsks(t *testing.T) {
 		t.Fatal(err)
 	}
 	for question, answer := range map[string]string{
-		"Where is a 410 handled?":                       "`afterExpiry` in [reflector/state.go](reflector/state.go)",
+		"Where is a 410 handled?":                       "`afterExpiry` in [reflector/reflector.go](reflector/reflector.go)",
 		"Where does the queue decide that a key waits?": "`merge` in [workqueue/state.go](workqueue/state.go)",
 		"What is stored for one pod?":                   "`Object` in [wire/object.go](wire/object.go)",
 		"Why was this TaskRun reconciled?":              "`millrace why NAMESPACE/NAME`",

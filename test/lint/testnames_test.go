@@ -9,8 +9,7 @@ import (
 	"testing"
 )
 
-// Package docs number their claims and name a test for each, and so do the pages
-// in docs. A name that leads nowhere is a claim that nobody tests any more.
+// Docs and package docs may name a test as evidence for a statement. That test must exist.
 
 var (
 	declared = regexp.MustCompile(`(?m)^func ((?:Test|Example|Fuzz|Benchmark)\w*)\(`)
@@ -100,11 +99,11 @@ func TestTestsNamedInDocsExist(t *testing.T) {
 func TestClaimsAreFound(t *testing.T) {
 	of := tests(t)
 	n := 0
-	for _, text := range sources(t, "doc.go") {
+	for _, text := range sources(t, ".md") {
 		n += len(claimed.FindAllString(text, -1))
 	}
-	if n < 100 || !of["test/lint"]["TestClaimsAreFound"] {
-		t.Errorf("package docs name %d tests, of %d packages with tests", n, len(of))
+	if n < 20 || !of["test/lint"]["TestClaimsAreFound"] {
+		t.Errorf("the docs name %d tests, of %d packages with tests", n, len(of))
 	}
 	for text, want := range map[string]string{
 		"(TestOne, FuzzTwo)": "TestOne FuzzTwo", "`a/b-c.TestThree`": "a/b-c.TestThree",

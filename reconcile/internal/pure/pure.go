@@ -1,5 +1,5 @@
-// Package pure holds the helpers for names, times and messages that the planners of both
-// reconcilers use. It must not depend on a client, cache or queue.
+// Package pure implements the helpers for names and times that packages reconcile and call
+// export. Planners import it directly, because those packages depend on a queue and a client.
 package pure
 
 import (
@@ -7,15 +7,11 @@ import (
 	"crypto/md5" //nolint:gosec // a checksum in names
 	"encoding/hex"
 	"encoding/json"
-	"fmt"
 	"maps"
-	"slices"
 	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
-	"millrace/crds"
 )
 
 // MaxName is the length limit of a label value, and so of a name that is used as one.
@@ -75,20 +71,6 @@ func Soonest(a, b time.Duration) time.Duration {
 		return b
 	}
 	return a
-}
-
-// UserError adds Tekton's prefix, which tools use to tell a mistake in a run from a platform fault.
-func UserError(message string) string { return "[User error] " + message }
-
-// DescribeMetadata describes a metadata patch in a plan.
-func DescribeMetadata(labels, annotations map[string]string) string {
-	return fmt.Sprintf("patch metadata: labels %v, annotations %v", slices.Sorted(maps.Keys(labels)), slices.Sorted(maps.Keys(annotations)))
-}
-
-// DescribeStatus describes a status patch in a plan.
-func DescribeStatus(conditions crds.Conditions) string {
-	c, _ := conditions.Get(crds.ConditionSucceeded)
-	return strings.TrimSpace(fmt.Sprintf("patch status: Succeeded %s %s: %s", c.Status, c.Reason, c.Message))
 }
 
 // Merged returns a new map with the entries of base, overridden by those of overrides.

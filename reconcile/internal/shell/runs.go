@@ -4,9 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
-	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -127,15 +124,4 @@ func (s *Runs[T, R]) Event(run R, eventType, reason, message string) {
 			UID: run.GetUID(), ResourceVersion: run.GetResourceVersion(),
 		}, eventType, reason, message)
 	}
-}
-
-// DescribeMetadata describes a metadata patch in a plan. It leaves out the values.
-func DescribeMetadata(labels, annotations map[string]string) string {
-	return fmt.Sprintf("patch metadata: labels %v, annotations %v", slices.Sorted(maps.Keys(labels)), slices.Sorted(maps.Keys(annotations)))
-}
-
-// DescribeStatus describes a status patch in a plan.
-func DescribeStatus(conditions crds.Conditions) string {
-	c, _ := conditions.Get(crds.ConditionSucceeded)
-	return strings.TrimSpace(fmt.Sprintf("patch status: Succeeded %s %s: %s", c.Status, c.Reason, c.Message))
 }

@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/reconcile/internal/pure"
+	"millrace/reconcile/internal/describe"
 )
 
 // A Plan is the next step for a run: actions, then lookups. After lookups, Next is called again.
@@ -153,8 +153,8 @@ type DeleteObject struct {
 	Unprotect  bool // also remove the pvc-protection finalizer
 }
 
-func (a PatchMetadata) String() string     { return pure.DescribeMetadata(a.Labels, a.Annotations) }
-func (a PatchStatus) String() string       { return pure.DescribeStatus(a.Status.Conditions) }
+func (a PatchMetadata) String() string     { return describe.MetadataPatch(a.Labels, a.Annotations) }
+func (a PatchStatus) String() string       { return describe.StatusPatch(a.Status.Conditions) }
 func (a CreateTaskRun) String() string     { return "create TaskRun " + a.Run.Name }
 func (a CreateCustomRun) String() string   { return "create CustomRun " + a.Run.Name }
 func (a CreatePipelineRun) String() string { return "create PipelineRun " + a.Run.Name }

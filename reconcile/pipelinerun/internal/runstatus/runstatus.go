@@ -16,6 +16,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/reference"
+	"millrace/reconcile/internal/describe"
 	"millrace/reconcile/internal/pure"
 	"millrace/reconcile/pipelinerun/internal/dag"
 	"millrace/reconcile/pipelinerun/internal/expand"
@@ -56,7 +57,7 @@ func newSucceeded(reason crds.PipelineRunReason, message string) crds.Condition 
 
 func conditionOf(f *failure.Failure) crds.Condition {
 	if f.IsUserError() {
-		return newFailed(f.Reason, pure.UserError(f.Message))
+		return newFailed(f.Reason, describe.UserError(f.Message))
 	}
 	return newFailed(f.Reason, f.Message)
 }

@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/reconcile/internal/pure"
+	"millrace/reconcile/internal/describe"
 )
 
 // An Action is one idempotent step of a Plan.
@@ -56,8 +56,8 @@ type MarkPodReady struct {
 // FallBack makes new pods copy the entrypoint with an init container for a limited time.
 type FallBack struct{ Because string }
 
-func (a PatchMetadata) String() string { return pure.DescribeMetadata(a.Labels, a.Annotations) }
-func (a PatchStatus) String() string   { return pure.DescribeStatus(a.Status.Conditions) }
+func (a PatchMetadata) String() string { return describe.MetadataPatch(a.Labels, a.Annotations) }
+func (a PatchStatus) String() string   { return describe.StatusPatch(a.Status.Conditions) }
 
 func (a CreatePod) String() string {
 	return fmt.Sprintf("create pod %s with %d containers", a.Pod.Name, len(a.Pod.Spec.Containers))

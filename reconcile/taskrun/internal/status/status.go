@@ -8,7 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/reconcile/internal/pure"
+	"millrace/reconcile/internal/describe"
 	"millrace/reconcile/taskrun/internal/failure"
 )
 
@@ -60,7 +60,7 @@ func WithContainers(status crds.TaskRunStatus, pod *corev1.Pod) crds.TaskRunStat
 // Failed returns the condition of a failed run.
 func Failed(reason crds.TaskRunReason, message string) crds.Condition {
 	if reason == crds.TaskRunReasonFailedValidation || reason == crds.TaskRunReasonInvalidParamValue {
-		message = pure.UserError(message)
+		message = describe.UserError(message)
 	}
 	return crds.Condition{Type: crds.ConditionSucceeded, Status: corev1.ConditionFalse, Reason: string(reason), Message: truncateMessage(message)}
 }
