@@ -6,399 +6,400 @@ import (
 	"millrace/internal/testing/simulation"
 )
 
-// Mutations are all there are.
+// Mutations returns every mutation.
 func Mutations() []Mutation {
 	return append([]Mutation{
 		{
-			Name: "stale-lister", Description: "a lister serves an object as it was first seen", CaughtBy: "I2",
-			Dir: "indexer", Plans: quiet("one step"),
-			Old: `	o, ok := r.x.Object(key)
+			Name: "stale-lister", Description: "a lister always returns the first version of an object", CaughtBy: "I2",
+			Dir: "indexer", Plans: workloadOnly("one step"),
+			Old: `	o, ok := r.indexer.Object(key)
 `,
-			New: `	o, ok := r.x.Object(key)
-	if planted("stale-lister") && ok {
-		o = plantedFirst([3]any{r.x, key, o.UID()}, o)
+			New: `	o, ok := r.indexer.Object(key)
+	if mutated("stale-lister") && ok {
+		o = mutationFirstValue([3]any{r.indexer, key, o.UID()}, o)
 	}
 `,
 		},
 		{
-			Name: "already-exists-fatal", Description: "AlreadyExists, for the TaskRun that is there already, ends the run", CaughtBy: "I16",
+			Name: "already-exists-fatal", Description: "AlreadyExists for its own TaskRun fails the PipelineRun", CaughtBy: "I16",
 			Dir: "reconcile/pipelinerun", Plans: staleRestarts("pipeline: cancel", "taskruns", 6),
 			Old: `	case apierrors.IsAlreadyExists(err):
 		return true, r.adopt(ctx, key, o, c, err)
 `,
-			New: `	case apierrors.IsAlreadyExists(err) && planted("already-exists-fatal"):
-		o.Refused[c.Name] = err
+			New: `	case apierrors.IsAlreadyExists(err) && mutated("already-exists-fatal"):
+		o.reject(c.Name, err)
 		return true, nil
 	case apierrors.IsAlreadyExists(err):
 		return true, r.adopt(ctx, key, o, c, err)
 `,
 		},
 		{
-			Name: "adopt-by-name", Description: "a pod is adopted if its controller has the run's name, whatever its UID", CaughtBy: "I1",
-			Dir: "reconcile/taskrun", Plans: quiet("run made again under its name"),
+			Name: "adopt-by-name", Description: "a run adopts a pod by the owner's name and ignores the owner's UID", CaughtBy: "I1",
+			Dir: "reconcile/taskrun", Plans: workloadOnly("run made again under its name"),
 			Old: `	case controller != nil && controller.UID == run.UID:
 `,
-			New: `	case controller != nil && (controller.UID == run.UID || planted("adopt-by-name") && controller.Name == run.Name):
+			New: `	case controller != nil && (controller.UID == run.UID || mutated("adopt-by-name") && controller.Name == run.Name):
 `,
 		},
 		{
-			Name: "lost-done", Description: "a worker does not give its key back", CaughtBy: "I2",
-			Dir: "reconcile", Plans: quiet("one step"),
+			Name: "lost-done", Description: "a worker never calls Done for its key", CaughtBy: "I2",
+			Dir: "reconcile", Plans: workloadOnly("one step"),
 			Old: `	defer p.queue.Done(key)
 `,
 			New: `	defer func() {
-		if !planted("lost-done") {
+		if !mutated("lost-done") {
 			p.queue.Done(key)
 		}
 	}()
 `,
 		},
 		{
-			Name: "first-owner-only", Description: "a child wakes the first of its owners alone", CaughtBy: "I2",
-			Dir: "handler", Plans: quiet("pod gets another owner"),
+			Name: "first-owner-only", Description: "an event for a child enqueues only its first owner", CaughtBy: "I2",
+			Dir: "handler", Plans: workloadOnly("pod gets another owner"),
 			Old: `	return o.Owners()
 `,
 			New: `	owners := o.Owners()
-	if planted("first-owner-only") && len(owners) > 1 {
+	if mutated("first-owner-only") && len(owners) > 1 {
 		owners = owners[:1]
 	}
 	return owners
 `,
 		},
 		{
-			Name: "restless-condition", Description: "lastTransitionTime is now, at each reconcile", CaughtBy: "I4b",
-			Dir: "crds", Plans: quiet("three steps, the middle one fails"),
+			Name: "restless-condition", Description: "every reconcile resets lastTransitionTime", CaughtBy: "I4b",
+			Dir: "crds", Plans: workloadOnly("three steps, the middle one fails"),
 			Old: `	if old.Status == condition.Status {
 `,
-			New: `	if old.Status == condition.Status && !planted("restless-condition") {
+			New: `	if old.Status == condition.Status && !mutated("restless-condition") {
 `,
 		},
 		{
-			Name: "restless-start", Description: "startTime is now, at each look at the pod", CaughtBy: "I4",
-			Dir: "reconcile/taskrun", Plans: quiet("three steps, the middle one fails"),
-			Old: `		status.StartTime = d.madeAt()
+			Name: "restless-start", Description: "every reconcile of a run with a pod resets startTime", CaughtBy: "I4",
+			Dir: "reconcile/taskrun", Plans: workloadOnly("three steps, the middle one fails"),
+			Old: `		runStatus.StartTime = pl.clock.podCreationTime(pl.Pod)
 	}
 `,
-			New: `		status.StartTime = d.madeAt()
+			New: `		runStatus.StartTime = pl.clock.podCreationTime(pl.Pod)
 	}
-	if planted("restless-start") {
-		at := metav1.NewTime(d.now.Truncate(time.Second))
-		status.StartTime = &at
+	if mutated("restless-start") {
+		start := *runStatus.StartTime
+		start.Time = pl.clock.now.Truncate(time.Second)
+		runStatus.StartTime = &start
 	}
 `,
 		},
 		{
-			Name: "relist-forgets", Description: "a list does not delete what it does not show", CaughtBy: "I7",
-			Dir: "fifo", Plans: quiet("compaction while cut off"),
-			Old: `	for _, key := range sorted(maps.Keys(f.unseen)) {
+			Name: "relist-forgets", Description: "a relist does not delete objects that are missing from the list", CaughtBy: "I7",
+			Dir: "fifo", Plans: workloadOnly("compaction while cut off"),
+			Old: `	for _, key := range sortedKeys(maps.Keys(f.unlisted)) {
 `,
-			New: `	for _, key := range sorted(maps.Keys(f.unseen)) {
-		if planted("relist-forgets") {
+			New: `	for _, key := range sortedKeys(maps.Keys(f.unlisted)) {
+		if mutated("relist-forgets") {
 			continue
 		}
 `,
 		},
 		{
-			Name: "lost-deletion", Description: "the event of a deletion is passed over", CaughtBy: "I7",
-			Dir: "fifo", Plans: quiet("run deleted while running"),
-			Old: `	f.removeLocked(o.Key(), kept)
+			Name: "lost-deletion", Description: "the FIFO drops delete events", CaughtBy: "I7",
+			Dir: "fifo", Plans: workloadOnly("run deleted while running"),
+			Old: `	f.queueDeletionLocked(o.Key(), transformed)
 `,
-			New: `	if !planted("lost-deletion") {
-		f.removeLocked(o.Key(), kept)
+			New: `	if !mutated("lost-deletion") {
+		f.queueDeletionLocked(o.Key(), transformed)
 	}
 `,
 		},
 		{
-			Name: "works-without-lease", Description: "a leader that has lost its Lease goes on", CaughtBy: "I8",
-			Dir: "internal/leader", Plans: quiet("Lease cannot be renewed"),
-			Old: `func(err error) { lose(err); stop(err) }`,
+			Name: "works-without-lease", Description: "a leader keeps reconciling after it loses its Lease", CaughtBy: "I8",
+			Dir: "internal/leader", Plans: workloadOnly("Lease cannot be renewed"),
+			Old: `func(err error) { onLost(err); stop(err) }`,
 			New: `func(err error) {
-		if !planted("works-without-lease") {
-			lose(err)
+		if !mutated("works-without-lease") {
+			onLost(err)
 			stop(err)
 		}
 	}`,
 		},
 		{
-			Name: "standby-works", Description: "a replica without the Lease begins to work after 20 s", CaughtBy: "I8",
-			Dir: "internal/leader", Plans: quiet("two replicas"),
+			Name: "standby-works", Description: "a standby starts reconciling after 20 s without the Lease", CaughtBy: "I8",
+			Dir: "internal/leader", Plans: workloadOnly("two replicas"),
 			Old: `	case <-leading:
 `,
 			New: `	case <-leading:
-	case <-plantedAfter("standby-works", 20e9):
+	case <-mutatedAfter("standby-works", 20e9):
 `,
 		},
 		{
-			Name: "standby-hoards", Description: "a standby's queue takes every key", CaughtBy: "I10",
-			Dir: "internal/runs", Plans: quiet("two replicas"),
-			Old: `return s.over.Load()`,
-			New: `return s.over.Load() || planted("standby-hoards")`,
+			Name: "standby-hoards", Description: "a standby enqueues every key", CaughtBy: "I10",
+			Dir: "internal/runs", Plans: workloadOnly("two replicas"),
+			Old: `return s.tookOver.Load()`,
+			New: `return s.tookOver.Load() || mutated("standby-hoards")`,
 		},
 		{
-			Name: "delete-whoever", Description: "a pod is deleted by its name, whatever its UID", CaughtBy: "I8",
-			Dir: "reconcile/taskrun", Plans: quiet("cancel"),
+			Name: "delete-whoever", Description: "a pod is deleted without a UID precondition", CaughtBy: "I8",
+			Dir: "reconcile/taskrun", Plans: workloadOnly("cancel"),
 			Old: `	options := &metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &uid}}
 `,
 			New: `	options := &metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &uid}}
-	if planted("delete-whoever") {
+	if mutated("delete-whoever") {
 		options = &metav1.DeleteOptions{}
 	}
 `,
 		},
 		{
-			Name: "patch-whatever", Description: "a status is patched whatever version it has", CaughtBy: "I8",
-			Dir: "reconcile", Plans: quiet("one step"),
+			Name: "patch-whatever", Description: "a status is patched without a resourceVersion precondition", CaughtBy: "I8",
+			Dir: "reconcile", Plans: workloadOnly("one step"),
 			Old: `	metadata, err := json.Marshal(map[string]string{"resourceVersion": resourceVersion})
 `,
-			New: `	insists := map[string]string{"resourceVersion": resourceVersion}
-	if planted("patch-whatever") {
-		insists = map[string]string{}
+			New: `	precondition := map[string]string{"resourceVersion": resourceVersion}
+	if mutated("patch-whatever") {
+		precondition = map[string]string{}
 	}
-	metadata, err := json.Marshal(insists)
+	metadata, err := json.Marshal(precondition)
 `,
 		},
 		{
-			Name: "random-pod-name", Description: "a pod's name ends in something random", CaughtBy: "I1",
-			Dir: "reconcile/taskrun", Plans: quiet("one step"),
+			Name: "random-pod-name", Description: "a pod's name gets a different suffix on each create", CaughtBy: "I1",
+			Dir: "reconcile/taskrun", Plans: workloadOnly("one step"),
 			Old: `	created, err := r.parts.Client.CreatePod(ctx, pod)
 `,
-			New: `	if n := plantedTurn(); planted("random-pod-name") && n < 10 {
+			New: `	if n := mutationCount(); mutated("random-pod-name") && n < 10 {
 		pod.Name += fmt.Sprint("-", n)
 	}
 	created, err := r.parts.Client.CreatePod(ctx, pod)
 `,
 		},
 		{
-			Name: "pod-of-nobody", Description: "a pod has no owner", CaughtBy: "I3",
-			Dir: "reconcile/taskrun", Plans: quiet("one step"),
-			Old: `		OwnerReferences: []metav1.OwnerReference{owner(b.run)},
+			Name: "pod-of-nobody", Description: "a pod has no owner reference", CaughtBy: "I3",
+			Dir: "reconcile/taskrun", Plans: workloadOnly("one step"),
+			Old: `		OwnerReferences: []metav1.OwnerReference{layout.Owner(b.Run)},
 `,
-			New: `		OwnerReferences: []metav1.OwnerReference{owner(b.run)}[:map[bool]int{false: 1}[planted("pod-of-nobody")]],
-`,
-		},
-		{
-			Name: "unwitnessed", Description: "what the process has seen of a pod that is gone is forgotten", CaughtBy: "I3",
-			Dir: "reconcile/taskrun", Plans: quiet("pod goes while its run cannot be written"),
-			Old: `	o.Witnessed = slices.Contains(a.started, attempt)
-`,
-			New: `	o.Witnessed = slices.Contains(a.started, attempt) && !planted("unwitnessed")
+			New: `		OwnerReferences: []metav1.OwnerReference{layout.Owner(b.Run)}[:map[bool]int{false: 1}[mutated("pod-of-nobody")]],
 `,
 		},
 		{
-			Name: "claim-made-anew", Description: "the claim of an attempt that has begun is made again for the next one", CaughtBy: "I3",
-			Dir: "reconcile/taskrun", Plans: quiet("a claim that is lost"),
-			Old: `	used := d.Run.Status.Annotations[claimsAnnotation] == claimsInUse
+			Name: "unwitnessed", Description: "the controller forgets that a deleted pod had started", CaughtBy: "I3",
+			Dir: "reconcile/taskrun", Plans: workloadOnly("pod goes while its run cannot be written"),
+			Old: `	o.StartObserved = slices.Contains(a.startedAttempts, attempt)
 `,
-			New: `	used := d.Run.Status.Annotations[claimsAnnotation] == claimsInUse && !planted("claim-made-anew")
+			New: `	o.StartObserved = slices.Contains(a.startedAttempts, attempt) && !mutated("unwitnessed")
 `,
 		},
 		{
-			Name: "trusting-restart", Description: "a run without a pod is taken for one that has not begun, on the cache's word", CaughtBy: "I3",
+			Name: "claim-made-anew", Description: "a retry recreates a lost PVC that an earlier attempt used", CaughtBy: "I3",
+			Dir: "reconcile/taskrun", Plans: workloadOnly("a claim that is lost"),
+			Old: `	used := run.Status.Annotations[annotationClaimsState] == claimsInUse
+`,
+			New: `	used := run.Status.Annotations[annotationClaimsState] == claimsInUse && !mutated("claim-made-anew")
+`,
+		},
+		{
+			Name: "trusting-restart", Description: "the controller trusts a stale cache that shows a run without a pod as not started", CaughtBy: "I3",
 			Dir: "reconcile/taskrun", Plans: staleRestarts("pod deleted after its first step", "taskruns", 6),
-			Old: `	if !doubt && lacksPod(o) {
+			Old: `	if !bypassCache && isMissingPod(o) {
 `,
-			New: `	if !doubt && lacksPod(o) && !planted("trusting-restart") {
+			New: `	if !bypassCache && isMissingPod(o) && !mutated("trusting-restart") {
 `,
 		},
 		{
-			Name: "secret-logged", Description: "the spec of each run is logged", CaughtBy: "I12",
-			Dir: "reconcile/taskrun", Plans: quiet("params from a Task"),
+			Name: "secret-logged", Description: "the controller logs a run's params", CaughtBy: "I12",
+			Dir: "reconcile/taskrun", Plans: workloadOnly("params from a Task"),
 			Old: `	o.Pod = created
 `,
 			New: `	o.Pod = created
-		if planted("secret-logged") {
+		if mutated("secret-logged") {
 			klog.FromContext(ctx).Info("Reconciling", "params", o.Run.Spec.Params)
 		}
 `,
 		},
 		{
-			Name: "secret-in-event", Description: "an event tells the results of a run", CaughtBy: "I12",
-			Dir: "reconcile/taskrun", Plans: quiet("results"),
-			Old: `	o.Run.Status = to.Status
+			Name: "secret-in-event", Description: "an Event contains a run's results", CaughtBy: "I12",
+			Dir: "reconcile/taskrun", Plans: workloadOnly("results"),
+			Old: `	o.Run.Status = action.Status
 `,
-			New: `	o.Run.Status = to.Status
-		if planted("secret-in-event") {
-			r.runs.Event(o.Run, "Normal", "Results", fmt.Sprint(to.Status.Results))
-			<-time.After(time.Millisecond) // events of one virtual instant get the same name
+			New: `	o.Run.Status = action.Status
+		if mutated("secret-in-event") {
+			r.runs.Event(o.Run, "Normal", "Results", fmt.Sprint(action.Status.Results))
+			<-time.After(time.Millisecond) // events at the same virtual time would share a name
 		}
 `,
 		},
 		{
-			Name: "secret-in-status", Description: "the message of a run tells its results", CaughtBy: "I12",
-			Dir: "reconcile/taskrun", Plans: quiet("results"),
-			Old: `	return d.write("the run ends: "+condition.Reason, d.ended(status, condition))
+			Name: "secret-in-status", Description: "a run's condition message contains its results", CaughtBy: "I12",
+			Dir: "reconcile/taskrun", Plans: workloadOnly("results"),
+			Old: `	return pl.patchStatus("the run ends: "+condition.Reason, pl.completedStatus(runStatus, condition))
 `,
-			New: `	if planted("secret-in-status") {
-		condition.Message += invalid("%v", status.Results).message
+			New: `	if mutated("secret-in-status") {
+		condition.Message += failure.Invalid("%v", runStatus.Results).Message
 	}
-	return d.write("the run ends: "+condition.Reason, d.ended(status, condition))
+	return pl.patchStatus("the run ends: "+condition.Reason, pl.completedStatus(runStatus, condition))
 `,
 		},
 		{
-			Name: "never-relists", Description: "after 410 the same watch is tried again", CaughtBy: "I2",
-			Dir: "reflector", Plans: quiet("compaction while cut off"),
-			Old: `	case expired:
-		return p.afterExpiry(o)
+			Name: "never-relists", Description: "the reflector retries the same watch after 410 Gone", CaughtBy: "I2",
+			Dir: "reflector", Plans: workloadOnly("compaction while cut off"),
+			Old: `	case endExpired:
+		return m.afterExpiry(o)
 `,
-			New: `	case expired:
-		if planted("never-relists") {
-			return p.backOff(Watching, o)
+			New: `	case endExpired:
+		if mutated("never-relists") {
+			return m.backOff(Watching, o)
 		}
-		return p.afterExpiry(o)
+		return m.afterExpiry(o)
 `,
 		},
 		{
-			Name: "fatal-410", Description: "410 ends the program, which is started again", CaughtBy: "I9b",
-			Dir: "reflector", Plans: quiet("compaction while cut off"),
-			Old: `		p = r.step(ctx, p)
+			Name: "fatal-410", Description: "410 Gone makes the controller exit and restart", CaughtBy: "I9b",
+			Dir: "reflector", Plans: workloadOnly("compaction while cut off"),
+			Old: `		m = r.step(ctx, m)
 `,
-			New: `		p = r.step(ctx, p)
-		if planted("fatal-410") && p.cause == CauseExpired {
-			return p.err
+			New: `		m = r.step(ctx, m)
+		if mutated("fatal-410") && m.relistCause == CauseExpired {
+			return m.err
 		}
 `,
 		},
 		{
-			Name: "deaf-watch", Description: "a watch that says nothing is believed for ever", CaughtBy: "I2",
-			Dir: "reflector", Plans: quiet("watches fall silent"),
+			Name: "deaf-watch", Description: "an idle watch does not time out", CaughtBy: "I2",
+			Dir: "reflector", Plans: workloadOnly("watches fall silent"),
 			Old: `orDefault(c.SilenceTimeout, 90*time.Second)`,
-			New: `orDefault(c.SilenceTimeout, map[bool]time.Duration{false: 90 * time.Second, true: 24 * time.Hour}[planted("deaf-watch")])`,
+			New: `orDefault(c.SilenceTimeout, map[bool]time.Duration{false: 90 * time.Second, true: 24 * time.Hour}[mutated("deaf-watch")])`,
 		},
 		{
-			Name: "impatient-reflector", Description: "a list that fails is tried again at once", CaughtBy: "I11",
-			Dir: "reflector", Plans: quiet("server in trouble"),
-			Old: `	return max(wish, step) + jitter
+			Name: "impatient-reflector", Description: "the reflector retries a failed request without backoff", CaughtBy: "I11",
+			Dir: "reflector", Plans: workloadOnly("server in trouble"),
+			Old: `	return max(retryAfter, step) + jitter
 `,
-			New: `	if planted("impatient-reflector") {
+			New: `	if mutated("impatient-reflector") {
 		return 10 * time.Millisecond
 	}
-	return max(wish, step) + jitter
+	return max(retryAfter, step) + jitter
 `,
 		},
 		{
-			Name: "impatient-queue", Description: "a key that fails is tried again at once", CaughtBy: "I11b",
-			Dir: "workqueue", Plans: quiet("server in trouble"),
+			Name: "impatient-queue", Description: "the workqueue retries a failed key without backoff", CaughtBy: "I11b",
+			Dir: "workqueue", Plans: workloadOnly("server in trouble"),
 			Old: `	delay = max(min(delay, atMost), atLeast, 0)
 `,
 			New: `	delay = max(min(delay, atMost), atLeast, 0)
-	if planted("impatient-queue") {
+	if mutated("impatient-queue") {
 		delay = 10 * time.Millisecond
 	}
 `,
 		},
 		{
-			Name: "lost-timer", Description: "a key that is to run later never runs", CaughtBy: "I2",
-			Dir: "workqueue", Plans: quiet("quota refuses at first"),
-			Old: `	q.delays++
+			Name: "lost-timer", Description: "AddAfter drops the key", CaughtBy: "I2",
+			Dir: "workqueue", Plans: workloadOnly("quota refuses at first"),
+			Old: `	q.stats.Delays++
 `,
-			New: `	q.delays++
-	if planted("lost-timer") {
+			New: `	q.stats.Delays++
+	if mutated("lost-timer") && state != BackingOff {
 		return
 	}
 `,
 		},
 		{
-			Name: "leak", Description: "a worker leaves a goroutine behind", CaughtBy: "I9",
-			Dir: "reconcile", Plans: quiet("one step"),
-			Old: `		workers.Go(func() { p.work(taking, working) })
+			Name: "leak", Description: "a worker leaks a goroutine", CaughtBy: "I9",
+			Dir: "reconcile", Plans: workloadOnly("one step"),
+			Old: `		workers.Go(func() { p.runWorker(ctx, workCtx) })
 `,
 			New: `		workers.Go(func() {
-			p.work(taking, working)
-			if planted("leak") {
+			p.runWorker(ctx, workCtx)
+			if mutated("leak") {
 				go time.Sleep(time.Hour)
 			}
 		})
 `,
 		},
 		{
-			Name: "written-again", Description: "a run that has ended gets another completion time", CaughtBy: "I5",
-			Dir: "reconcile/taskrun", Plans: quiet("burst of 50"),
-			Old: `		return d.tidy()
+			Name: "written-again", Description: "a completed run gets a new completionTime", CaughtBy: "I5",
+			Dir: "reconcile/taskrun", Plans: workloadOnly("burst of 50"),
+			Old: `		return pl.cleanUp()
 `,
-			New: `		if planted("written-again") {
-			return d.conclude(run.Status, run.Succeeded())
+			New: `		if mutated("written-again") {
+			return pl.completeRun(run.Status, run.Succeeded())
 		}
-		return d.tidy()
+		return pl.cleanUp()
 `,
 		},
 		{
-			Name: "resync-writes", Description: "a run that has ended long ago is written again, should a resync bring it up", CaughtBy: "I6",
-			Dir: "reconcile/taskrun", Plans: quiet("one step"),
-			Old: `	return r.loop.Reconcile(ctx, key)
+			Name: "resync-writes", Description: "a resync patches a run that completed long ago", CaughtBy: "I6",
+			Dir: "reconcile/taskrun", Plans: workloadOnly("one step"),
+			Old: `	uid, version, _ := r.parts.Caches.Known(key)
 `,
-			New: `	if planted("resync-writes") && plantedTurn() < 50 {
-		o, err := r.observe(ctx, key)
+			New: `	if mutated("resync-writes") && mutationCount() < 50 {
+		o, err := r.readState(ctx, key)
 		if err == nil && o != nil && o.Run.IsDone() && time.Since(o.Run.Status.CompletionTime.Time) > 6*time.Minute {
 			_, err := r.parts.Client.PatchTaskRun(ctx, key, []byte("{\"metadata\":{\"resourceVersion\":\""+o.Run.ResourceVersion+"\",\"annotations\":{\"seen\":\""+time.Now().String()+"\"}}}"))
 			return reconcile.Result{}, err
 		}
 	}
-	return r.loop.Reconcile(ctx, key)
+	uid, version, _ := r.parts.Caches.Known(key)
 `,
 		},
 		{
-			Name: "transient-is-fatal", Description: "an answer of 500 to the creation of a pod ends the run", CaughtBy: "I16",
-			Dir: "reconcile", Plans: quiet("no pod can be made for a while"),
+			Name: "transient-is-fatal", Description: "a 500 response to a pod creation fails the run", CaughtBy: "I16",
+			Dir: "reconcile", Plans: workloadOnly("no pod can be made for a while"),
 			Old: `	return status.Status().Code >= http.StatusInternalServerError ||`,
-			New: `	return status.Status().Code >= http.StatusInternalServerError && !planted("transient-is-fatal") ||`,
+			New: `	return status.Status().Code >= http.StatusInternalServerError && !mutated("transient-is-fatal") ||`,
 		},
 		{
-			Name: "quota-is-fatal", Description: "a refusal for quota ends the run", CaughtBy: "I16",
-			Dir: "reconcile/taskrun", Plans: quiet("quota refuses at first"),
-			Old: `		return d.awaitQuota(status, err)
+			Name: "quota-is-fatal", Description: "an exceeded quota fails the run", CaughtBy: "I16",
+			Dir: "reconcile/taskrun", Plans: workloadOnly("quota refuses at first"),
+			Old: `		return pl.awaitQuota(runStatus, err)
 `,
-			New: `		if planted("quota-is-fatal") {
-			return d.refuse(&refusal{crds.TaskRunReasonPodCreationFailed, err.Error()})
+			New: `		if mutated("quota-is-fatal") {
+			return pl.fail(&failure.Error{Reason: crds.TaskRunReasonPodCreationFailed, Message: err.Error()})
 		}
-		return d.awaitQuota(status, err)
+		return pl.awaitQuota(runStatus, err)
 `,
 		},
 		{
-			Name: "timeout-from-creation", Description: "a run's time is counted from its creation, not from its start", CaughtBy: "I4b",
-			Dir: "reconcile/taskrun", Plans: quiet("quota refuses at first"),
-			Old: `	deadline := d.Run.Status.StartTime.Add(limit)
+			Name: "timeout-from-creation", Description: "a run's timeout counts from its creation instead of its start", CaughtBy: "I4b",
+			Dir: "reconcile/taskrun", Plans: workloadOnly("quota refuses at first"),
+			Old: `	deadline := c.run.Status.StartTime.Add(c.timeout)
 `,
-			New: `	deadline := d.Run.Status.StartTime.Add(limit)
-	if planted("timeout-from-creation") {
-		deadline = d.Run.CreationTimestamp.Add(limit)
+			New: `	deadline := c.run.Status.StartTime.Add(c.timeout)
+	if mutated("timeout-from-creation") {
+		deadline = c.run.CreationTimestamp.Add(c.timeout)
 	}
 `,
 		},
 		{
-			Name: "early-results", Description: "a run tells results before it has ended", CaughtBy: "I4b",
-			Dir: "reconcile/taskrun", Plans: quiet("results"),
-			Old: `	condition := ongoing(crds.TaskRunReasonRunning, "Not all Steps in the Task have finished executing")
+			Name: "early-results", Description: "a run reports results before it completes", CaughtBy: "I4b",
+			Dir: "reconcile/taskrun", Plans: workloadOnly("results"),
+			Old: `	condition := InProgress(crds.TaskRunReasonRunning, "Not all Steps in the Task have finished executing")
 `,
-			New: `	condition := ongoing(crds.TaskRunReasonRunning, "Not all Steps in the Task have finished executing")
-	if planted("early-results") && status.TaskSpec != nil {
-		status.Results = gather(status.TaskSpec, findResults(d.Pod, nil)).results
+			New: `	condition := InProgress(crds.TaskRunReasonRunning, "Not all Steps in the Task have finished executing")
+	if mutated("early-results") && status.TaskSpec != nil {
+		status.Results = parseTaskResults(status.TaskSpec, readResults(pod, nil)).results
 	}
 `,
 		},
 		{
-			Name: "pod-outlives-run", Description: "the pod of a run that was stopped goes on", CaughtBy: "I5b",
-			Dir: "reconcile/taskrun", Plans: quiet("cancel of a long run"),
+			Name: "pod-outlives-run", Description: "the pod of a cancelled run keeps running", CaughtBy: "I5b",
+			Dir: "reconcile/taskrun", Plans: workloadOnly("cancel of a long run"),
 			Old: `	return !ended && !stopped &&`,
-			New: `	return !planted("pod-outlives-run") && !ended && !stopped &&`,
+			New: `	return !mutated("pod-outlives-run") && !ended && !stopped &&`,
 		},
 		{
-			Name: "busy", Description: "a run that waits is looked at ten times a second", CaughtBy: "I6b",
-			Dir: "reconcile/taskrun", Plans: quiet("three steps, the middle one fails"),
-			Old: `	if o.settles(p) {
+			Name: "busy", Description: "a waiting run is reconciled ten times per second", CaughtBy: "I6b",
+			Dir: "reconcile/taskrun", Plans: workloadOnly("three steps, the middle one fails"),
+			Old: `	if o.isFinalPlan(p) {
 `,
-			New: `	if planted("busy") && p.Requeue > 0 {
+			New: `	if mutated("busy") && p.Requeue > 0 {
 		p.Requeue = 100 * time.Millisecond
 	}
-	if o.settles(p) {
+	if o.isFinalPlan(p) {
 `,
 		},
 		{
-			Name: "one-handler-at-a-time", Description: "handlers of all resources take turns", CaughtBy: "a handler stalls",
-			Dir: "indexer", Plans: quiet("a handler stalls"),
+			Name: "one-handler-at-a-time", Description: "the handlers of all resources share one lock", CaughtBy: "a handler stalls",
+			Dir: "indexer", Plans: workloadOnly("a handler stalls"),
 			Old: `			handle(c)
 `,
-			New: `			if planted("one-handler-at-a-time") {
-				turn := plantedFirst("turn", make(chan struct{}, 1)) // no mutex: time passes while others wait
+			New: `			if mutated("one-handler-at-a-time") {
+				turn := mutationFirstValue("turn", make(chan struct{}, 1)) // blocking on a mutex would stop virtual time
 				turn <- struct{}{}
 				handle(c)
 				<-turn
@@ -408,29 +409,29 @@ func Mutations() []Mutation {
 `,
 		},
 		{
-			Name: "jam-drops", Description: "what comes while ten objects wait to be taken into the cache is dropped", CaughtBy: "I7",
-			Dir: "fifo", Plans: quiet("a handler stalls"),
-			Old: `	kept, err := f.transform(o)
+			Name: "jam-drops", Description: "the FIFO drops updates while ten objects are queued", CaughtBy: "I7",
+			Dir: "fifo", Plans: workloadOnly("a handler stalls"),
+			Old: `	transformed, err := f.transform(o)
 	f.mu.Lock()
 `,
-			New: `	if planted("jam-drops") && f.Len() >= 10 {
+			New: `	if mutated("jam-drops") && f.Len() >= 10 {
 		return nil
 	}
-	kept, err := f.transform(o)
+	transformed, err := f.transform(o)
 	f.mu.Lock()
 `,
 		},
-	}, slices.Concat(ofFeatures(), ofReruns(), ofCleanup())...)
+	}, slices.Concat(concurrencyMutations(), rerunMutations(), cleanupMutations())...)
 }
 
-// plans are those of all faults, each once.
-func plans(faults []Mutation) []simulation.Plan {
+// distinctPlans returns the plans of all the mutations, without duplicates.
+func distinctPlans(mutations []Mutation) []simulation.Plan {
 	var all []simulation.Plan
-	known := map[string]bool{}
-	for _, f := range faults {
-		for _, p := range f.Plans {
-			if !known[p.String()] {
-				known[p.String()] = true
+	added := map[string]bool{}
+	for _, m := range mutations {
+		for _, p := range m.Plans {
+			if !added[p.String()] {
+				added[p.String()] = true
 				all = append(all, p)
 			}
 		}

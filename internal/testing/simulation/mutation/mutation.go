@@ -9,52 +9,51 @@ import (
 	"millrace/internal/testing/simulation/schedule"
 )
 
-// A Fault is one that a programmer could make.
+// A Mutation is a plausible bug, expressed as a text replacement in the controller's source.
 type Mutation struct {
-	Name        string // what PLANTED_FAULT wakes it by
-	Description string // what the program does then
-	// Dir is a directory of the module: in one of the files below it, or of "." itself,
-	// Old is a text that is there once. New takes its place, and is Go with a call of
-	// planted(Name) in it.
+	Name        string // the value of PLANTED_FAULT that activates the mutation
+	Description string // the resulting misbehavior
+	// Old must occur exactly once in the Go files under Dir, which is relative to the module root.
+	// The Dir "." excludes subdirectories. New replaces Old and guards the bug with mutated(Name).
 	Dir, Old, New string
-	// Plans are played until one shows the fault.
+	// Plans run in order until one detects the mutation.
 	Plans []simulation.Plan
-	// CaughtBy is the invariant that must catch it.
+	// CaughtBy is the invariant that must detect the mutation.
 	CaughtBy string
 }
 
-// String is the fault's line in the list of what is caught.
-func (f Mutation) String() string {
-	plans := make([]string, len(f.Plans))
-	for i, p := range f.Plans {
-		plans[i] = brief(p)
+// String returns the mutation's row in testdata/caught.golden.
+func (m Mutation) String() string {
+	plans := make([]string, len(m.Plans))
+	for i, p := range m.Plans {
+		plans[i] = summarizePlan(p)
 	}
-	return fmt.Sprintf("%s | %s | `%s` | %s | %s", f.Name, f.Description, f.Dir, strings.Join(slices.Compact(plans), "; "), f.CaughtBy)
+	return fmt.Sprintf("%s | %s | `%s` | %s | %s", m.Name, m.Description, m.Dir, strings.Join(slices.Compact(plans), "; "), m.CaughtBy)
 }
 
-// brief leaves out of a plan what changes when its seed does.
-func brief(p simulation.Plan) string {
+// summarizePlan describes a plan without its seed or restart position.
+func summarizePlan(p simulation.Plan) string {
 	if p.StaleRestart != nil {
-		return fmt.Sprintf("%s, and a restart that is shown old %s", p.Workload, p.StaleRestart.Resource)
+		return fmt.Sprintf("%s, and a restart with stale %s", p.Workload, p.StaleRestart.Resource)
 	}
 	return p.Workload
 }
 
-// seed is of plans in which nothing is left to chance but times.
+// seed affects only timing, because these plans inject no random faults.
 const seed schedule.Seed = 1
 
-// quiet is a workload in which nothing else goes wrong.
-func quiet(workload string) []simulation.Plan {
+// workloadOnly returns a single plan that runs the workload with no additional faults.
+func workloadOnly(workload string) []simulation.Plan {
 	return []simulation.Plan{{Seed: seed, Workload: workload}}
 }
 
-// staleRestarts are restarts after each of the first writes of a workload, which
-// then show a resource as it was one or two writes before.
+// staleRestarts returns plans that restart the controller after each of a workload's first writes.
+// The restarted controller sees the resource as it was one or two writes earlier.
 func staleRestarts(workload, resource string, writes int) []simulation.Plan {
 	var plans []simulation.Plan
 	for lost := 2; lost <= writes; lost++ {
-		for back := 1; back <= 2 && back < lost; back++ {
-			plans = append(plans, simulation.Plan{Seed: seed, Workload: workload, StaleRestart: &simulation.StaleRestart{Resource: resource, Seen: lost - back, Lost: lost}})
+		for lag := 1; lag <= 2 && lag < lost; lag++ {
+			plans = append(plans, simulation.Plan{Seed: seed, Workload: workload, StaleRestart: &simulation.StaleRestart{Resource: resource, Seen: lost - lag, Lost: lost}})
 		}
 	}
 	return plans

@@ -20,16 +20,16 @@ import (
 	"millrace/internal/testing/simulation"
 )
 
-var update = flag.Bool("update", false, "write testdata/caught.golden anew")
+var update = flag.Bool("update", false, "rewrite testdata/caught.golden")
 
-const root = "../../../.." // of the module
+const root = "../../../.." // the module root
 
-// Which faults are tried is for the environment to say: PLANTED=all, or some by
-// their names with spaces between them, or none of that: the first four.
-const plantedEnv = "PLANTED"
+// selectionEnv selects the mutations to run: "all", or names separated by spaces. The default is
+// the first four.
+const selectionEnv = "PLANTED"
 
-// build makes the test binary of package main with all faults in it, asleep.
-func build(t *testing.T) string {
+// buildMutatedBinary builds the test binary of package main with every mutation compiled in.
+func buildMutatedBinary(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
 	module, err := filepath.Abs(root)
@@ -49,23 +49,23 @@ func build(t *testing.T) string {
 	return binary
 }
 
-// A task is what a child is told to play: plans, until one breaks that invariant.
-type task struct {
+// A workerTask lists the plans that a child process runs until one violates the invariant Until.
+type workerTask struct {
 	Plans []simulation.Plan
 	Until string
 }
 
-// A tale is what it tells of a plan.
-type tale struct {
+// A planResult holds the violations that a child process found in one plan.
+type planResult struct {
 	Plan       string
 	Violations []simulation.Violation
 }
 
-// play has a child play plans with a fault awake, or none.
-func play(t *testing.T, binary, fault string, of task) []tale {
+// runPlans runs a task in a child process with the named mutation active, or none if it is empty.
+func runPlans(t *testing.T, binary, name string, task workerTask) []planResult {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "task")
-	raw, err := json.Marshal(of)
+	raw, err := json.Marshal(task)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -74,112 +74,111 @@ func play(t *testing.T, binary, fault string, of task) []tale {
 	}
 	cmd := exec.Command(binary, "-test.run=^TestMutationWorkerProcess$", "-test.timeout=15m")
 	cmd.Dir = root
-	cmd.Env = append(os.Environ(), "GOMAXPROCS=1", "PLANTED_TASK="+file, EnvVar+"="+fault)
+	cmd.Env = append(os.Environ(), "GOMAXPROCS=1", "PLANTED_TASK="+file, EnvVar+"="+name)
 	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Errorf("%s: %v\n%.5000s", fault, err, out)
+		t.Errorf("%s: %v\n%.5000s", name, err, out)
 		return nil
 	}
 	raw, err = os.ReadFile(file + ".told")
 	if err != nil {
 		t.Fatal(err)
 	}
-	var tales []tale
-	if err := json.Unmarshal(raw, &tales); err != nil {
+	var results []planResult
+	if err := json.Unmarshal(raw, &results); err != nil {
 		t.Fatal(err)
 	}
-	return tales
+	return results
 }
 
-func (l tale) broke(invariant string) bool {
-	return slices.ContainsFunc(l.Violations, func(v simulation.Violation) bool { return v.Invariant == invariant })
+func (r planResult) violates(invariant string) bool {
+	return slices.ContainsFunc(r.Violations, func(v simulation.Violation) bool { return v.Invariant == invariant })
 }
 
-func (l tale) String() string {
+func (r planResult) String() string {
 	var out strings.Builder
-	fmt.Fprintf(&out, "  %s\n", l.Plan)
-	for _, v := range l.Violations[:min(len(l.Violations), 5)] {
+	fmt.Fprintf(&out, "  %s\n", r.Plan)
+	for _, v := range r.Violations[:min(len(r.Violations), 5)] {
 		fmt.Fprintf(&out, "    %s after %s: %.300s\n", v.Invariant, v.At, v.Message)
 	}
 	return out.String()
 }
 
-// chosen are the faults to be tried.
-func chosen() []Mutation {
-	all, want := Mutations(), os.Getenv(plantedEnv)
+func selectedMutations() []Mutation {
+	all, want := Mutations(), os.Getenv(selectionEnv)
 	switch want {
 	case "all":
 		return all
 	case "":
 		return all[:4]
 	default:
-		return slices.DeleteFunc(all, func(f Mutation) bool { return !slices.Contains(strings.Fields(want), f.Name) })
+		return slices.DeleteFunc(all, func(m Mutation) bool { return !slices.Contains(strings.Fields(want), m.Name) })
 	}
 }
 
 func TestEachMutationIsCaught(t *testing.T) {
-	begun := time.Now()
-	faults := chosen()
-	binary := build(t)
-	built := time.Since(begun)
-	queue := make(chan func(), len(faults)+1)
-	queue <- func() { control(t, binary, plans(faults)) }
-	caught := make([]bool, len(faults))
-	for i, f := range faults {
-		queue <- func() { caught[i] = isCaught(t, binary, f) }
+	start := time.Now()
+	mutations := selectedMutations()
+	binary := buildMutatedBinary(t)
+	built := time.Since(start)
+	queue := make(chan func(), len(mutations)+1)
+	queue <- func() { runControl(t, binary, distinctPlans(mutations)) }
+	caught := make([]bool, len(mutations))
+	for i, m := range mutations {
+		queue <- func() { caught[i] = isCaught(t, binary, m) }
 	}
 	close(queue)
 	var children sync.WaitGroup
 	for range runtime.NumCPU() {
 		children.Go(func() {
-			for each := range queue {
-				each()
+			for job := range queue {
+				job()
 			}
 		})
 	}
 	children.Wait()
 	missed := 0
-	for _, was := range caught {
-		if !was {
+	for _, ok := range caught {
+		if !ok {
 			missed++
 		}
 	}
-	fmt.Printf("planted=%d caught=%d missed=%d build=%s all=%s\n", len(faults), len(faults)-missed, missed, built.Round(time.Second), time.Since(begun).Round(time.Second))
+	fmt.Printf("planted=%d caught=%d missed=%d build=%s all=%s\n", len(mutations), len(mutations)-missed, missed, built.Round(time.Second), time.Since(start).Round(time.Second))
 }
 
-// control plays the plans with no fault awake.
-func control(t *testing.T, binary string, all []simulation.Plan) {
+// runControl checks that the plans violate nothing while no mutation is active.
+func runControl(t *testing.T, binary string, all []simulation.Plan) {
 	t.Helper()
-	for _, told := range play(t, binary, "", task{Plans: all}) {
-		if len(told.Violations) > 0 {
-			t.Errorf("without any fault:\n%s", told)
+	for _, result := range runPlans(t, binary, "", workerTask{Plans: all}) {
+		if len(result.Violations) > 0 {
+			t.Errorf("with no mutation active:\n%s", result)
 		}
 	}
 }
 
-func isCaught(t *testing.T, binary string, f Mutation) bool {
+func isCaught(t *testing.T, binary string, m Mutation) bool {
 	t.Helper()
-	tales := play(t, binary, f.Name, task{Plans: f.Plans, Until: f.CaughtBy})
-	if len(tales) > 0 && tales[len(tales)-1].broke(f.CaughtBy) {
+	results := runPlans(t, binary, m.Name, workerTask{Plans: m.Plans, Until: m.CaughtBy})
+	if len(results) > 0 && results[len(results)-1].violates(m.CaughtBy) {
 		if testing.Verbose() {
-			fmt.Printf("%-24s %-4s plan %d of %d, %d violations\n", f.Name, f.CaughtBy, len(tales), len(f.Plans), len(tales[len(tales)-1].Violations))
+			fmt.Printf("%-24s %-4s plan %d of %d, %d violations\n", m.Name, m.CaughtBy, len(results), len(m.Plans), len(results[len(results)-1].Violations))
 		}
 		return true
 	}
 	var text strings.Builder
-	for _, told := range tales {
-		text.WriteString(told.String())
+	for _, result := range results {
+		text.WriteString(result.String())
 	}
-	t.Errorf("%s (%s) is not caught by %s:\n%s", f.Name, f.Description, f.CaughtBy, text.String())
+	t.Errorf("%s (%s) is not caught by %s:\n%s", m.Name, m.Description, m.CaughtBy, text.String())
 	return false
 }
 
 func TestEachMutationApplies(t *testing.T) {
 	names := map[string]bool{}
-	for _, f := range Mutations() {
-		if names[f.Name] || !strings.Contains(f.New, fmt.Sprintf("planted(%q)", f.Name)) && !strings.Contains(f.New, fmt.Sprintf("plantedAfter(%q", f.Name)) {
-			t.Errorf("%s: its name is taken, or nothing wakes it", f.Name)
+	for _, m := range Mutations() {
+		if names[m.Name] || !strings.Contains(m.New, fmt.Sprintf("mutated(%q)", m.Name)) && !strings.Contains(m.New, fmt.Sprintf("mutatedAfter(%q", m.Name)) {
+			t.Errorf("%s: the name is a duplicate, or New does not check it", m.Name)
 		}
-		names[f.Name] = true
+		names[m.Name] = true
 	}
 	if _, err := Overlay(root, t.TempDir(), Mutations()); err != nil {
 		t.Error(err)
@@ -187,7 +186,7 @@ func TestEachMutationApplies(t *testing.T) {
 	for _, wrong := range []Mutation{{Old: "no such text"}, {Old: "s"}} {
 		wrong.Name, wrong.Dir = "wrong", "."
 		if _, err := Overlay(root, t.TempDir(), []Mutation{wrong}); err == nil {
-			t.Errorf("%q is taken for the place of a fault", wrong.Old)
+			t.Errorf("%q was accepted as old text, but does not occur exactly once", wrong.Old)
 		}
 	}
 }
@@ -197,17 +196,17 @@ func TestDocsCountTheMutations(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if told := fmt.Sprintf("[%d mutations]", len(Mutations())); !bytes.Contains(raw, []byte(told)) {
-		t.Errorf("docs/reliability.md does not contain %s", told)
+	if link := fmt.Sprintf("[%d mutations]", len(Mutations())); !bytes.Contains(raw, []byte(link)) {
+		t.Errorf("docs/reliability.md does not contain %s", link)
 	}
 }
 
-// The list is for people, who find it in docs/reliability.md.
+// docs/reliability.md links to the golden file.
 func TestMutationListIsCurrent(t *testing.T) {
 	var got bytes.Buffer
-	got.WriteString("fault | what the program does then | where | shown by | caught by\n--- | --- | --- | --- | ---\n")
-	for _, f := range Mutations() {
-		fmt.Fprintln(&got, f)
+	got.WriteString("mutation | effect | directory | workload | caught by\n--- | --- | --- | --- | ---\n")
+	for _, m := range Mutations() {
+		fmt.Fprintln(&got, m)
 	}
 	const golden = "testdata/caught.golden"
 	if *update {
@@ -220,6 +219,6 @@ func TestMutationListIsCurrent(t *testing.T) {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(string(want), got.String()); diff != "" {
-		t.Errorf("(-want +got; -update writes it anew):\n%s", diff)
+		t.Errorf("(-want +got; -update rewrites it):\n%s", diff)
 	}
 }

@@ -12,34 +12,33 @@ import (
 	"strings"
 )
 
-// EnvVar is of the environment, and names the fault that is awake.
+// EnvVar is the environment variable that names the active mutation.
 const EnvVar = "PLANTED_FAULT"
 
-// Overlay writes copies of the files of the module at root, with all of the faults
-// in them, to dir, and beside them the file that `go build -overlay` wants, whose
-// name it returns. It fails for a fault whose place is not there, or there twice, and
-// for two that want the same place.
-func Overlay(root, dir string, faults []Mutation) (string, error) {
-	files, err := sources(root)
+// Overlay applies the mutations to copies of the source files of the module at root, and writes the
+// copies to dir. It returns the path of the file to pass to `go build -overlay`. It fails if a
+// mutation's old text does not occur exactly once, or if two mutations overlap.
+func Overlay(root, dir string, mutations []Mutation) (string, error) {
+	files, err := readSources(root)
 	if err != nil {
 		return "", err
 	}
-	places, err := find(files, faults)
+	byFile, err := groupByFile(files, mutations)
 	if err != nil {
 		return "", err
 	}
 	replace := map[string]string{}
-	add := func(name, text string) error {
+	addFile := func(name, text string) error {
 		copied := filepath.Join(dir, fmt.Sprintf("%d_%s", len(replace), filepath.Base(name)))
 		replace[filepath.Join(root, name)] = copied
 		return os.WriteFile(copied, []byte(text), 0o600)
 	}
-	for name, of := range places {
-		text, err := plant(files[name], of)
+	for name, fileMutations := range byFile {
+		text, err := applyMutations(files[name], fileMutations)
 		if err != nil {
 			return "", fmt.Errorf("%s: %w", name, err)
 		}
-		err = errors.Join(add(name, text), add(filepath.Join(filepath.Dir(name), "planted_overlay.go"), switches(text)))
+		err = errors.Join(addFile(name, text), addFile(filepath.Join(filepath.Dir(name), "mutation_overlay.go"), helperSource(text)))
 		if err != nil {
 			return "", err
 		}
@@ -52,8 +51,8 @@ func Overlay(root, dir string, faults []Mutation) (string, error) {
 	return file, os.WriteFile(file, overlay, 0o600)
 }
 
-// sources are the files of the program, by their paths below root.
-func sources(root string) (map[string]string, error) {
+// readSources returns the controller's non-test Go files, keyed by path relative to root.
+func readSources(root string) (map[string]string, error) {
 	files := map[string]string{}
 	err := fs.WalkDir(os.DirFS(root), ".", func(name string, entry fs.DirEntry, err error) error {
 		switch {
@@ -69,51 +68,51 @@ func sources(root string) (map[string]string, error) {
 		return err
 	})
 	if err != nil {
-		return nil, fmt.Errorf("plant faults: %w", err)
+		return nil, fmt.Errorf("read sources: %w", err)
 	}
 	return files, nil
 }
 
-// find sorts faults by the file that has their place.
-func find(files map[string]string, faults []Mutation) (map[string][]Mutation, error) {
-	places := map[string][]Mutation{}
-	for _, f := range faults {
+// groupByFile groups mutations by the file that contains their old text.
+func groupByFile(files map[string]string, mutations []Mutation) (map[string][]Mutation, error) {
+	byFile := map[string][]Mutation{}
+	for _, m := range mutations {
 		n := 0
 		for name, text := range files {
-			in := strings.HasPrefix(name, f.Dir+"/") || f.Dir == "." && !strings.Contains(name, "/")
-			if times := strings.Count(text, f.Old); in && times > 0 {
-				n += times
-				places[name] = append(places[name], f)
+			inDir := strings.HasPrefix(name, m.Dir+"/") || m.Dir == "." && !strings.Contains(name, "/")
+			if count := strings.Count(text, m.Old); inDir && count > 0 {
+				n += count
+				byFile[name] = append(byFile[name], m)
 			}
 		}
 		if n != 1 {
-			return nil, fmt.Errorf("%s: its place is there %d times in %s, and must be there once:\n%s", f.Name, n, f.Dir, f.Old)
+			return nil, fmt.Errorf("%s: the old text occurs %d times in %s, but must occur once:\n%s", m.Name, n, m.Dir, m.Old)
 		}
 	}
-	return places, nil
+	return byFile, nil
 }
 
-// plant puts faults into a source, each in the place that the original has for it.
-func plant(source string, faults []Mutation) (string, error) {
-	at := func(f Mutation) int { return strings.Index(source, f.Old) }
-	slices.SortFunc(faults, func(a, b Mutation) int { return at(a) - at(b) })
+// applyMutations matches every mutation against the original source, so that one replacement cannot
+// affect another.
+func applyMutations(source string, mutations []Mutation) (string, error) {
+	offset := func(m Mutation) int { return strings.Index(source, m.Old) }
+	slices.SortFunc(mutations, func(a, b Mutation) int { return offset(a) - offset(b) })
 	var out strings.Builder
-	from := 0
-	for _, f := range faults {
-		if at(f) < from {
-			return "", fmt.Errorf("%s wants the place of another fault", f.Name)
+	copied := 0
+	for _, m := range mutations {
+		if offset(m) < copied {
+			return "", fmt.Errorf("%s overlaps another mutation", m.Name)
 		}
-		out.WriteString(source[from:at(f)] + f.New)
-		from = at(f) + len(f.Old)
+		out.WriteString(source[copied:offset(m)] + m.New)
+		copied = offset(m) + len(m.Old)
 	}
-	return out.String() + source[from:], nil
+	return out.String() + source[copied:], nil
 }
 
 var packageClause = regexp.MustCompile(`(?m)^package \w+$`)
 
-// switches is the file that goes into each package with a fault in it: what the
-// faults may call.
-func switches(source string) string {
+// helperSource returns a file, in the same package as source, with the helpers that mutations call.
+func helperSource(source string) string {
 	return packageClause.FindString(source) + `
 
 import (
@@ -123,27 +122,27 @@ import (
 	"time"
 )
 
-var plantedFault = os.Getenv("` + EnvVar + `")
+var activeMutation = os.Getenv("` + EnvVar + `")
 
-// planted tells whether a fault is awake.
-func planted(fault string) bool { return plantedFault == fault }
+// mutated reports whether the named mutation is active.
+func mutated(name string) bool { return activeMutation == name }
 
-var plantedTurns atomic.Int64
+var mutationCounter atomic.Int64
 
-// plantedTurn is another number each time.
-func plantedTurn() int64 { return plantedTurns.Add(1) }
+// mutationCount returns a higher number on each call.
+func mutationCount() int64 { return mutationCounter.Add(1) }
 
-var plantedPast sync.Map
+var mutationFirstValues sync.Map
 
-// plantedFirst is what it was first called with for a key.
-func plantedFirst[T any](key any, now T) T {
-	first, _ := plantedPast.LoadOrStore(key, now)
+// mutationFirstValue returns the first value that it received for key.
+func mutationFirstValue[T any](key any, value T) T {
+	first, _ := mutationFirstValues.LoadOrStore(key, value)
 	return first.(T)
 }
 
-// plantedAfter tells once, after a while, if a fault is awake.
-func plantedAfter(fault string, d time.Duration) <-chan time.Time {
-	if !planted(fault) {
+// mutatedAfter is like time.After, but never fires unless the named mutation is active.
+func mutatedAfter(name string, d time.Duration) <-chan time.Time {
+	if !mutated(name) {
 		return nil
 	}
 	return time.After(d)

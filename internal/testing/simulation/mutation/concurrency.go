@@ -1,0 +1,31 @@
+package mutation
+
+func concurrencyMutations() []Mutation {
+	return []Mutation{
+		{
+			Name: "slot-not-counted", Description: "a running member of a concurrency group does not count toward the limit", CaughtBy: "I17",
+			Dir: "reconcile/concurrency", Plans: workloadOnly("concurrency group"),
+			Old: `(other.holdsSlot() ||`, New: `(other.holdsSlot() && !mutated("slot-not-counted") ||`,
+		},
+		{
+			Name: "group-not-listed", Description: "a new leader admits runs without listing the group from the API server", CaughtBy: "I17",
+			Dir: "reconcile/concurrency", Plans: staleRestarts("concurrency group", "pipelineruns", 16),
+			Old: `case !g.synced[group].isDone() &&`, New: `case !mutated("group-not-listed") && !g.synced[group].isDone() &&`,
+		},
+		{
+			Name: "newcomer-overtaken", Description: "a run does not wait for an older run that is still resolving", CaughtBy: "I17b",
+			Dir: "reconcile/concurrency", Plans: workloadOnly("concurrency group: slow resolver"),
+			Old: `>= 0 || !matchesPattern(`, New: `>= 0 || mutated("newcomer-overtaken") || !matchesPattern(`,
+		},
+		{
+			Name: "sibling-superseded", Description: "a task cancels another task of its PipelineRun", CaughtBy: "I17c",
+			Dir: "reconcile/concurrency", Plans: workloadOnly("concurrency group: tasks of one run"),
+			Old: `&& m.root != newest.root {`, New: `&& (m.root != newest.root || mutated("sibling-superseded")) {`,
+		},
+		{
+			Name: "head-not-enqueued", Description: "freeing a slot does not enqueue the next run", CaughtBy: "I18",
+			Dir: "reconcile/concurrency", Plans: workloadOnly("concurrency group"),
+			Old: `q.head(); head != nil`, New: `q.head(); head != nil && !mutated("head-not-enqueued")`,
+		},
+	}
+}
