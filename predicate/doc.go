@@ -9,7 +9,8 @@
 //     because an extra reconcile is cheap and a missed one stalls a run.
 //  2. Old is the last state that handlers saw, so merged events are evaluated together.
 //  3. A new UID passes GenerationChanged even if both generations are 1.
-//  4. Predicates do not decode or allocate.
+//  4. Predicates do not decode. Only Dependent allocates, and only when the members of a
+//     JSON object differ in name or order between the two versions.
 //  5. And and Or evaluate from left to right and short-circuit.
 //  6. Changes pass as follows. "status 0" is a status update with generation 0.
 //
