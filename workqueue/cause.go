@@ -25,6 +25,9 @@ type Cause struct {
 	// First and Last are when the first and last event reached the queue, or when a delay
 	// expired. The queue sets both. A First set by the caller is only passed to Trace.OnAsk.
 	First, Last time.Time
+	// Value is what Trace.OnCause stored. It is set on the first cause of a reconcile and
+	// covers all of its causes. The queue ignores a Value set by the caller.
+	Value any
 }
 
 // Others is the Event of the cause that counts the events beyond Config.MaxCauses.

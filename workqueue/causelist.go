@@ -8,13 +8,14 @@ import (
 // maxSharedCauses limits causePool.shared. A worker pool uses only a few distinct causes.
 const maxSharedCauses = 16
 
-// causeNode is the compact form of a Cause (112 bytes), stored in a linked list per key.
+// causeNode is the compact form of a Cause (128 bytes), stored in a linked list per key.
 type causeNode struct {
 	source, event, name, oldRV, newRV string
 
 	count       int32 // at least 1
 	shared      bool  // many delayed keys point to this node, so its times are unset
 	first, last int64
+	value       any // set only on the head of a list
 	next        *causeNode
 }
 
@@ -25,7 +26,7 @@ func (n *causeNode) copyFrom(c *Cause) {
 
 // copyTo sets all fields of c except the times.
 func (n *causeNode) copyTo(c *Cause) {
-	c.Source, c.Event, c.Name, c.OldRV, c.NewRV, c.Count = n.source, n.event, n.name, n.oldRV, n.newRV, int(n.count)
+	c.Source, c.Event, c.Name, c.OldRV, c.NewRV, c.Count, c.Value = n.source, n.event, n.name, n.oldRV, n.newRV, int(n.count), n.value
 }
 
 func (n *causeNode) matches(c *Cause) bool {
@@ -54,6 +55,7 @@ func appendCauses(causes []Cause, head *causeNode, epoch time.Time) []Cause {
 // causePool builds the cause lists of one queue and recycles their nodes.
 type causePool struct {
 	maxCauses int
+	onRelease func(value any) // Trace.OnRelease
 	free      *causeNode
 	freeCount int
 	shared    []*causeNode // interned delay causes
@@ -87,13 +89,13 @@ func (p *causePool) add(head **causeNode, c *Cause, now int64) {
 	n.first, n.last, *link = now, now, n
 }
 
-// newDelayCause returns a node for the cause of a delay or backoff. Causes that name no
-// object are interned, because 100,000 keys may back off with the same cause.
-func (p *causePool) newDelayCause(c *Cause) *causeNode {
+// newDelayCause returns a node for the cause of a delay or backoff. If intern is set,
+// causes that name no object are shared, because 100,000 keys may back off with the same cause.
+func (p *causePool) newDelayCause(c *Cause, intern bool) *causeNode {
 	if c.Event == "" && c.Source == "" {
 		return nil
 	}
-	if c.Name == "" && c.OldRV == "" && c.NewRV == "" && c.Count <= 1 {
+	if intern && c.Name == "" && c.OldRV == "" && c.NewRV == "" && c.Count <= 1 {
 		for _, n := range p.shared {
 			if n.matches(c) {
 				return n
@@ -125,6 +127,9 @@ func (p *causePool) newNode(c *Cause) *causeNode {
 func (p *causePool) release(head **causeNode) {
 	for n := *head; n != nil; n = *head {
 		*head = n.next
+		if n.value != nil && p.onRelease != nil {
+			p.onRelease(n.value)
+		}
 		if !n.shared && p.freeCount < maxPooled {
 			*n = causeNode{next: p.free}
 			p.free = n

@@ -112,8 +112,11 @@ func (q *Queue[K]) recordExpiredDelayLocked(e *entry[K], now int64) {
 	if e.delayCause != nil && e.schedule.due <= now {
 		var c Cause
 		e.delayCause.copyTo(&c)
-		q.causePool.release(&e.delayCause)
 		q.causePool.add(&e.causes, &c, e.schedule.due)
+		if c.Value != nil {
+			q.cfg.Trace.OnCause(e.key, c, &e.causes.value)
+		}
+		q.causePool.release(&e.delayCause)
 	}
 }
 

@@ -44,7 +44,7 @@
 //     keys, and Drain returns when the last of them is done.
 //  11. Done without a matching Get only increments a counter.
 //  12. Causes and failure counts are bounded, and memory is released when keys leave. A key
-//     in backoff with no later events uses 140 bytes plus its strings.
+//     in backoff with no later events uses 140 bytes plus its strings (268 with OnCause).
 //  13. A queue has no goroutine. Its single timer is set only for delayed keys.
 //  14. Add, Get and Done do not allocate for the 4096 most recently idle keys while fewer
 //     than 512 keys are ready or in flight.

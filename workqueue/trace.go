@@ -11,6 +11,12 @@ import (
 type Trace[K comparable] struct {
 	// OnAsk is called for every enqueue, even if the key's state does not change.
 	OnAsk func(key K, asked Asked)
+	// OnCause is called when the queue records c, and may update value, a comparable value that
+	// the worker receives as Cause.Value. A pending delay has a separate value. If the delay
+	// expires, OnCause is called again with that value in c.Value. Only one observer can use values.
+	OnCause func(key K, c Cause, value *any)
+	// OnRelease is called when a value is discarded with its causes or its delay.
+	OnRelease func(value any)
 	// OnReady is called when a key becomes ready or dirty (workqueue_adds_total).
 	OnReady func(key K)
 	// OnGet reports how long a key was ready or dirty (workqueue_queue_duration_seconds).
@@ -28,6 +34,8 @@ type Trace[K comparable] struct {
 func (t Trace[K]) Then(other Trace[K]) Trace[K] {
 	return Trace[K]{
 		OnAsk:          hook.Two(t.OnAsk, other.OnAsk),
+		OnCause:        hook.Three(t.OnCause, other.OnCause),
+		OnRelease:      hook.One(t.OnRelease, other.OnRelease),
 		OnReady:        hook.One(t.OnReady, other.OnReady),
 		OnGet:          hook.Two(t.OnGet, other.OnGet),
 		OnDone:         hook.Two(t.OnDone, other.OnDone),
@@ -49,12 +57,23 @@ type Asked struct {
 	Due time.Time
 }
 
-func (q *Queue[K]) traceEnqueueLocked(e *entry[K], from State, request schedule, c *Cause) {
+// traceEnqueueLocked reports an enqueue. The cause of a delay was recorded only if rescheduled is set.
+func (q *Queue[K]) traceEnqueueLocked(e *entry[K], from State, request schedule, c *Cause, rescheduled bool) {
 	asked := Asked{Cause: *c, Urgent: request.has(flagUrgent), Low: request.has(flagLowPriority), From: from, To: e.state()}
 	if e.schedule.delayed() {
 		asked.Due = q.clock.toTime(e.schedule.due)
 	}
-	q.cfg.Trace.OnAsk(e.key, asked)
+	if onAsk := q.cfg.Trace.OnAsk; onAsk != nil {
+		onAsk(e.key, asked)
+	}
+	list := e.causes
+	if request.delayed() {
+		list = e.delayCause
+	}
+	if onCause := q.cfg.Trace.OnCause; onCause != nil && list != nil && (rescheduled || !request.delayed()) {
+		asked.Cause.Value = nil
+		onCause(e.key, asked.Cause, &list.value)
+	}
 }
 
 func (q *Queue[K]) countAddLocked(key K) {

@@ -49,7 +49,7 @@ func New[K comparable](cfg Config[K]) *Queue[K] {
 		ready:     readyQueue[K]{namespaces: map[string]*namespaceQueues[K]{}},
 		drained:   make(chan struct{}),
 		clock:     clock{epoch: time.Now()},
-		causePool: causePool{maxCauses: cfg.MaxCauses},
+		causePool: causePool{maxCauses: cfg.MaxCauses, onRelease: cfg.Trace.OnRelease},
 	}
 }
 
@@ -93,10 +93,10 @@ func (q *Queue[K]) enqueueLocked(e *entry[K], request schedule, c *Cause, now in
 	if request.state == Ready {
 		q.causePool.add(&e.causes, c, now)
 	} else if rescheduled {
-		e.delayCause = q.causePool.newDelayCause(c)
+		e.delayCause = q.causePool.newDelayCause(c, q.cfg.Trace.OnCause == nil)
 	}
-	if q.cfg.Trace.OnAsk != nil {
-		q.traceEnqueueLocked(e, from, request, c)
+	if q.cfg.Trace.OnAsk != nil || q.cfg.Trace.OnCause != nil {
+		q.traceEnqueueLocked(e, from, request, c, rescheduled)
 	}
 }
 

@@ -89,7 +89,7 @@ func TestIdenticalEnqueuesAreMerged(t *testing.T) {
 		queue.OnAsk(key, workqueue.Asked{Cause: workqueue.Cause{Source: "pods", Event: "update", Name: "p", NewRV: fmt.Sprint(i), Count: 2}, From: workqueue.Ready, To: workqueue.Ready})
 	}
 	h := c.histories[key]
-	if h.enqueues.size != 1 || h.enqueues.last().count != 2000 || h.enqueues.last().newRV.String() != "999" {
+	if h.enqueues.size != 1 || h.enqueues.last().Cause.Count != 2000 || h.enqueues.last().Cause.NewRV != "999" {
 		t.Errorf("%d lines, the last: %+v", h.enqueues.size, h.enqueues.last())
 	}
 }

@@ -13,8 +13,8 @@ import (
 	"millrace/workqueue"
 )
 
-// DefaultBudget is the memory limit, in bytes, for one controller's histories. It holds about 610
-// full histories, or 4,400 keys that were reconciled once.
+// DefaultBudget is the memory limit, in bytes, for one controller's histories. It holds about 460
+// full histories, or 3,900 keys that were reconciled once.
 const DefaultBudget = 4 << 20
 
 // Controller records the history of the keys in one queue and its worker pool. It is safe for
@@ -73,7 +73,8 @@ func (c *Controller) queueAndPool() (*workqueue.Queue[types.NamespacedName], *re
 
 // Queue adds the controller's hooks to a queue's hooks.
 func (c *Controller) Queue(trace workqueue.Trace[types.NamespacedName]) workqueue.Trace[types.NamespacedName] {
-	return trace.Then(workqueue.Trace[types.NamespacedName]{OnAsk: c.onEnqueue, OnGet: c.onGet})
+	onAsk := func(key types.NamespacedName, asked workqueue.Asked) { c.record(key, enqueueRecord{Asked: asked}) }
+	return trace.Then(workqueue.Trace[types.NamespacedName]{OnAsk: onAsk, OnGet: c.onGet})
 }
 
 // Pool adds the controller's hooks to a pool's hooks.
@@ -93,7 +94,7 @@ type Dropped struct {
 
 // Add records that an event was filtered out.
 func (d Dropped) Add(key types.NamespacedName, cause workqueue.Cause) {
-	d.controller.onFiltered(key, d.predicate, cause)
+	d.controller.record(key, enqueueRecord{Asked: workqueue.Asked{Cause: cause}, droppedBy: d.predicate})
 }
 
 // AddUrgent is the same as Add.
@@ -105,28 +106,20 @@ func (d Dropped) AddLow(key types.NamespacedName, cause workqueue.Cause) { d.Add
 // Reset does nothing.
 func (Dropped) Reset(types.NamespacedName) {}
 
-func (c *Controller) onEnqueue(key types.NamespacedName, asked workqueue.Asked) {
-	record := newEnqueueRecord(asked.Cause, time.Now())
-	record.fromState, record.toState, record.urgent, record.lowPriority, record.due = asked.From, asked.To, asked.Urgent, asked.Low, unixNano(asked.Due)
+func (c *Controller) record(key types.NamespacedName, r enqueueRecord) {
+	now, count := time.Now(), uint64(max(r.Cause.Count, 1))
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.counters.enqueues[record.source] += uint64(record.count)
-	if record.fromState == record.toState {
-		c.counters.merged += uint64(record.count)
+	if r.droppedBy != "" {
+		c.counters.dropped[r.droppedBy] += count
+	} else {
+		c.counters.enqueues[r.Cause.Source] += count
+		if r.From == r.To {
+			c.counters.merged += count
+		}
 	}
 	h := c.historyLocked(key)
-	h.addEnqueue(record)
-	c.enforceBudgetLocked(h)
-}
-
-func (c *Controller) onFiltered(key types.NamespacedName, predicate string, cause workqueue.Cause) {
-	record := newEnqueueRecord(cause, time.Now())
-	record.droppedBy = predicate
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.counters.dropped[predicate] += uint64(record.count)
-	h := c.historyLocked(key)
-	h.addEnqueue(record)
+	h.addEnqueue(r, now)
 	c.enforceBudgetLocked(h)
 }
 
@@ -156,7 +149,10 @@ func (c *Controller) onReconcile(done reconcile.Reconciled) {
 			r.panicked = true
 		}
 	}
-	h.setLastCauses(done.Causes)
+	h.lastCauses = h.lastCauses[:0]
+	for _, cause := range done.Causes {
+		h.lastCauses = append(h.lastCauses, h.cloneCause(cause))
+	}
 	c.enforceBudgetLocked(h)
 }
 

@@ -14,6 +14,6 @@
 //     least recently used keys are evicted first. No retained string keeps an object alive.
 //  5. The page loads no external resources and renders names and errors only as text.
 //
-// The package starts no goroutines. A hook takes one lock briefly and allocates only while a
-// key's history grows. A report takes the stages' locks one at a time.
+// The package starts no goroutines. A hook takes one lock briefly and allocates only to grow a
+// key's history or to copy a cause's strings. A report takes the stages' locks in turn.
 package inspect

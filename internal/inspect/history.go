@@ -17,56 +17,20 @@ const (
 	// TaskRun is enqueued and reconciled about twenty times.
 	maxEnqueues, maxReconciles = 32, 16
 	maxErrorBytes              = 256
+	maxVersionBytes            = 23 // real resourceVersions have at most 20 digits
 )
 
-// inlineVersion stores a resourceVersion by value, because the original string would keep its whole
-// object in memory. Real versions have at most 20 digits; longer ones are truncated.
-type inlineVersion struct {
-	length uint8
-	bytes  [23]byte
-}
-
-func newInlineVersion(s string) (v inlineVersion) {
-	v.length = uint8(copy(v.bytes[:], s))
-	return v
-}
-
-func (v *inlineVersion) String() string { return string(v.bytes[:v.length]) }
-
 // enqueueRecord is one row of a key's history: consecutive identical enqueues, or events that a
-// predicate filtered out. It outlives the queue's causes, which are discarded at Done. Times are
-// Unix nanoseconds.
+// predicate filtered out. Cause.First is when the process received the first event, if known.
 type enqueueRecord struct {
-	source, event, name string
-	droppedBy           string // the predicate that filtered the event out, if any
-	oldRV, newRV        inlineVersion
-	count               int64
-	receivedAt          int64 // when the process received the first event; 0 if unknown
-	firstAt, lastAt     int64
-	due                 int64 // end of the key's pending delay or backoff; 0 if none
-	fromState, toState  workqueue.State
-	urgent, lowPriority bool
-}
-
-func newEnqueueRecord(cause workqueue.Cause, now time.Time) enqueueRecord {
-	return enqueueRecord{
-		source: cause.Source, event: cause.Event, name: cause.Name, count: int64(max(cause.Count, 1)),
-		oldRV: newInlineVersion(cause.OldRV), newRV: newInlineVersion(cause.NewRV),
-		receivedAt: unixNano(cause.First), firstAt: now.UnixNano(), lastAt: now.UnixNano(),
-	}
-}
-
-// unixNano is like time.Time.UnixNano but returns 0 for the zero time.
-func unixNano(t time.Time) int64 {
-	if t.IsZero() {
-		return 0
-	}
-	return t.UnixNano()
+	workqueue.Asked
+	droppedBy string // the predicate that filtered the event out, if any
+	firstAt   int64  // when the first event was recorded, in Unix nanoseconds
 }
 
 func (a *enqueueRecord) matches(b *enqueueRecord) bool {
-	return a.source == b.source && a.event == b.event && a.name == b.name && a.droppedBy == b.droppedBy &&
-		a.fromState == b.fromState && a.toState == b.toState && a.urgent == b.urgent && a.lowPriority == b.lowPriority
+	return a.Cause.Source == b.Cause.Source && a.Cause.Event == b.Cause.Event && a.Cause.Name == b.Cause.Name &&
+		a.droppedBy == b.droppedBy && a.From == b.From && a.To == b.To && a.Urgent == b.Urgent && a.Low == b.Low
 }
 
 // reconcileRecord describes one Get of a key and its result.
@@ -87,7 +51,7 @@ type history struct {
 
 	enqueues   ring[enqueueRecord]
 	reconciles ring[reconcileRecord]
-	lastCauses []enqueueRecord // causes of the last completed reconcile
+	lastCauses []workqueue.Cause // causes of the last completed reconcile
 
 	reconcileCount    uint64 // includes reconciles that the ring has overwritten
 	activity          float64
@@ -105,31 +69,32 @@ func (h *history) activityAt(now int64) float64 {
 	return h.activity * math.Exp(-float64(now-h.activityUpdatedAt)/float64(activityWindow))
 }
 
-// addEnqueue records a. It merges a into the previous record if the two match and no reconcile has
-// started in between.
-func (h *history) addEnqueue(record enqueueRecord) {
-	if last := h.enqueues.last(); last != nil && last.matches(&record) && !h.reconciledSince(last.lastAt) {
-		last.count, last.lastAt, last.due, last.newRV = last.count+record.count, record.lastAt, record.due, record.newRV
+// addEnqueue appends record, or merges it into the previous record if the two match and no reconcile
+// has started in between.
+func (h *history) addEnqueue(record enqueueRecord, now time.Time) {
+	record.Cause = h.cloneCause(record.Cause)
+	record.firstAt, record.Cause.Last = now.UnixNano(), now
+	last, latest := h.enqueues.last(), h.reconciles.last()
+	if last != nil && last.matches(&record) && (latest == nil || latest.startedAt < last.Cause.Last.UnixNano()) {
+		last.Cause.Count += record.Cause.Count
+		last.Cause.NewRV, last.Cause.Last, last.Due = record.Cause.NewRV, now, record.Due
 		return
 	}
-	record.name = h.internName(record.name)
 	h.enqueues.push(record, maxEnqueues)
 }
 
-func (h *history) reconciledSince(when int64) bool {
-	last := h.reconciles.last()
-	return last != nil && last.startedAt >= when
-}
-
-// internName returns a copy of name, reusing an earlier copy if possible. The original string would
-// keep its whole object in memory.
-func (h *history) internName(name string) string {
+// cloneCause returns a copy of c that keeps no object or observer's value in memory.
+func (h *history) cloneCause(c workqueue.Cause) workqueue.Cause {
+	c.Count, c.Value = max(c.Count, 1), nil
+	c.OldRV, c.NewRV = strings.Clone(c.OldRV[:min(len(c.OldRV), maxVersionBytes)]), strings.Clone(c.NewRV[:min(len(c.NewRV), maxVersionBytes)])
 	for i := h.enqueues.size - 1; i >= 0; i-- {
-		if record := h.enqueues.at(i); record.name == name {
-			return record.name
+		if name := h.enqueues.at(i).Cause.Name; name == c.Name { // Reuse an earlier copy.
+			c.Name = name
+			return c
 		}
 	}
-	return strings.Clone(name)
+	c.Name = strings.Clone(c.Name)
+	return c
 }
 
 func (h *history) startReconcile(now int64, waited time.Duration) {
@@ -151,25 +116,18 @@ func (h *history) completeReconcile(now int64) *reconcileRecord {
 	return last
 }
 
-func (h *history) setLastCauses(causes []workqueue.Cause) {
-	h.lastCauses = h.lastCauses[:0]
-	for _, c := range causes {
-		record := newEnqueueRecord(c, c.First)
-		record.name, record.lastAt = h.internName(c.Name), c.Last.UnixNano()
-		h.lastCauses = append(h.lastCauses, record)
-	}
-}
-
 // size estimates the history's memory use in bytes. It excludes source and event strings, which are
 // constants.
 func (h *history) size() int {
 	n := int(unsafe.Sizeof(*h)) + mapEntryBytes + len(h.key.Namespace) + len(h.key.Name)
-	n += cap(h.enqueues.items)*int(unsafe.Sizeof(enqueueRecord{})) + cap(h.reconciles.items)*int(unsafe.Sizeof(reconcileRecord{})) + cap(h.lastCauses)*int(unsafe.Sizeof(enqueueRecord{}))
+	n += cap(h.enqueues.items)*int(unsafe.Sizeof(enqueueRecord{})) + cap(h.reconciles.items)*int(unsafe.Sizeof(reconcileRecord{})) + cap(h.lastCauses)*int(unsafe.Sizeof(workqueue.Cause{}))
 	previousName := ""
 	for i := range h.enqueues.items {
-		if name := h.enqueues.items[i].name; name != previousName { // This overcounts names that alternate.
-			n += len(name)
-			previousName = name
+		c := &h.enqueues.items[i].Cause
+		n += len(c.OldRV) + len(c.NewRV)
+		if c.Name != previousName { // This overcounts names that alternate.
+			n += len(c.Name)
+			previousName = c.Name
 		}
 	}
 	for i := range h.reconciles.items {
@@ -204,7 +162,9 @@ func (r *ring[T]) last() *T {
 
 func (r *ring[T]) push(v T, limit int) {
 	if r.size == len(r.items) && r.size < limit {
-		r.grow(min(max(2*r.size, 2), limit))
+		items := make([]T, min(max(2*r.size, 2), limit))
+		copy(items, r.items) // The ring has not wrapped yet.
+		r.items = items
 	}
 	if r.size < len(r.items) {
 		r.size++
@@ -215,12 +175,4 @@ func (r *ring[T]) push(v T, limit int) {
 		r.overwritten++
 	}
 	*r.last() = v
-}
-
-func (r *ring[T]) grow(capacity int) {
-	items := make([]T, capacity)
-	for i := range r.size {
-		items[i] = *r.at(i)
-	}
-	r.items, r.head = items, 0
 }

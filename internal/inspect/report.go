@@ -82,20 +82,17 @@ type Cause struct {
 	Count  int       `json:"count"`
 	First  time.Time `json:"first"`
 	Last   time.Time `json:"last"`
+	Value  any       `json:"-"` // always nil
 }
 
 func (c Cause) String() string { return workqueue.Cause(c).String() }
 
 func convertCauses(list []workqueue.Cause) (causes []Cause) {
 	for _, c := range list {
-		c.First, c.Last = c.First.UTC(), c.Last.UTC()
+		c.First, c.Last, c.Value = c.First.UTC(), c.Last.UTC(), nil
 		causes = append(causes, Cause(c))
 	}
 	return causes
-}
-
-func (a *enqueueRecord) toCause() Cause {
-	return Cause{a.source, a.event, a.name, a.oldRV.String(), a.newRV.String(), int(a.count), fromUnixNano(a.firstAt), fromUnixNano(a.lastAt)}
 }
 
 // Values of Event.Stage.
@@ -142,16 +139,17 @@ const (
 )
 
 func (a *enqueueRecord) toEvent() Event {
-	cause := a.toCause()
-	e := Event{Time: fromUnixNano(a.firstAt), Stage: stageQueue, Cause: &cause, Received: fromUnixNano(a.receivedAt), Due: fromUnixNano(a.due), Urgent: a.urgent, Low: a.lowPriority}
-	if a.receivedAt != 0 {
-		e.Behind = time.Duration(a.firstAt - a.receivedAt)
+	cause := Cause(a.Cause)
+	cause.First, cause.Last = fromUnixNano(a.firstAt), cause.Last.UTC()
+	e := Event{Time: cause.First, Stage: stageQueue, Cause: &cause, Received: a.Cause.First.UTC(), Due: a.Due.UTC(), Urgent: a.Urgent, Low: a.Low}
+	if !e.Received.IsZero() {
+		e.Behind = e.Time.Sub(e.Received)
 	}
 	if a.droppedBy != "" {
 		e.Stage, e.Predicate = stagePredicate, a.droppedBy
 		return e
 	}
-	e.From, e.To = a.fromState.String(), a.toState.String()
+	e.From, e.To = a.From.String(), a.To.String()
 	return e
 }
 
@@ -175,14 +173,6 @@ func fromUnixNano(ns int64) time.Time {
 		return time.Time{}
 	}
 	return time.Unix(0, ns).UTC()
-}
-
-// utc converts t to UTC and keeps the zero time unchanged, so that JSON omits it.
-func utc(t time.Time) time.Time {
-	if t.IsZero() {
-		return time.Time{}
-	}
-	return t.UTC()
 }
 
 // Explain returns the report for one key. It returns false if the key is not in the cache, the
@@ -229,7 +219,7 @@ func (i *Inspector) lookupObject(resource string, key types.NamespacedName) (*Ob
 func newStanding(x workqueue.Explanation) Standing {
 	return Standing{
 		State: x.State.String(), Ahead: x.Ahead, Low: x.Low, Failures: x.Failures,
-		Due: utc(x.Due), ReadySince: utc(x.ReadySince), ProcessingSince: utc(x.ProcessingSince),
+		Due: x.Due.UTC(), ReadySince: x.ReadySince.UTC(), ProcessingSince: x.ProcessingSince.UTC(),
 		Next: convertCauses(x.Causes), Running: convertCauses(x.Running),
 	}
 }
@@ -253,9 +243,7 @@ func (c *Controller) fillHistory(key types.NamespacedName, now time.Time, r *Rep
 	}
 	r.Runs, r.Lost = h.reconcileCount, h.enqueues.overwritten+h.reconciles.overwritten
 	r.PerMinute = h.activityAt(now.UnixNano()) * float64(time.Minute) / float64(activityWindow)
-	for i := range h.lastCauses {
-		r.Because = append(r.Because, h.lastCauses[i].toCause())
-	}
+	r.Because = convertCauses(h.lastCauses)
 	for i := range h.enqueues.size {
 		r.Events = append(r.Events, h.enqueues.at(i).toEvent())
 	}

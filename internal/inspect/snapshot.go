@@ -262,7 +262,7 @@ func (c *Controller) hottestLocked(now int64) (top []*history) {
 func (h *history) lastUsedAt() int64 {
 	latest := h.activityUpdatedAt
 	if last := h.enqueues.last(); last != nil {
-		latest = max(latest, last.lastAt)
+		latest = max(latest, last.Cause.Last.UnixNano())
 	}
 	if last := h.reconciles.last(); last != nil {
 		latest = max(latest, last.startedAt, last.completedAt)

@@ -1,6 +1,7 @@
 package tracing
 
 import (
+	"cmp"
 	"context"
 	"strings"
 	"sync"
@@ -30,9 +31,22 @@ type Controller struct {
 	annotationFacet, statusFacet wire.Facet
 
 	mu           sync.Mutex
-	pending      map[types.NamespacedName]*pendingLinks
-	pendingCount int // total number of pending links
+	pendingCount int // total number of links in all lists
+	linkSeq      int // source of pendingLink.seq
 	inFlight     map[types.NamespacedName]*inFlight
+}
+
+// inFlight holds the tracing state of a key from Get until a reconcile has run.
+type inFlight struct {
+	linkList
+	dequeuedAt time.Time
+	waited     time.Duration // time spent ready in the queue
+	staleWaits int           // times that the Gate postponed the reconcile
+	postponed  bool          // the key is back in the queue
+
+	runTrace   runTrace
+	span       trace.Span  // nil unless a sampled reconcile has started
+	completion *completion // set if this reconcile completed the run
 }
 
 // Controller returns a Controller for one kind of run, named in lower case: taskrun or pipelinerun.
@@ -47,7 +61,6 @@ func (t *Tracer) Controller(name string) *Controller {
 		getRun:          func(types.NamespacedName) (indexer.Glance, bool) { return indexer.Glance{}, false },
 		annotationFacet: wire.NewFacet(`metadata.annotations["` + spanContextAnnotation(name) + `"]`),
 		statusFacet:     wire.NewFacet("status.spanContext.traceparent"),
-		pending:         map[types.NamespacedName]*pendingLinks{},
 		inFlight:        map[types.NamespacedName]*inFlight{},
 	}
 }
@@ -74,7 +87,7 @@ func (c *Controller) Queue(hooks workqueue.Trace[types.NamespacedName]) workqueu
 	if c == nil {
 		return hooks
 	}
-	return hooks.Then(workqueue.Trace[types.NamespacedName]{OnAsk: c.onEnqueue, OnGet: c.onGet})
+	return hooks.Then(workqueue.Trace[types.NamespacedName]{OnCause: c.onCause, OnRelease: c.onRelease, OnGet: c.onGet})
 }
 
 // Pool adds the controller's hooks to a pool's hooks. The pool must run a function wrapped by Func.
@@ -150,6 +163,22 @@ func (c *Controller) lookupTrace(key types.NamespacedName) (runTrace, bool) {
 	return c.tracer.traceForRun(cached.UID(), parent), true
 }
 
+func (c *Controller) onGet(key types.NamespacedName, waited time.Duration) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	w := cmp.Or(c.inFlight[key], &inFlight{})
+	w.dequeuedAt, w.waited, w.postponed = time.Now(), waited, false
+	c.inFlight[key] = w
+}
+
+func (c *Controller) onStaleWait(key types.NamespacedName, _ time.Duration, _ error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if w := c.inFlight[key]; w != nil {
+		w.staleWaits, w.postponed = w.staleWaits+1, true
+	}
+}
+
 // beginReconcile adds the run's trace to ctx and, if the run is sampled, starts the reconcile span.
 func (c *Controller) beginReconcile(ctx context.Context, key types.NamespacedName) context.Context {
 	r, ok := c.lookupTrace(key)
@@ -174,7 +203,14 @@ func (c *Controller) beginReconcile(ctx context.Context, key types.NamespacedNam
 // end.
 func (c *Controller) startSpans(ctx context.Context, key types.NamespacedName, r runTrace, w *inFlight) (context.Context, trace.Span) {
 	causes := reconcile.Causes(ctx)
-	links, parent := c.spanLinks(r, w.links.matching(causes))
+	c.mu.Lock()
+	for _, cause := range causes {
+		if list, ok := cause.Value.(*linkList); ok {
+			c.moveLinksLocked(&w.linkList, list)
+		}
+	}
+	c.mu.Unlock()
+	links, parent := c.spanLinks(r, w.links)
 	attributes := trace.WithAttributes(
 		attribute.String("millrace.controller", c.name),
 		attribute.String("k8s.namespace.name", key.Namespace),
@@ -183,8 +219,8 @@ func (c *Controller) startSpans(ctx context.Context, key types.NamespacedName, r
 	)
 	_, queue := c.tracer.otelTracer.Start(trace.ContextWithRemoteSpanContext(context.Background(), parent), "queue "+c.name,
 		attributes, trace.WithTimestamp(w.dequeuedAt.Add(-w.waited)))
-	if pending := w.links; pending != nil {
-		queue.SetAttributes(attribute.Int("millrace.causes.forgotten", pending.discarded), attribute.Int("millrace.queue.stale", pending.staleWaits))
+	if len(w.links) > 0 {
+		queue.SetAttributes(attribute.Int("millrace.causes.forgotten", w.discarded), attribute.Int("millrace.queue.stale", w.staleWaits))
 	}
 	queue.End(trace.WithTimestamp(w.dequeuedAt))
 	//nolint:spancheck // onReconcile ends the span.
@@ -196,18 +232,16 @@ func (c *Controller) startSpans(ctx context.Context, key types.NamespacedName, r
 func (c *Controller) spanLinks(r runTrace, pending []pendingLink) (links []trace.Link, parent trace.SpanContext) {
 	runCtx := trace.ContextWithRemoteSpanContext(context.Background(), r.span)
 	parent = r.span
-	for _, link := range pending {
-		target := link.requeuedBy
-		if link.watchEvent != nil {
-			target = c.tracer.eventSpan(runCtx, link.watchEvent)
-			if parent.Equal(r.span) && target.TraceID() == r.span.TraceID() {
-				parent = target
+	for _, p := range pending {
+		link := p.requeuedBy
+		if p.watchEvent != nil {
+			link = newLink(c.tracer.eventSpan(runCtx, p.watchEvent), p.watchEvent.cause)
+			if parent.Equal(r.span) && link.SpanContext.TraceID() == r.span.TraceID() {
+				parent = link.SpanContext
 			}
 		}
-		if target.IsSampled() {
-			links = append(links, trace.Link{SpanContext: target, Attributes: []attribute.KeyValue{
-				attribute.String("millrace.cause", strings.TrimSpace(link.source+" "+link.event)),
-			}})
+		if link.SpanContext.IsSampled() {
+			links = append(links, link)
 		}
 	}
 	return links, parent
@@ -224,10 +258,11 @@ func formatCauses(causes []workqueue.Cause) []string {
 // onReconcile ends the reconcile span. If the run has completed, it also emits the run's span.
 func (c *Controller) onReconcile(done reconcile.Reconciled) {
 	c.mu.Lock()
-	w := c.inFlight[done.Key]
+	w := cmp.Or(c.inFlight[done.Key], &inFlight{})
 	delete(c.inFlight, done.Key)
+	c.pendingCount -= len(w.links)
 	c.mu.Unlock()
-	if w == nil || w.span == nil {
+	if w.span == nil {
 		return
 	}
 	w.span.SetAttributes(attribute.String("millrace.outcome", string(done.Outcome)))

@@ -1,128 +1,88 @@
 package tracing
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
 
+	"go.opentelemetry.io/otel/attribute"
 	"go.opentelemetry.io/otel/trace"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/workqueue"
 )
 
-const (
-	// These limits on pending links, per key and per controller, bound memory to about 4 MB.
-	maxLinksPerKey  = 32
-	maxPendingLinks = 16384
-)
+// These limits on links, per reconcile and per controller, bound memory to about 10 MB.
+const maxLinksPerKey, maxPendingLinks = 32, 16384
 
-// pendingLink is a span link for a key's next reconcile. The queue's causes cannot replace it,
-// because they merge the events of one object and a trace links to each event.
+// pendingLink is the span link for one enqueue.
 type pendingLink struct {
-	source, event string
-	watchEvent    *watchEvent       // the watch event, if any
-	requeuedBy    trace.SpanContext // the reconcile that requeued the key, if any
+	seq        int         // orders the links by enqueue
+	watchEvent *watchEvent // the watch event, if any
+	requeuedBy trace.Link  // the reconcile that requeued the key, if any
 }
 
-// pendingLinks holds the links for one key's next reconcile.
-type pendingLinks struct {
-	links      []pendingLink
-	discarded  int // links discarded because of the limits
-	staleWaits int // times that the Gate postponed the reconcile
+// linkList is the workqueue.Cause.Value of a key's causes. Controller.mu guards it.
+type linkList struct {
+	key       types.NamespacedName
+	links     []pendingLink
+	discarded int // links discarded because of the limits
 }
 
-func (p *pendingLinks) all() []pendingLink {
-	if p == nil {
-		return nil
-	}
-	return p.links
+func newLink(target trace.SpanContext, cause workqueue.Cause) trace.Link {
+	label := attribute.String("millrace.cause", strings.TrimSpace(cause.Source+" "+cause.Event))
+	return trace.Link{SpanContext: target, Attributes: []attribute.KeyValue{label}}
 }
 
-// matching returns the links whose source and event appear in the queue's causes. This excludes
-// delays and backoffs that were superseded.
-func (p *pendingLinks) matching(causes []workqueue.Cause) []pendingLink {
-	overflowed := slices.ContainsFunc(causes, func(c workqueue.Cause) bool { return c.Event == workqueue.Others })
-	return slices.DeleteFunc(slices.Clone(p.all()), func(link pendingLink) bool {
-		return !overflowed && !slices.ContainsFunc(causes, func(c workqueue.Cause) bool {
-			return c.Source == link.source && c.Event == link.event
-		})
-	})
-}
-
-// inFlight holds the tracing state of a key between Get and Done.
-type inFlight struct {
-	links      *pendingLinks
-	dequeuedAt time.Time
-	waited     time.Duration // time spent ready in the queue
-
-	runTrace   runTrace
-	span       trace.Span  // nil unless a sampled reconcile has started
-	completion *completion // set if this reconcile completed the run
-}
-
-// onEnqueue records a link for the key's next reconcile. It runs under the queue's lock.
-func (c *Controller) onEnqueue(key types.NamespacedName, a workqueue.Asked) {
-	now := time.Now()
-	event := c.tracer.latestEvents.getOrCreate(a.Cause, key.Namespace, key.Name, now)
+// onCause adds the link for a cause, or the links of an expired delay, to the list in value.
+func (c *Controller) onCause(key types.NamespacedName, cause workqueue.Cause, value *any) {
+	event := c.tracer.latestEvents.getOrCreate(cause, key.Namespace, key.Name, time.Now())
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	p := c.pending[key]
-	if c.pendingCount >= maxPendingLinks {
+	list, ok := (*value).(*linkList)
+	if !ok {
+		list = &linkList{key: key}
+	}
+	switch expired, ok := cause.Value.(*linkList); {
+	case ok:
+		c.moveLinksLocked(list, expired)
+	case c.pendingCount >= maxPendingLinks || len(list.links) == maxLinksPerKey:
+		list.discarded++
 		c.tracer.hooks.reportDropped(Forgotten, 1)
-		if p != nil {
-			p.discarded++
+	default:
+		link := pendingLink{seq: c.linkSeq, watchEvent: event}
+		if w := c.inFlight[key]; w != nil && w.span != nil && cause.Source == c.name {
+			link.requeuedBy = newLink(w.span.SpanContext(), cause)
 		}
-		return
+		list.links = append(list.links, link)
+		c.linkSeq, c.pendingCount = c.linkSeq+1, c.pendingCount+1
 	}
-	if p == nil {
-		p = &pendingLinks{}
-		c.pending[types.NamespacedName{Namespace: strings.Clone(key.Namespace), Name: strings.Clone(key.Name)}] = p
+	if len(list.links) > 0 { // At the total limit, a new key gets no list.
+		*value = list
 	}
-	if len(p.links) == maxLinksPerKey {
-		p.discarded++
-		c.tracer.hooks.reportDropped(Forgotten, 1)
-		return
-	}
-	link := pendingLink{source: a.Cause.Source, event: a.Cause.Event, watchEvent: event}
-	if w := c.inFlight[key]; w != nil && w.span != nil && link.source == c.name {
-		link.requeuedBy = w.span.SpanContext()
-	}
-	p.links = append(p.links, link)
-	c.pendingCount++
 }
 
-// onGet hands the pending links to the worker. It runs under the queue's lock, so each link belongs
-// to exactly one reconcile.
-func (c *Controller) onGet(key types.NamespacedName, waited time.Duration) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	p := c.pending[key]
-	delete(c.pending, key)
-	c.pendingCount -= len(p.all())
-	c.inFlight[key] = &inFlight{links: p, dequeuedAt: time.Now(), waited: waited}
+// moveLinksLocked merges src into dst and empties src. The oldest links are kept.
+func (c *Controller) moveLinksLocked(dst, src *linkList) {
+	dst.links = append(dst.links, src.links...)
+	slices.SortFunc(dst.links, func(a, b pendingLink) int { return cmp.Compare(a.seq, b.seq) })
+	excess := max(len(dst.links)-maxLinksPerKey, 0)
+	dst.links = slices.Delete(dst.links, len(dst.links)-excess, len(dst.links))
+	dst.discarded += src.discarded + excess
+	src.links, src.discarded = nil, 0
+	c.pendingCount -= excess
+	c.tracer.hooks.reportDropped(Forgotten, excess)
 }
 
-// onStaleWait returns the links of a postponed reconcile to the pending links.
-func (c *Controller) onStaleWait(key types.NamespacedName, _ time.Duration, _ error) {
+// onRelease frees the links of discarded causes. The queue discards the causes of a postponed
+// reconcile too, so their links are kept for the reconcile that follows.
+func (c *Controller) onRelease(value any) {
+	list := value.(*linkList) //nolint:forcetypeassert // Only onCause stores values.
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	w := c.inFlight[key]
-	delete(c.inFlight, key)
-	if w == nil || w.links == nil {
-		return
+	if w := c.inFlight[list.key]; w != nil && w.postponed {
+		c.moveLinksLocked(&w.linkList, list)
 	}
-	w.links.staleWaits++
-	if next := c.pending[key]; next != nil {
-		c.pendingCount -= len(next.links)
-		w.links.links = append(w.links.links, next.links...)
-		if excess := len(w.links.links) - maxLinksPerKey; excess > 0 {
-			w.links.links = w.links.links[:maxLinksPerKey]
-			w.links.discarded += excess
-			c.tracer.hooks.reportDropped(Forgotten, excess)
-		}
-		w.links.discarded += next.discarded
-	}
-	c.pending[key] = w.links
-	c.pendingCount += len(w.links.links)
+	c.pendingCount -= len(list.links)
 }

@@ -241,17 +241,49 @@ func TestSupersededDelayIsNotLinked(t *testing.T) {
 	}
 }
 
-// A worker that found the cache behind the key's own writes gave the key back: what it
-// was to run for, the next run is for.
-func TestPostponedReconcileKeepsPendingLinks(t *testing.T) {
+// Guarantee 2: a superseded delay is not linked when the causes overflow into Others.
+func TestOverflowDoesNotLinkSupersededDelay(t *testing.T) {
 	r := newRig(t)
-	r.ctl.onEnqueue(build, workqueue.Asked{Cause: workqueue.Cause{Source: "pods", Event: "update", First: time.Now()}})
-	r.ctl.onGet(build, time.Second)
-	r.ctl.onEnqueue(build, workqueue.Asked{Cause: workqueue.Cause{Source: "pods", Event: "delete", First: time.Now()}})
-	r.ctl.onStaleWait(build, 0, nil)
-	r.ctl.onGet(build, time.Second)
-	if w := r.ctl.inFlight[build]; len(w.links.links) != 2 || w.links.staleWaits != 1 || r.ctl.pendingCount != 0 {
-		t.Errorf("the next run is for %+v, and %d asks are counted", w.links, r.ctl.pendingCount)
+	r.does(func(context.Context, key) (result, error) {
+		r.does(nil)
+		r.queue.AddAfter(build, time.Hour, workqueue.Cause{Source: "taskrun", Event: "requeue-after"})
+		for n := range 10 {
+			r.queue.Add(build, workqueue.Cause{Source: "pods", Name: fmt.Sprint(n), First: time.Now()})
+		}
+		return result{}, nil
+	})
+	r.while(func() {
+		r.run(build, "")
+		r.next()
+		r.next()
+	})
+	if got := len(r.collector.Named("reconcile taskrun")[1].GetLinks()); got != 10 || r.ctl.pendingCount != 0 {
+		t.Errorf("%d links, %d still counted:\n%s", got, r.ctl.pendingCount, r.collector.Tree())
+	}
+}
+
+// Guarantee 2: links survive a Gate timeout, whether its backoff expires or is superseded.
+func TestPostponedReconcileKeepsPendingLinks(t *testing.T) {
+	for _, add := range []func(*workqueue.Queue[key], key, workqueue.Cause){(*workqueue.Queue[key]).Add, (*workqueue.Queue[key]).AddUrgent} {
+		r, gate := newRig(t), reconcile.NewGate()
+		r.pool = reconcile.NewPool("taskrun", r.queue, r.ctl.Func(r.reconcile), reconcile.PoolConfig{
+			Gate: gate, GateTimeout: time.Millisecond, Trace: r.ctl.Pool(reconcile.Trace{
+				OnReconcile: func(done reconcile.Reconciled) { r.ran <- done },
+				OnStaleWait: func(key, time.Duration, error) {
+					gate.Drop(build)
+					add(r.queue, build, workqueue.Cause{Source: "pods", Event: "delete", First: time.Now()})
+				},
+			}),
+		})
+		gate.Wrote(build, r.runs, "99")
+		r.while(func() {
+			r.run(build, "")
+			r.next()
+		})
+		r.draws("deltafifo taskruns\n  queue taskrun\n    reconcile taskrun ← deltafifo taskruns, deltafifo pods\ndeltafifo pods\n")
+		if got := tracetest.Attribute(r.only("queue taskrun"), "millrace.queue.stale"); got != "1" || r.ctl.pendingCount != 0 {
+			t.Errorf("%s stale waits, %d links still counted", got, r.ctl.pendingCount)
+		}
 	}
 }
 
@@ -466,7 +498,7 @@ func TestResourceFromPath(t *testing.T) {
 func TestPendingLinksAreBounded(t *testing.T) {
 	r := newRig(t)
 	ask := func(name string) {
-		r.ctl.onEnqueue(key{Namespace: "ci", Name: name}, workqueue.Asked{Cause: workqueue.Cause{Source: "s", Event: "e"}})
+		r.queue.Add(key{Namespace: "ci", Name: name}, workqueue.Cause{Source: "s", Event: "e"})
 	}
 	for range 100 {
 		ask("one")
@@ -474,14 +506,19 @@ func TestPendingLinksAreBounded(t *testing.T) {
 	for n := range 20_000 {
 		ask(fmt.Sprint(n))
 	}
-	if got, want := len(r.ctl.pending), 1+maxPendingLinks-maxLinksPerKey; got != want || r.ctl.pendingCount != maxPendingLinks {
-		t.Errorf("%d keys are remembered with %d asks, want %d with %d", got, r.ctl.pendingCount, want, maxPendingLinks)
+	last := 1 + maxPendingLinks - maxLinksPerKey // keys with links, including "one"
+	hasLinks := func(n int) bool {
+		return r.queue.Explain(key{Namespace: "ci", Name: fmt.Sprint(n)}).Causes[0].Value != nil
+	}
+	if !hasLinks(last-2) || hasLinks(last-1) || r.ctl.pendingCount != maxPendingLinks {
+		t.Errorf("%d asks are remembered, want %d for %d keys", r.ctl.pendingCount, maxPendingLinks, last)
 	}
 	if got, want := r.losses[Forgotten], 20_100-maxPendingLinks; got != want {
 		t.Errorf("%d are told to be forgotten, want %d", got, want)
 	}
-	r.ctl.onGet(key{Namespace: "ci", Name: "one"}, 0)
-	if r.ctl.pendingCount != maxPendingLinks-maxLinksPerKey {
+	one, _, err := r.queue.Get(t.Context())
+	r.queue.Done(one)
+	if err != nil || r.ctl.pendingCount != maxPendingLinks-maxLinksPerKey {
 		t.Errorf("%d asks are counted when one key is gone", r.ctl.pendingCount)
 	}
 }
@@ -499,7 +536,7 @@ func tracingThatIsOff(t *testing.T) {
 		t.Fatalf("%v, %v", tracer, err)
 	}
 	ctl := tracer.Controller("taskrun")
-	if q := ctl.Queue(workqueue.Trace[key]{}); q.OnAsk != nil || q.OnGet != nil {
+	if q := ctl.Queue(workqueue.Trace[key]{}); q.OnCause != nil || q.OnRelease != nil || q.OnGet != nil {
 		t.Error("the queue has hooks")
 	}
 	if p := ctl.Pool(reconcile.Trace{}); p.OnReconcile != nil || p.OnStaleWait != nil {
