@@ -6,7 +6,7 @@
 #   ACCEPTANCE_CASES                  more verdicts to compare, as make acceptance-validation does
 #   PARITY_DIR                        a folder with an expected.json, as for make parity
 #   OUTCOMES_DIR                      another such folder, with runs that fail or stop
-#   EXTRA=1                           also test/parity and the slower kill -9 tests; .ci/run sets it
+#   EXTRA=1                           also test/parity and the slower end-to-end tests; .ci/run sets it
 #   FULL=1                            EXTRA=1 and the slowest suites; make verify sets it
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -98,7 +98,7 @@ step "examples and bad input" examples
 [ -z "${OUTCOMES_DIR:-}" ] || step "failures and stops, by value" make parity PARITY_DIR="$OUTCOMES_DIR"
 [ -z "${EXTRA:-}${FULL:-}" ] || step "test/parity, by value" make parity PARITY_DIR=
 step "verdicts of admission" verdicts
-slow='OverlaysAreApplied|Kill9RightAfterCreate|APipelineSurvivesKill9'
+slow='OverlaysAreApplied|CrashLoopingNativeSidecar|Kill9RightAfterCreate|APipelineSurvivesKill9'
 [ -z "${EXTRA:-}" ] || slow=OverlaysAreApplied
 [ -z "${FULL:-}" ] || slow=''
 step "end-to-end tests" go test -count=1 -timeout 1h -skip "$slow" -tags e2e -v ./test/e2e

@@ -72,3 +72,18 @@ func TestEvictedPodIsRetried(t *testing.T) {
 		}
 	}
 }
+
+// The kubelet restarts a native sidecar forever, and the steps would wait for it.
+func TestCrashLoopingNativeSidecarFailsTheRun(t *testing.T) {
+	s := newSpace(t)
+	s.configure("feature-flags", "enable-cel-in-whenexpression=true", "enable-kubernetes-sidecar=true")
+	eventually(t, "the feature flags to apply", func() bool {
+		_, err := kubectl(scenario(t, "feature-flags"), "-n", s.ns, "create", "--dry-run=server", "-f", "-") // needs CEL
+		return err == nil
+	})
+	s.create(scenario(t, "broken-sidecar"))
+	s.untilReason("broken-sidecar", "SidecarFailed")
+	if got := s.must("get", "taskrun", "broken-sidecar", "-o", "jsonpath={.status.conditions[0].message}"); !strings.Contains(got, "exited with code 3") {
+		t.Errorf("message: %q, want the sidecar's exit code", got)
+	}
+}
