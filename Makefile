@@ -94,11 +94,14 @@ lint: $(BUILD)/bin/golangci-lint ## golangci-lint, import rules, documentation c
 interfaces: ## compare flags, config keys, routes and metrics with the committed lists (UPDATE=1: record additions)
 	$(GO) test -run '^TestReleased' ./internal/cli ./internal/config ./internal/metrics ./internal/runs/prune ./test/lint
 
+# a227d94 had fields of these two internal types, which no other module could name. They are public now.
+MADE_PUBLIC := \,from (\*?)millrace/internal/runs/(concurrency\.Groups|coschedule\.Config) to \1millrace/reconcile/\2$$,d
+
 .PHONY: apidiff
 apidiff: $(BUILD)/bin/apidiff $(RELEASED:%=$(BUILD)/api-%) ## check that the exported Go API is compatible with each release
 	@$< -m -w $(BUILD)/api millrace
 	@for release in $(RELEASED); do \
-		changes=$$($< -m -incompatible $(BUILD)/api-$$release $(BUILD)/api 2> >(grep -v '^Ignoring internal' >&2)); \
+		changes=$$($< -m -incompatible $(BUILD)/api-$$release $(BUILD)/api 2> >(grep -v '^Ignoring internal' >&2) | sed -E '$(MADE_PUBLIC)'); \
 		[ -z "$$changes" ] || { echo "Incompatible with $$release; keep the old API beside the new one:"; echo "$$changes"; exit 1; }; \
 	done
 
