@@ -9,35 +9,34 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-const deadlockPrefix = "Deadlock: "
+const deadlockMessagePrefix = "Deadlock: "
 
-// A dependency is a holder of a slot that cannot complete before a queued descendant starts.
-type dependency struct {
-	holder, waiter *member
-	waitsIn        groupKey
+// A blockedHolder is a run that holds a slot and cannot complete, because one of its descendants is
+// queued in another group.
+type blockedHolder struct {
+	slotHolder, queuedDescendant *member
+	descendantGroup              groupKey
 }
 
-// deadlockLocked returns a message if no slot of the group can become free, because its
-// holders wait for groups whose holders wait in turn. It enqueues the other runs of the
-// cycle, so that they report it too.
-//
-// A queued descendant always closes the cycle, so it is enough to check those.
-func (g *Groups) deadlockLocked(group groupKey) string {
-	queues, stuck := map[groupKey]queue{}, map[groupKey][]dependency{}
+// deadlockMessageLocked returns a message if the group is deadlocked: its slot holders wait for
+// other groups in a cycle. It enqueues the other runs of the cycle, so that they report it too.
+// Every cycle includes a queued descendant, so callers need to check only for such runs.
+func (g *Groups) deadlockMessageLocked(group groupKey) string {
+	queues, stuck := map[groupKey]queue{}, map[groupKey][]blockedHolder{}
 	for todo := []groupKey{group}; len(todo) > 0; todo = todo[1:] {
 		if _, visited := stuck[todo[0]]; !visited {
-			stuck[todo[0]] = g.dependenciesLocked(todo[0], queues)
+			stuck[todo[0]] = g.blockedHoldersLocked(todo[0], queues)
 			for _, d := range stuck[todo[0]] {
-				todo = append(todo, d.waitsIn)
+				todo = append(todo, d.descendantGroup)
 			}
 		}
 	}
 	// Remove the groups that can advance, until only those that wait for each other remain.
 	for before := 0; before != len(stuck); {
 		before = len(stuck)
-		for key, dependencies := range stuck {
-			stuck[key] = slices.DeleteFunc(dependencies, func(d dependency) bool { _, ok := stuck[d.waitsIn]; return !ok })
-			if !holdersFillGroup(stuck[key], queues[key].head()) {
+		for key, blocked := range stuck {
+			stuck[key] = slices.DeleteFunc(blocked, func(d blockedHolder) bool { _, ok := stuck[d.descendantGroup]; return !ok })
+			if !blockedHoldersFillGroup(stuck[key], queues[key].oldestWaiting()) {
 				delete(stuck, key)
 			}
 		}
@@ -46,50 +45,50 @@ func (g *Groups) deadlockLocked(group groupKey) string {
 		return ""
 	}
 	var waits []string
-	for _, key := range slices.SortedFunc(maps.Keys(stuck), func(a, b groupKey) int { return strings.Compare(a.label, b.label) }) {
+	for _, key := range slices.SortedFunc(maps.Keys(stuck), func(a, b groupKey) int { return strings.Compare(a.nameHash, b.nameHash) }) {
 		for _, d := range stuck[key] {
-			waits = append(waits, fmt.Sprintf("%s holds %q and waits for %q", d.holder.describe(), d.holder.Group, d.waiter.Group))
-			if !strings.HasPrefix(d.waiter.message, deadlockPrefix) {
-				d.waiter.source.enqueue(d.waiter.key)
+			waits = append(waits, fmt.Sprintf("%s holds %q and waits for %q", d.slotHolder.kindAndName(), d.slotHolder.Group, d.queuedDescendant.Group))
+			if !strings.HasPrefix(d.queuedDescendant.conditionMessage, deadlockMessagePrefix) {
+				d.queuedDescendant.kind.enqueueRun(d.queuedDescendant.key)
 			}
 		}
 	}
-	return deadlockPrefix + "concurrency groups wait for each other in a cycle: " + joinSorted(waits) +
+	return deadlockMessagePrefix + "concurrency groups wait for each other in a cycle: " + joinSorted(waits) +
 		". Cancel one of these runs, and make all pipelines take the groups in the same order"
 }
 
-// dependenciesLocked returns the dependencies of a group's holders. It reads each queue once.
-func (g *Groups) dependenciesLocked(group groupKey, queues map[groupKey]queue) (all []dependency) {
+// blockedHoldersLocked returns the slot holders of a group that wait for a queued descendant.
+func (g *Groups) blockedHoldersLocked(group groupKey, queues map[groupKey]queue) (all []blockedHolder) {
 	memberOf := func(group groupKey, uid types.UID) *member {
 		if _, read := queues[group]; !read {
-			queues[group] = g.queueLocked(group)
+			queues[group] = g.readQueueLocked(group)
 		}
 		return g.members[group][uid]
 	}
-	for _, s := range g.sources {
-		for _, descendant := range s.descendants.index.Objects(group) {
+	for _, s := range g.runKinds {
+		for _, descendant := range s.descendants.byGroup.Objects(group) {
 			waitsIn, grouped := s.groupOf(descendant)
 			if !grouped {
 				continue
 			}
-			uid, _ := descendant.Label(slotPrefix + group.label)
+			uid, _ := descendant.Label(slotLabelPrefix + group.nameHash)
 			holder, waiter := memberOf(group, types.UID(uid)), memberOf(waitsIn, descendant.UID())
-			if holder != nil && holder.holdsSlot() && waiter != nil && waiter.waits() && waiter.root == holder.root {
-				all = append(all, dependency{holder, waiter, waitsIn})
+			if holder != nil && holder.holdsSlot() && waiter != nil && waiter.isWaiting() && waiter.rootRunUID == holder.rootRunUID {
+				all = append(all, blockedHolder{holder, waiter, waitsIn})
 			}
 		}
 	}
 	return all
 }
 
-// holdersFillGroup reports whether the holders of these dependencies alone leave no slot for head.
-func holdersFillGroup(dependencies []dependency, head *member) bool {
+// blockedHoldersFillGroup reports whether the blocked runs alone take every slot that head could use.
+func blockedHoldersFillGroup(blocked []blockedHolder, head *member) bool {
 	if head == nil {
 		return false
 	}
 	holders, limit := map[*member]bool{}, head.Limit
-	for _, d := range dependencies {
-		holders[d.holder], limit = true, min(limit, d.holder.Limit)
+	for _, d := range blocked {
+		holders[d.slotHolder], limit = true, min(limit, d.slotHolder.Limit)
 	}
 	return len(holders) >= limit
 }

@@ -1,13 +1,14 @@
 // Package concurrency limits how many runs of a group execute at once.
 //
-// A valid run joins its group by writing a label and a ticket to its own metadata. It
-// holds a slot from its start until it completes or is deleted. The slot then stays taken
-// while a child run is unfinished or a pod may run a step; these inherit a label that
-// names the slot. The queue is an index of the caches, so it survives a restart, and
-// advancing it writes only to the next run.
+// A group has as many slots as its limit. A valid run joins its group, and becomes a member,
+// by writing a label and an annotation to its own metadata. A member holds a slot from its
+// start until it completes or is deleted. The slot then stays taken while a descendant (a
+// child run or a pod) is active. Descendants inherit a label that names the slot. The queue
+// is an index of the caches, so it survives a restart, and advancing it writes only to the
+// next run.
 //
-// A run can join only after it has resolved its definition, which may name the group. Until
-// then it is a newcomer, and no newer run starts in a group that the newcomer might join.
+// A run can join only after it has resolved its Task or Pipeline, which may name the group.
+// While a run is unjoined, no newer run starts in a group that the unjoined run might join.
 //
 // Caches lag, which could admit too many runs in two ways:
 //
@@ -15,7 +16,7 @@
 //     run from its admission.
 //   - An earlier leader started the run. Before the first admission to a group, Groups
 //     lists the group from the API server and waits for the caches to catch up. It does so
-//     again after a holder fails or is deleted, because the holder's pod may not be cached.
+//     again after a slot holder fails or is deleted, because that run's pod may not be cached.
 //
 // A group belongs to one namespace, and therefore to one shard.
 package concurrency

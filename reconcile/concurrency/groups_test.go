@@ -82,7 +82,7 @@ func withRig(t *testing.T, test func(*rig)) {
 func (r *rig) store(run *crds.TaskRun) {
 	r.version++
 	run.ResourceVersion, r.runs[run.Name] = strconv.Itoa(r.version), run
-	o := must(wire.NewScanner(r.sources[0].status, r.sources[0].reason).Scan(wire.JSON, must(json.Marshal(run)))).Own()
+	o := must(wire.NewScanner(r.runKinds[0].statusField, r.runKinds[0].reasonField).Scan(wire.JSON, must(json.Marshal(run)))).Own()
 	for _, change := range r.cache.Apply(fifo.Entry{Key: o.Key(), Deltas: []fifo.Delta{{Type: fifo.Updated, Object: o, UID: o.UID()}}}) {
 		r.handler(change)
 	}
@@ -257,7 +257,7 @@ func FuzzJoin(f *testing.F) {
 		vars.Budget = variables.NewBudget()
 		var err error
 		run.Labels, run.Annotations, err = Join(crds.KindTaskRun, run, "", func() variables.Set { return vars }, time.Unix(0, 0))
-		got, joined := ticketOf(run)
+		got, joined := membershipOf(run)
 		if want, ok := known[group]; ok && got.Group != want || joined != (err == nil) {
 			t.Errorf("%q: group %q, error %v", group, got.Group, err)
 		}

@@ -6,51 +6,51 @@ import (
 	"strings"
 )
 
-// staleHoldersSuffix ends the holders' names in a message that is not kept up to date.
+// staleHoldersSuffix follows the list of slot holders in a message that is not kept up to date.
 const staleHoldersSuffix = " when this run was queued"
 
-// fullMessageLocked explains why m has no slot, and names the holders.
+// groupFullMessageLocked returns a queued run's condition message, naming the slot holders.
 //
-// Only the head's message follows the holders. Updating the others would cost a write for
-// each of them whenever the queue advances.
-func (g *Groups) fullMessageLocked(group groupKey, q queue, m *member) string {
-	if m.root != m.UID {
-		if message := g.deadlockLocked(group); message != "" {
+// Only the message of the first queued run is kept up to date. Updating the others would cost a
+// write for each of them whenever the queue advances.
+func (g *Groups) groupFullMessageLocked(group groupKey, q queue, m *member) string {
+	if m.rootRunUID != m.UID {
+		if message := g.deadlockMessageLocked(group); message != "" {
 			return message
 		}
 	}
-	head := q.head()
-	if m != head && strings.Contains(m.message, staleHoldersSuffix) {
-		return m.message
+	head := q.oldestWaiting()
+	if m != head && strings.Contains(m.conditionMessage, staleHoldersSuffix) {
+		return m.conditionMessage
 	}
 	var holders []string
 	for _, other := range q {
 		if other.holdsSlot() {
-			holders = append(holders, other.describe())
+			holders = append(holders, other.kindAndName())
 		}
 	}
 	if m == head || len(holders) == 0 {
-		for uid, holder := range g.formerHoldersLocked(group) {
+		for uid, holder := range g.formerSlotHoldersLocked(group) {
 			if uid != m.UID {
 				holders = append(holders, "the remaining pods of "+holder.name)
 			}
 		}
 	}
-	if len(holders) == 0 && head != nil { // the head is about to start
-		holders = append(holders, head.describe())
+	if len(holders) == 0 && head != nil { // the first queued run is about to take the slot
+		holders = append(holders, head.kindAndName())
 	}
 	held := "held by " + joinSorted(holders)
 	if m != head {
 		held += staleHoldersSuffix
 	}
-	return fmt.Sprintf("Waiting for a slot in concurrency group %q (limit %d), %s; its runs have the label %s=%s", m.Group, m.Limit, held, Label, group.label)
+	return fmt.Sprintf("Waiting for a slot in concurrency group %q (limit %d), %s; its runs have the label %s=%s", m.Group, m.Limit, held, Label, group.nameHash)
 }
 
-func newcomerMessage(m *member, older string) string {
+func waitingForOlderRunMessage(m *member, older string) string {
 	return fmt.Sprintf("Waiting in concurrency group %q for the older %s, which may join the group when its definition is resolved", m.Group, older)
 }
 
-// joinSorted joins the first few items in sorted order, so that a message changes only with them.
+// joinSorted sorts items and joins the first few. Sorting keeps a message stable across reconciles.
 func joinSorted(items []string) string {
 	const maxItems = 4
 	slices.Sort(items)

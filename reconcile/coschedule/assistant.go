@@ -15,19 +15,21 @@ import (
 )
 
 const (
-	labelComponent = "app.kubernetes.io/component"
-	component      = "affinity-assistant"
+	labelComponent     = "app.kubernetes.io/component"
+	assistantComponent = "affinity-assistant"
 )
 
-// AssistantName returns Tekton's name for the assistant of a workspace, or of the whole
+// AssistantName returns Tekton's name for the affinity assistant of a workspace, or of the whole
 // run if workspace is empty.
-func AssistantName(run, workspace string) string { return component + "-" + hash(workspace+run) }
-
-func assistantLabels(name string) map[string]string {
-	return map[string]string{labelComponent: component, "app.kubernetes.io/instance": name}
+func AssistantName(run, workspace string) string {
+	return assistantComponent + "-" + shortHash(workspace+run)
 }
 
-// Template is the setting default-affinity-assistant-pod-template.
+func assistantLabels(name string) map[string]string {
+	return map[string]string{labelComponent: assistantComponent, "app.kubernetes.io/instance": name}
+}
+
+// Template is the affinity assistant's pod template, from default-affinity-assistant-pod-template.
 type Template struct {
 	NodeSelector       map[string]string             `json:"nodeSelector,omitempty"`
 	Tolerations        []corev1.Toleration           `json:"tolerations,omitempty"`
@@ -44,11 +46,11 @@ type Config struct {
 	Template *Template
 }
 
-// PerRun reports whether each PipelineRun gets an assistant.
+// PerRun reports whether each PipelineRun gets an affinity assistant.
 func (c Config) PerRun() bool { return c.Mode == PipelineRuns || c.Mode == Isolate }
 
-// Assistant returns the StatefulSet that holds a node for run. Its pod lists the claims
-// as volumes, so that the scheduler picks a node that can mount all of them.
+// Assistant returns the affinity assistant StatefulSet of run. Its pod mounts the PVCs in claims,
+// so that the scheduler picks a node that can mount all of them.
 func (c Config) Assistant(run *crds.PipelineRun, owner metav1.OwnerReference, claims []string) *appsv1.StatefulSet {
 	name, pod := AssistantName(run.Name, ""), c.podSpec(run.Spec.TaskRunTemplate)
 	for i, claim := range claims {
@@ -76,8 +78,8 @@ func (c Config) podSpec(run crds.PipelineTaskRunTemplate) corev1.PodSpec {
 		SecurityContext: defaults.SecurityContext, PriorityClassName: defaults.PriorityClassName,
 	})
 	affinity := cmp.Or(t.Affinity.DeepCopy(), &corev1.Affinity{})
-	addAntiAffinity(affinity, c.Mode == Isolate, metav1.LabelSelector{MatchLabels: map[string]string{labelComponent: component}})
-	resources := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("50m"), corev1.ResourceMemory: resource.MustParse("100Mi")} // the same as in Tekton
+	addAntiAffinity(affinity, c.Mode == Isolate, metav1.LabelSelector{MatchLabels: map[string]string{labelComponent: assistantComponent}})
+	resources := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("50m"), corev1.ResourceMemory: resource.MustParse("100Mi")} // the same resources as Tekton's affinity assistant
 	asRoot := t.SecurityContext != nil && t.SecurityContext.RunAsUser != nil && *t.SecurityContext.RunAsUser == 0
 	return corev1.PodSpec{
 		NodeSelector: t.NodeSelector, Tolerations: t.Tolerations, Affinity: affinity,
@@ -87,7 +89,7 @@ func (c Config) podSpec(run crds.PipelineTaskRunTemplate) corev1.PodSpec {
 		ServiceAccountName:           cmp.Or(defaults.ServiceAccountName, run.ServiceAccountName),
 		AutomountServiceAccountToken: new(false),
 		Containers: []corev1.Container{{
-			Name: component, Image: c.Image, ImagePullPolicy: corev1.PullIfNotPresent,
+			Name: assistantComponent, Image: c.Image, ImagePullPolicy: corev1.PullIfNotPresent,
 			Command:   []string{"/entrypoint", "pause"},
 			Resources: corev1.ResourceRequirements{Requests: resources, Limits: resources},
 			SecurityContext: &corev1.SecurityContext{

@@ -11,20 +11,20 @@ import (
 
 // ClaimName returns the name of the PVC that Millrace creates for a volumeClaimTemplate.
 func ClaimName(run types.UID, b crds.WorkspaceBinding) string {
-	return cmp.Or(b.VolumeClaimTemplate.Name, "pvc") + "-" + hash(string(run)+"/"+b.Name)
+	return cmp.Or(b.VolumeClaimTemplate.Name, "pvc") + "-" + shortHash(string(run)+"/"+b.Name)
 }
 
-// TektonClaimName returns the name of the PVC that Tekton's controller creates instead.
+// TektonClaimName returns the name of the PVC that Tekton creates for a volumeClaimTemplate.
 func TektonClaimName(run types.UID, b crds.WorkspaceBinding) string {
-	return cmp.Or(b.VolumeClaimTemplate.Name, "pvc") + "-" + hash(b.Name+string(run))
+	return cmp.Or(b.VolumeClaimTemplate.Name, "pvc") + "-" + shortHash(b.Name+string(run))
 }
 
-// TektonAssistantClaimName returns the name in Tekton's per-run modes, where the
-// assistant's StatefulSet creates the PVC.
+// TektonAssistantClaimName returns Tekton's PVC name for a volumeClaimTemplate when the run has one
+// affinity assistant, whose StatefulSet creates the PVC.
 func TektonAssistantClaimName(run metav1.Object, b crds.WorkspaceBinding) string {
 	volume := TektonClaimName(run.GetUID(), b)
 	if len(volume) > 63 {
-		volume = volume[:52] + "-" + hash(volume)
+		volume = volume[:52] + "-" + shortHash(volume)
 	}
 	return volume + "-" + AssistantName(run.GetName(), "") + "-0"
 }

@@ -27,23 +27,23 @@ const (
 	Disabled     = "disabled"
 )
 
-// A child run and its pod name either their group or their assistant.
+// These keys assign a child run and its pod to a coscheduling group or to an affinity assistant.
 const (
 	LabelGroup          = "millrace.dev/coschedule"
 	AnnotationAssistant = "pipeline.tekton.dev/affinity-assistant"
 )
 
-// AnnotationSeveralPVCs lets a child TaskRun bind several PVCs in the mode Workspaces. Its
-// PipelineRun was started by a release that allowed this.
+// AnnotationSeveralPVCs lets a child TaskRun bind several PVCs in the mode Workspaces. It is set if
+// the PipelineRun was started by an older release that allowed several PVCs.
 const AnnotationSeveralPVCs = "millrace.dev/several-pvcs"
 
 // Group returns the value of LabelGroup for the pods of a run that mount claim.
-func Group(run types.UID, claim string) string { return hash(string(run) + "/" + claim) }
+func Group(run types.UID, claim string) string { return shortHash(string(run) + "/" + claim) }
 
 // Apply adds the affinity that the pod's metadata asks for. A pod in a group prefers
 // previousNode, or else a node without other groups.
 func Apply(pod *corev1.Pod, previousNode string) {
-	peers := peersOf(pod)
+	peers := peerLabels(pod)
 	if peers == nil {
 		return
 	}
@@ -52,7 +52,9 @@ func Apply(pod *corev1.Pod, previousNode string) {
 	required := &affinity.PodAffinity.RequiredDuringSchedulingIgnoredDuringExecution
 	if group := peers[LabelGroup]; group != "" {
 		if len(*required) > 0 {
-			// One existing pod must match all terms, so a further term would block the first pod.
+			// Leave a pod with its own required affinity out of the group. One existing pod must
+			// match all terms, so adding the group's term would make the group's first pod
+			// unschedulable.
 			delete(pod.Labels, LabelGroup)
 			return
 		}
@@ -65,12 +67,12 @@ func Apply(pod *corev1.Pod, previousNode string) {
 			}})
 		}
 	}
-	*required = append(*required, sameNode(metav1.LabelSelector{MatchLabels: peers}))
+	*required = append(*required, sameNodeTerm(metav1.LabelSelector{MatchLabels: peers}))
 	pod.Spec.Affinity = affinity
 }
 
-// peersOf returns the labels of the pods that pod must join, or nil.
-func peersOf(pod *corev1.Pod) map[string]string {
+// peerLabels returns the labels of the pods with which pod must share a node, or nil.
+func peerLabels(pod *corev1.Pod) map[string]string {
 	if name := pod.Annotations[AnnotationAssistant]; name != "" {
 		return assistantLabels(name)
 	}
@@ -83,19 +85,19 @@ func peersOf(pod *corev1.Pod) map[string]string {
 func addAntiAffinity(affinity *corev1.Affinity, required bool, pods metav1.LabelSelector) {
 	anti := cmp.Or(affinity.PodAntiAffinity, &corev1.PodAntiAffinity{})
 	if required {
-		anti.RequiredDuringSchedulingIgnoredDuringExecution = append(anti.RequiredDuringSchedulingIgnoredDuringExecution, sameNode(pods))
+		anti.RequiredDuringSchedulingIgnoredDuringExecution = append(anti.RequiredDuringSchedulingIgnoredDuringExecution, sameNodeTerm(pods))
 	} else {
 		anti.PreferredDuringSchedulingIgnoredDuringExecution = append(anti.PreferredDuringSchedulingIgnoredDuringExecution,
-			corev1.WeightedPodAffinityTerm{Weight: 100, PodAffinityTerm: sameNode(pods)})
+			corev1.WeightedPodAffinityTerm{Weight: 100, PodAffinityTerm: sameNodeTerm(pods)})
 	}
 	affinity.PodAntiAffinity = anti
 }
 
-func sameNode(pods metav1.LabelSelector) corev1.PodAffinityTerm {
+func sameNodeTerm(pods metav1.LabelSelector) corev1.PodAffinityTerm {
 	return corev1.PodAffinityTerm{LabelSelector: &pods, TopologyKey: corev1.LabelHostname}
 }
 
-func hash(s string) string {
+func shortHash(s string) string {
 	sum := sha256.Sum256([]byte(s))
 	return hex.EncodeToString(sum[:5])
 }

@@ -12,7 +12,7 @@ import (
 
 func TestApply(t *testing.T) {
 	own := &corev1.Affinity{PodAffinity: &corev1.PodAffinity{
-		RequiredDuringSchedulingIgnoredDuringExecution: []corev1.PodAffinityTerm{sameNode(metav1.LabelSelector{MatchLabels: map[string]string{"app": "db"}})},
+		RequiredDuringSchedulingIgnoredDuringExecution: []corev1.PodAffinityTerm{sameNodeTerm(metav1.LabelSelector{MatchLabels: map[string]string{"app": "db"}})},
 	}}
 	for _, tc := range []struct {
 		group, assistant string

@@ -28,11 +28,11 @@ func PreviousNodes(pods *indexer.Indexer) func(namespace, group string) string {
 
 // newestFirst orders objects by resourceVersion.
 func newestFirst(a, b *wire.Object) int {
-	order, _ := wire.CompareResourceVersions(b.ResourceVersion(), a.ResourceVersion()) // cached versions are well formed
+	order, _ := wire.CompareResourceVersions(b.ResourceVersion(), a.ResourceVersion()) // cached resourceVersions are well formed, so the comparison cannot fail
 	return order
 }
 
-// preferNode asks the scheduler for node, unless the pod cannot run there.
+// preferNode adds a preferred node affinity for node.
 func preferNode(affinity *corev1.Affinity, node string) {
 	if affinity.NodeAffinity == nil {
 		affinity.NodeAffinity = &corev1.NodeAffinity{}

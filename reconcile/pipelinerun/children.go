@@ -22,46 +22,46 @@ import (
 
 // Children reads summaries of the cached child runs of one kind, without decoding them.
 type Children struct {
-	kind   string
-	facets Facets
-	cache  *indexer.Indexer
-	index  *indexer.Index[types.UID]
-	decode func(*wire.Object) (dag.Child, error) // fallback for a child whose facets are unavailable
-	list   func(context.Context, Client, *crds.PipelineRun) ([]dag.Child, error)
+	kind              string
+	extractedFields   Facets
+	cache             *indexer.Indexer
+	byParentUID       *indexer.Index[types.UID]
+	decodeSummary     func(*wire.Object) (dag.Child, error) // fallback for a child whose fields could not be extracted on arrival
+	listFromAPIServer func(context.Context, Client, *crds.PipelineRun) ([]dag.Child, error)
 }
 
-// TaskRunsOf indexes the TaskRun cache by parent. The cache's source must extract the facets.
+// TaskRunsOf indexes the TaskRun cache by parent. The informer must extract the fields in facets.
 func TaskRunsOf(cache *indexer.Indexer, facets Facets) Children {
-	return childrenOf(crds.KindTaskRun, cache, facets, summarizeTaskRun, Client.ListTaskRuns)
+	return newChildren(crds.KindTaskRun, cache, facets, summarizeTaskRun, Client.ListTaskRuns)
 }
 
-// CustomRunsOf is TaskRunsOf for CustomRuns.
+// CustomRunsOf is like TaskRunsOf, but for CustomRuns.
 func CustomRunsOf(cache *indexer.Indexer, facets Facets) Children {
-	return childrenOf(crds.KindCustomRun, cache, facets, summarizeCustomRun, Client.ListCustomRuns)
+	return newChildren(crds.KindCustomRun, cache, facets, summarizeCustomRun, Client.ListCustomRuns)
 }
 
-// PipelineRunsOf is TaskRunsOf for nested PipelineRuns.
+// PipelineRunsOf is like TaskRunsOf, but for nested PipelineRuns.
 func PipelineRunsOf(cache *indexer.Indexer, facets Facets) Children {
-	return childrenOf(crds.KindPipelineRun, cache, facets, summarizePipelineRun, Client.ListPipelineRuns)
+	return newChildren(crds.KindPipelineRun, cache, facets, summarizePipelineRun, Client.ListPipelineRuns)
 }
 
 type listFunc[T any] func(c Client, ctx context.Context, run types.NamespacedName) ([]T, error)
 
-func childrenOf[T any, P interface {
+func newChildren[T any, P interface {
 	*T
 	metav1.Object
 }](kind string, cache *indexer.Indexer, facets Facets, summary func(*T) dag.Child, list listFunc[T]) Children {
 	return Children{
-		kind: kind, facets: facets, cache: cache,
-		index: indexer.AddIndex(cache, "controller", controllerUID),
-		decode: func(o *wire.Object) (dag.Child, error) {
+		kind: kind, extractedFields: facets, cache: cache,
+		byParentUID: indexer.AddIndex(cache, "controller", indexByControllerUID),
+		decodeSummary: func(o *wire.Object) (dag.Child, error) {
 			run, err := wire.Decode[T](o)
 			if err != nil {
 				return dag.Child{}, err
 			}
 			return summary(&run), nil
 		},
-		list: func(ctx context.Context, client Client, run *crds.PipelineRun) (children []dag.Child, err error) {
+		listFromAPIServer: func(ctx context.Context, client Client, run *crds.PipelineRun) (children []dag.Child, err error) {
 			all, err := list(client, ctx, types.NamespacedName{Namespace: run.Namespace, Name: run.Name})
 			for i := range all {
 				if metav1.IsControlledBy(P(&all[i]), run) {
@@ -73,10 +73,10 @@ func childrenOf[T any, P interface {
 	}
 }
 
-// listLive returns the children on the API server, plus the cached ones that it did not list
-// because they were deleted, lost their label or cannot be decoded.
+// listLive lists a run's children from the API server. It adds the cached children that the list
+// lacks because they were deleted, lost their label or cannot be decoded.
 func (c Children) listLive(ctx context.Context, client Client, run *crds.PipelineRun, cached []*dag.Child) ([]*dag.Child, error) {
-	live, err := c.list(ctx, client, run)
+	live, err := c.listFromAPIServer(ctx, client, run)
 	if unreadable := new(call.UnreadableError); err != nil && !errors.As(err, &unreadable) {
 		return nil, fmt.Errorf("list %ss: %w", c.kind, err)
 	}
@@ -93,7 +93,7 @@ func (c Children) listLive(ctx context.Context, client Client, run *crds.Pipelin
 	return all, nil
 }
 
-func controllerUID(o *wire.Object, add func(types.UID)) {
+func indexByControllerUID(o *wire.Object, add func(types.UID)) {
 	for _, owner := range o.Owners() {
 		if owner.Controller && owner.Kind == crds.KindPipelineRun {
 			add(owner.UID)
@@ -103,22 +103,22 @@ func controllerUID(o *wire.Object, add func(types.UID)) {
 
 // A childSnapshot holds a run's cached children of one kind, in name order.
 type childSnapshot struct {
-	glances  []indexer.Glance
-	children []*dag.Child
+	cacheEntries []indexer.Glance
+	children     []*dag.Child
 }
 
 // snapshot returns the run's cached children, reusing the summaries that have not changed.
 func (c Children) snapshot(run types.UID, before childSnapshot) (childSnapshot, error) {
-	current := childSnapshot{glances: c.index.Glances(run)}
-	current.children = make([]*dag.Child, len(current.glances))
+	current := childSnapshot{cacheEntries: c.byParentUID.Glances(run)}
+	current.children = make([]*dag.Child, len(current.cacheEntries))
 	old := 0
-	for i, g := range current.glances {
-		if old < len(before.glances) && before.glances[old] == g {
+	for i, g := range current.cacheEntries {
+		if old < len(before.cacheEntries) && before.cacheEntries[old] == g {
 			current.children[i] = before.children[old]
 			old++
 			continue
 		}
-		summary, err := c.summary(g)
+		summary, err := c.summarizeChild(g)
 		if err != nil {
 			return childSnapshot{}, err
 		}
@@ -130,23 +130,23 @@ func (c Children) snapshot(run types.UID, before childSnapshot) (childSnapshot, 
 	return current, nil
 }
 
-// anyRunning reports whether a cached child has not completed or has unavailable facets.
+// anyRunning reports whether any cached child of a run has not completed or has an unknown status.
 func (c Children) anyRunning(run types.UID) bool {
-	return slices.ContainsFunc(c.index.Glances(run), func(g indexer.Glance) bool {
-		summary, known := c.facets.summary(c.kind, g)
+	return slices.ContainsFunc(c.byParentUID.Glances(run), func(g indexer.Glance) bool {
+		summary, known := c.extractedFields.summarizeChild(c.kind, g)
 		return !known || !summary.Done()
 	})
 }
 
-func (c Children) summary(g indexer.Glance) (dag.Child, error) {
-	if summary, known := c.facets.summary(c.kind, g); known {
+func (c Children) summarizeChild(g indexer.Glance) (dag.Child, error) {
+	if summary, known := c.extractedFields.summarizeChild(c.kind, g); known {
 		return summary, nil
 	}
 	o, ok := c.cache.Object(g.Key())
 	if !ok { // deleted since the index was read
 		return dag.Child{Kind: c.kind, Name: g.Key().Name, UID: g.UID(), Deleting: true}, nil
 	}
-	summary, err := c.decode(o)
+	summary, err := c.decodeSummary(o)
 	if err != nil {
 		return dag.Child{}, fmt.Errorf("read %s: %w", c.kind, err)
 	}
@@ -154,27 +154,27 @@ func (c Children) summary(g indexer.Glance) (dag.Child, error) {
 }
 
 func summarizeTaskRun(run *crds.TaskRun) dag.Child {
-	return summarize(crds.KindTaskRun, run, run.Succeeded(), string(run.Spec.Status), string(run.Spec.StatusMessage))
+	return summarizeRun(crds.KindTaskRun, run, run.Succeeded(), string(run.Spec.Status), string(run.Spec.StatusMessage))
 }
 
 func summarizeCustomRun(run *crds.CustomRun) dag.Child {
-	return summarize(crds.KindCustomRun, run, run.Succeeded(), string(run.Spec.Status), string(run.Spec.StatusMessage))
+	return summarizeRun(crds.KindCustomRun, run, run.Succeeded(), string(run.Spec.Status), string(run.Spec.StatusMessage))
 }
 
 func summarizePipelineRun(run *crds.PipelineRun) dag.Child {
-	return summarize(crds.KindPipelineRun, run, run.Succeeded(), string(run.Spec.Status), run.Annotations[runinfo.AnnotationStatusMessage])
+	return summarizeRun(crds.KindPipelineRun, run, run.Succeeded(), string(run.Spec.Status), run.Annotations[runinfo.AnnotationStatusMessage])
 }
 
-func summarize(kind string, run metav1.Object, succeeded crds.Condition, specStatus, message string) dag.Child {
+func summarizeRun(kind string, run metav1.Object, succeeded crds.Condition, specStatus, message string) dag.Child {
 	return dag.Child{
 		Kind: kind, Name: run.GetName(), UID: run.GetUID(), Version: run.GetResourceVersion(), PipelineTask: run.GetLabels()[runinfo.LabelPipelineTask],
 		Status: succeeded.Status, Reason: succeeded.Reason,
-		Cancelled: isCancel(specStatus), TimedOut: isTimeout(specStatus, message), Deleting: run.GetDeletionTimestamp() != nil,
+		Cancelled: isCancelStatus(specStatus), TimedOut: isCancelledByTimeout(specStatus, message), Deleting: run.GetDeletionTimestamp() != nil,
 		SpecStatus: nestedSpecStatus(kind, specStatus),
 	}
 }
 
-func isCancel(specStatus string) bool {
+func isCancelStatus(specStatus string) bool {
 	switch specStatus {
 	case string(crds.TaskRunSpecStatusCancelled), string(crds.CustomRunSpecStatusCancelled), string(crds.PipelineRunSpecStatusCancelled):
 		return true
@@ -183,8 +183,8 @@ func isCancel(specStatus string) bool {
 	}
 }
 
-func isTimeout(specStatus, message string) bool {
-	return isCancel(specStatus) && strings.HasSuffix(message, planner.TimedOutSuffix)
+func isCancelledByTimeout(specStatus, message string) bool {
+	return isCancelStatus(specStatus) && strings.HasSuffix(message, planner.TimedOutSuffix)
 }
 
 func nestedSpecStatus(kind, specStatus string) crds.PipelineRunSpecStatus {
@@ -194,87 +194,89 @@ func nestedSpecStatus(kind, specStatus string) crds.PipelineRunSpecStatus {
 	return crds.PipelineRunSpecStatus(specStatus)
 }
 
-// Facets are the fields of a child run that the scanner extracts for its parent. They have few
-// distinct values, so children share their storage. A timestamp would double the cost.
+// Facets are the fields that are extracted from a child run when it arrives, for its parent to
+// read. Each has few distinct values, so children share storage. Adding a timestamp would double
+// the cost.
 type Facets struct {
-	list []wire.Facet // indexed by facetStatus and the other facet constants
+	fields []wire.Facet // indexed by fieldStatus and the constants that follow it
 }
 
 const (
-	facetStatus = iota
-	facetReason
-	facetSpecStatus
-	facetMessage
-	facetTask
-	facetDeleting
-	facetCount
+	fieldStatus = iota
+	fieldReason
+	fieldSpecStatus
+	fieldStatusMessage
+	fieldPipelineTask
+	fieldDeletionTimestamp
+	numFields
 )
 
-// TaskRunFacets returns the facets of TaskRuns.
+// TaskRunFacets returns the fields to extract from TaskRuns.
 func TaskRunFacets() Facets {
 	return Facets{[]wire.Facet{
-		facetStatus:     wire.NewFacet("status.conditions[type=Succeeded].status"),
-		facetReason:     wire.NewFacet("status.conditions[type=Succeeded].reason"),
-		facetSpecStatus: wire.NewFacet("spec.status"),
-		facetMessage:    wire.NewFacet("spec.statusMessage"),
-		facetTask:       wire.NewFacet(`metadata.labels["tekton.dev/pipelineTask"]`),
-		facetDeleting:   wire.NewFacet("metadata.deletionTimestamp"),
+		fieldStatus:            wire.NewFacet("status.conditions[type=Succeeded].status"),
+		fieldReason:            wire.NewFacet("status.conditions[type=Succeeded].reason"),
+		fieldSpecStatus:        wire.NewFacet("spec.status"),
+		fieldStatusMessage:     wire.NewFacet("spec.statusMessage"),
+		fieldPipelineTask:      wire.NewFacet(`metadata.labels["tekton.dev/pipelineTask"]`),
+		fieldDeletionTimestamp: wire.NewFacet("metadata.deletionTimestamp"),
 	}}
 }
 
-// CustomRunFacets returns the facets of CustomRuns.
+// CustomRunFacets returns the fields to extract from CustomRuns.
 func CustomRunFacets() Facets { return TaskRunFacets() }
 
-// InnerFacets returns the facets of nested PipelineRuns, which have no spec.statusMessage.
+// InnerFacets returns the fields to extract from nested PipelineRuns.
 func InnerFacets() Facets {
-	list := TaskRunFacets().list
-	list[facetMessage] = wire.NewFacet(`metadata.annotations["` + runinfo.AnnotationStatusMessage + `"]`)
+	list := TaskRunFacets().fields
+	list[fieldStatusMessage] = wire.NewFacet(`metadata.annotations["` + runinfo.AnnotationStatusMessage + `"]`)
 	return Facets{list}
 }
 
-// List returns the facets to pass to the scanner.
-func (f Facets) List() []wire.Facet { return slices.Clone(f.list) }
+// List returns the fields in the form that the wire scanner takes.
+func (f Facets) List() []wire.Facet { return slices.Clone(f.fields) }
 
-// summary returns known false if the facets are too long or the object is malformed.
-func (f Facets) summary(kind string, g indexer.Glance) (c dag.Child, known bool) {
-	var v [facetCount]string
-	if !g.Facets(f.list, v[:]) {
+// summarizeChild builds a child's summary from its extracted fields. known is false if extraction
+// failed because a value is too long or the object is malformed.
+func (f Facets) summarizeChild(kind string, g indexer.Glance) (c dag.Child, known bool) {
+	var v [numFields]string
+	if !g.Facets(f.fields, v[:]) {
 		return c, false
 	}
 	return dag.Child{
-		Kind: kind, Name: g.Key().Name, UID: g.UID(), Version: g.ResourceVersion(), PipelineTask: v[facetTask],
-		Status: corev1.ConditionStatus(v[facetStatus]), Reason: v[facetReason],
-		Cancelled: isCancel(v[facetSpecStatus]), TimedOut: isTimeout(v[facetSpecStatus], v[facetMessage]), Deleting: v[facetDeleting] != "",
-		SpecStatus: nestedSpecStatus(kind, v[facetSpecStatus]),
+		Kind: kind, Name: g.Key().Name, UID: g.UID(), Version: g.ResourceVersion(), PipelineTask: v[fieldPipelineTask],
+		Status: corev1.ConditionStatus(v[fieldStatus]), Reason: v[fieldReason],
+		Cancelled: isCancelStatus(v[fieldSpecStatus]), TimedOut: isCancelledByTimeout(v[fieldSpecStatus], v[fieldStatusMessage]), Deleting: v[fieldDeletionTimestamp] != "",
+		SpecStatus: nestedSpecStatus(kind, v[fieldSpecStatus]),
 	}, true
 }
 
-// IsNews is a predicate that passes only a child's completion and deletion, because other updates
-// do not affect the task graph. For a child created after its parent's end, see HasUnended.
+// IsNews is a predicate that passes only a child's completion and deletion. Other updates do not
+// affect the task graph. HasUnended detects a child that is created after its parent completes.
 func (f Facets) IsNews(c indexer.Change) bool {
 	if c.New == nil {
 		return true
 	}
 	if c.Old == nil {
-		return f.progressOf(c.New) != progress{}
+		return f.progressOf(c.New) != childProgress{}
 	}
 	return f.progressOf(c.Old) != f.progressOf(c.New)
 }
 
-// progress is the part of a child's state that matters to the task graph.
-type progress struct {
-	outcome            string
-	deleting, noFacets bool
+// childProgress is the part of a child's state that affects the task graph.
+type childProgress struct {
+	finalStatus                string
+	deleting, extractionFailed bool
 }
 
-func (f Facets) progressOf(o *wire.Object) progress {
-	var v [facetCount]string
-	if !o.Facets(f.list, v[:]) {
-		return progress{outcome: o.ResourceVersion(), noFacets: true} // without facets, treat every update as progress
+func (f Facets) progressOf(o *wire.Object) childProgress {
+	var v [numFields]string
+	if !o.Facets(f.fields, v[:]) {
+		return childProgress{finalStatus: o.ResourceVersion(), extractionFailed: true} // the status is unknown, so treat every update as progress
 	}
-	p := progress{deleting: v[facetDeleting] != ""}
-	if v[facetStatus] == "True" || v[facetStatus] == "False" {
-		p.outcome = v[facetStatus]
+	p := childProgress{deleting: v[fieldDeletionTimestamp] != ""}
+	if v[fieldStatus] == "True" || v[fieldStatus] == "False" {
+		p.finalStatus = v[fieldStatus]
 	}
 	return p
 }

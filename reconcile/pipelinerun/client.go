@@ -26,7 +26,8 @@ type Client interface {
 	GetTask(ctx context.Context, key types.NamespacedName) (*crds.Task, error)
 	GetTaskRun(ctx context.Context, key types.NamespacedName) (*crds.TaskRun, error)
 	GetCustomRun(ctx context.Context, key types.NamespacedName) (*crds.CustomRun, error)
-	// The List methods select by parent label, and return the decodable items even with an error.
+	// The List methods select children by their PipelineRun label. If some items cannot be decoded,
+	// they return the other items together with the error.
 	ListTaskRuns(ctx context.Context, run types.NamespacedName) ([]crds.TaskRun, error)
 	ListCustomRuns(ctx context.Context, run types.NamespacedName) ([]crds.CustomRun, error)
 	ListPipelineRuns(ctx context.Context, run types.NamespacedName) ([]crds.PipelineRun, error)
@@ -54,34 +55,35 @@ type ObjectClient interface {
 	DeleteObject(ctx context.Context, object *metav1.PartialObjectMetadata) error
 }
 
-// PinClient completes a pin that Client.CreateRequest has created. *APIClient implements it.
+// PinClient writes a resolved definition into the status of a ResolutionRequest, which pins that
+// version for the run. *APIClient implements it.
 type PinClient interface {
 	PatchRequestStatus(ctx context.Context, request *crds.ResolutionRequest) error
 }
 
 // APIClient implements Client with REST calls. It does not retry.
 type APIClient struct {
-	tekton restclient.Interface // tekton.dev/v1
-	beta   restclient.Interface // tekton.dev/v1beta1
-	core   restclient.Interface
+	tektonV1      restclient.Interface // tekton.dev/v1
+	tektonV1beta1 restclient.Interface // tekton.dev/v1beta1
+	coreV1        restclient.Interface
 }
 
 var _ Client = (*APIClient)(nil)
 
 // NewAPIClient takes clients for tekton.dev/v1, tekton.dev/v1beta1 and the core group.
 func NewAPIClient(tekton, beta restclient.Interface, core typedcorev1.CoreV1Interface) *APIClient {
-	return &APIClient{tekton: tekton, beta: beta, core: core.RESTClient()}
+	return &APIClient{tektonV1: tekton, tektonV1beta1: beta, coreV1: core.RESTClient()}
 }
 
-func withName(request *restclient.Request, resource string, key types.NamespacedName) *restclient.Request {
+func withResourceName(request *restclient.Request, resource string, key types.NamespacedName) *restclient.Request {
 	return request.Namespace(key.Namespace).Resource(resource).Name(key.Name)
 }
 
-func labelledWith(request *restclient.Request, resource string, run types.NamespacedName) *restclient.Request {
+func withPipelineRunSelector(request *restclient.Request, resource string, run types.NamespacedName) *restclient.Request {
 	return request.Namespace(run.Namespace).Resource(resource).Param("labelSelector", runinfo.LabelPipelineRun+"="+run.Name)
 }
 
-func forKind(request *restclient.Request, kind, namespace string) *restclient.Request {
+func requestForKind(request *restclient.Request, kind, namespace string) *restclient.Request {
 	if kind == planner.KindStatefulSet {
 		return request.AbsPath("/apis/apps/v1").Namespace(namespace).Resource("statefulsets")
 	}
@@ -90,70 +92,70 @@ func forKind(request *restclient.Request, kind, namespace string) *restclient.Re
 
 // GetPipelineRun reads a PipelineRun.
 func (c *APIClient) GetPipelineRun(ctx context.Context, key types.NamespacedName) (*crds.PipelineRun, error) {
-	return call.Get[crds.PipelineRun](ctx, withName(c.tekton.Get(), crds.ResourcePipelineRuns, key), crds.KindPipelineRun)
+	return call.Get[crds.PipelineRun](ctx, withResourceName(c.tektonV1.Get(), crds.ResourcePipelineRuns, key), crds.KindPipelineRun)
 }
 
 // GetPipeline reads a Pipeline.
 func (c *APIClient) GetPipeline(ctx context.Context, key types.NamespacedName) (*crds.Pipeline, error) {
-	return call.Get[crds.Pipeline](ctx, withName(c.tekton.Get(), crds.ResourcePipelines, key), crds.KindPipeline)
+	return call.Get[crds.Pipeline](ctx, withResourceName(c.tektonV1.Get(), crds.ResourcePipelines, key), crds.KindPipeline)
 }
 
 // GetTask reads a Task.
 func (c *APIClient) GetTask(ctx context.Context, key types.NamespacedName) (*crds.Task, error) {
-	return call.Get[crds.Task](ctx, withName(c.tekton.Get(), crds.ResourceTasks, key), crds.KindTask)
+	return call.Get[crds.Task](ctx, withResourceName(c.tektonV1.Get(), crds.ResourceTasks, key), crds.KindTask)
 }
 
 // GetTaskRun reads a TaskRun.
 func (c *APIClient) GetTaskRun(ctx context.Context, key types.NamespacedName) (*crds.TaskRun, error) {
-	return call.Get[crds.TaskRun](ctx, withName(c.tekton.Get(), crds.ResourceTaskRuns, key), crds.KindTaskRun)
+	return call.Get[crds.TaskRun](ctx, withResourceName(c.tektonV1.Get(), crds.ResourceTaskRuns, key), crds.KindTaskRun)
 }
 
 // GetCustomRun reads a CustomRun.
 func (c *APIClient) GetCustomRun(ctx context.Context, key types.NamespacedName) (*crds.CustomRun, error) {
-	return call.Get[crds.CustomRun](ctx, withName(c.beta.Get(), crds.ResourceCustomRuns, key), crds.KindCustomRun)
+	return call.Get[crds.CustomRun](ctx, withResourceName(c.tektonV1beta1.Get(), crds.ResourceCustomRuns, key), crds.KindCustomRun)
 }
 
 // ListTaskRuns lists the TaskRuns that have a PipelineRun's label.
 func (c *APIClient) ListTaskRuns(ctx context.Context, run types.NamespacedName) ([]crds.TaskRun, error) {
-	return call.List[crds.TaskRun](ctx, labelledWith(c.tekton.Get(), crds.ResourceTaskRuns, run), crds.KindTaskRun)
+	return call.List[crds.TaskRun](ctx, withPipelineRunSelector(c.tektonV1.Get(), crds.ResourceTaskRuns, run), crds.KindTaskRun)
 }
 
 // ListCustomRuns lists the CustomRuns that have a PipelineRun's label.
 func (c *APIClient) ListCustomRuns(ctx context.Context, run types.NamespacedName) ([]crds.CustomRun, error) {
-	return call.List[crds.CustomRun](ctx, labelledWith(c.beta.Get(), crds.ResourceCustomRuns, run), crds.KindCustomRun)
+	return call.List[crds.CustomRun](ctx, withPipelineRunSelector(c.tektonV1beta1.Get(), crds.ResourceCustomRuns, run), crds.KindCustomRun)
 }
 
 // ListPipelineRuns lists the nested PipelineRuns that have a PipelineRun's label.
 func (c *APIClient) ListPipelineRuns(ctx context.Context, run types.NamespacedName) ([]crds.PipelineRun, error) {
-	return call.List[crds.PipelineRun](ctx, labelledWith(c.tekton.Get(), crds.ResourcePipelineRuns, run), crds.KindPipelineRun)
+	return call.List[crds.PipelineRun](ctx, withPipelineRunSelector(c.tektonV1.Get(), crds.ResourcePipelineRuns, run), crds.KindPipelineRun)
 }
 
 // PatchPipelineRun applies a JSON merge patch to a PipelineRun.
 func (c *APIClient) PatchPipelineRun(ctx context.Context, key types.NamespacedName, patch []byte) (string, error) {
-	return call.Write(ctx, withName(c.tekton.Patch(types.MergePatchType), crds.ResourcePipelineRuns, key), patch)
+	return call.Write(ctx, withResourceName(c.tektonV1.Patch(types.MergePatchType), crds.ResourcePipelineRuns, key), patch)
 }
 
 // PatchPipelineRunStatus patches the status subresource.
 func (c *APIClient) PatchPipelineRunStatus(ctx context.Context, key types.NamespacedName, kind types.PatchType, patch []byte) (string, error) {
-	return call.Write(ctx, withName(c.tekton.Patch(kind), crds.ResourcePipelineRuns, key).SubResource("status"), patch)
+	return call.Write(ctx, withResourceName(c.tektonV1.Patch(kind), crds.ResourcePipelineRuns, key).SubResource("status"), patch)
 }
 
 // CreateTaskRun creates a TaskRun.
 func (c *APIClient) CreateTaskRun(ctx context.Context, run *crds.TaskRun) (string, error) {
-	return post(ctx, c.tekton.Post().Namespace(run.Namespace).Resource(crds.ResourceTaskRuns), run)
+	return postJSON(ctx, c.tektonV1.Post().Namespace(run.Namespace).Resource(crds.ResourceTaskRuns), run)
 }
 
 // CreateCustomRun creates a CustomRun.
 func (c *APIClient) CreateCustomRun(ctx context.Context, run *crds.CustomRun) (string, error) {
-	return post(ctx, c.beta.Post().Namespace(run.Namespace).Resource(crds.ResourceCustomRuns), run)
+	return postJSON(ctx, c.tektonV1beta1.Post().Namespace(run.Namespace).Resource(crds.ResourceCustomRuns), run)
 }
 
 // CreatePipelineRun creates a PipelineRun.
 func (c *APIClient) CreatePipelineRun(ctx context.Context, run *crds.PipelineRun) (string, error) {
-	return post(ctx, c.tekton.Post().Namespace(run.Namespace).Resource(crds.ResourcePipelineRuns), run)
+	return postJSON(ctx, c.tektonV1.Post().Namespace(run.Namespace).Resource(crds.ResourcePipelineRuns), run)
 }
 
-func post(ctx context.Context, request *restclient.Request, object any) (string, error) {
+func postJSON(ctx context.Context, request *restclient.Request, object any) (string, error) {
 	raw, err := json.Marshal(object)
 	if err != nil {
 		return "", fmt.Errorf("encode: %w", err)
@@ -163,12 +165,12 @@ func post(ctx context.Context, request *restclient.Request, object any) (string,
 
 // GetRequest reads a ResolutionRequest.
 func (c *APIClient) GetRequest(ctx context.Context, key types.NamespacedName) (*crds.ResolutionRequest, error) {
-	return call.Get[crds.ResolutionRequest](ctx, c.tekton.Get().AbsPath(resolution.RequestPath(key.Namespace, key.Name)), crds.KindResolutionRequest)
+	return call.Get[crds.ResolutionRequest](ctx, c.tektonV1.Get().AbsPath(resolution.RequestPath(key.Namespace, key.Name)), crds.KindResolutionRequest)
 }
 
 // CreateRequest creates a ResolutionRequest.
 func (c *APIClient) CreateRequest(ctx context.Context, request *crds.ResolutionRequest) error {
-	_, err := post(ctx, c.tekton.Post().AbsPath(resolution.RequestPath(request.Namespace, "")), request)
+	_, err := postJSON(ctx, c.tektonV1.Post().AbsPath(resolution.RequestPath(request.Namespace, "")), request)
 	return err
 }
 
@@ -176,24 +178,24 @@ func (c *APIClient) CreateRequest(ctx context.Context, request *crds.ResolutionR
 func (c *APIClient) PatchRequestStatus(ctx context.Context, request *crds.ResolutionRequest) error {
 	patch, err := json.Marshal(map[string]any{"status": request.Status})
 	if err == nil {
-		_, err = call.Write(ctx, c.tekton.Patch(types.MergePatchType).AbsPath(resolution.RequestPath(request.Namespace, request.Name), "status"), patch)
+		_, err = call.Write(ctx, c.tektonV1.Patch(types.MergePatchType).AbsPath(resolution.RequestPath(request.Namespace, request.Name), "status"), patch)
 	}
 	return err
 }
 
 // CreateClaim creates a PersistentVolumeClaim.
 func (c *APIClient) CreateClaim(ctx context.Context, claim *corev1.PersistentVolumeClaim) error {
-	return c.core.Post().MaxRetries(0).Namespace(claim.Namespace).Resource("persistentvolumeclaims").Body(claim).Do(ctx).Error()
+	return c.coreV1.Post().MaxRetries(0).Namespace(claim.Namespace).Resource("persistentvolumeclaims").Body(claim).Do(ctx).Error()
 }
 
 // CancelTaskRun cancels a TaskRun.
 func (c *APIClient) CancelTaskRun(ctx context.Context, key types.NamespacedName, uid types.UID, version, message string) (string, error) {
-	return patchCancel(ctx, withName(c.tekton.Patch(types.MergePatchType), crds.ResourceTaskRuns, key), uid, version, string(crds.TaskRunSpecStatusCancelled), message)
+	return patchCancel(ctx, withResourceName(c.tektonV1.Patch(types.MergePatchType), crds.ResourceTaskRuns, key), uid, version, string(crds.TaskRunSpecStatusCancelled), message)
 }
 
 // CancelCustomRun cancels a CustomRun.
 func (c *APIClient) CancelCustomRun(ctx context.Context, key types.NamespacedName, uid types.UID, version, message string) (string, error) {
-	return patchCancel(ctx, withName(c.beta.Patch(types.MergePatchType), crds.ResourceCustomRuns, key), uid, version, string(crds.CustomRunSpecStatusCancelled), message)
+	return patchCancel(ctx, withResourceName(c.tektonV1beta1.Patch(types.MergePatchType), crds.ResourceCustomRuns, key), uid, version, string(crds.CustomRunSpecStatusCancelled), message)
 }
 
 // EndPipelineRun sets a PipelineRun's spec.status, and stores the message in an annotation.
@@ -208,7 +210,7 @@ func (c *APIClient) EndPipelineRun(ctx context.Context, key types.NamespacedName
 	return c.PatchPipelineRun(ctx, key, patch)
 }
 
-// patchCancel uses preconditions so that it never writes a recreated or completed child.
+// patchCancel cancels a child run. Its preconditions protect a recreated or completed child.
 func patchCancel(ctx context.Context, request *restclient.Request, uid types.UID, version, status, message string) (string, error) {
 	patch, err := json.Marshal(map[string]map[string]string{
 		"metadata": {"uid": string(uid), "resourceVersion": version},
@@ -222,12 +224,12 @@ func patchCancel(ctx context.Context, request *restclient.Request, uid types.UID
 
 // GetObject reads the metadata of an object.
 func (c *APIClient) GetObject(ctx context.Context, kind string, key types.NamespacedName) (*metav1.PartialObjectMetadata, error) {
-	return call.Get[metav1.PartialObjectMetadata](ctx, forKind(c.tekton.Get(), kind, key.Namespace).Name(key.Name), kind)
+	return call.Get[metav1.PartialObjectMetadata](ctx, requestForKind(c.tektonV1.Get(), kind, key.Namespace).Name(key.Name), kind)
 }
 
 // CreateObject creates an object.
 func (c *APIClient) CreateObject(ctx context.Context, kind string, object metav1.Object) error {
-	_, err := post(ctx, forKind(c.tekton.Post(), kind, object.GetNamespace()), object)
+	_, err := postJSON(ctx, requestForKind(c.tektonV1.Post(), kind, object.GetNamespace()), object)
 	return err
 }
 
@@ -236,7 +238,7 @@ func (c *APIClient) PatchObject(ctx context.Context, object *metav1.PartialObjec
 	metadata["resourceVersion"] = object.ResourceVersion
 	patch, err := json.Marshal(map[string]any{"metadata": metadata})
 	if err == nil {
-		_, err = call.Write(ctx, forKind(c.tekton.Patch(types.MergePatchType), object.Kind, object.Namespace).Name(object.Name), patch)
+		_, err = call.Write(ctx, requestForKind(c.tektonV1.Patch(types.MergePatchType), object.Kind, object.Namespace).Name(object.Name), patch)
 	}
 	return err
 }
@@ -247,6 +249,6 @@ func (c *APIClient) DeleteObject(ctx context.Context, object *metav1.PartialObje
 	if err != nil {
 		return err
 	}
-	return forKind(c.tekton.Delete(), object.Kind, object.Namespace).Name(object.Name).MaxRetries(0).
+	return requestForKind(c.tektonV1.Delete(), object.Kind, object.Namespace).Name(object.Name).MaxRetries(0).
 		SetHeader("Content-Type", "application/json").Body(options).Do(ctx).Error()
 }

@@ -21,29 +21,29 @@ type Config struct {
 	ManagedBy []string
 	// ManagedByLabel is the default app.kubernetes.io/managed-by of TaskRuns. Default: tekton-pipelines.
 	ManagedByLabel string
-	// Release is the annotation pipeline.tekton.dev/release of child TaskRuns. Default: none.
+	// Release sets the annotation pipeline.tekton.dev/release on TaskRuns. Default: none.
 	Release string
 
 	// DefaultTimeout applies to runs and children without a timeout. Default: one hour; negative: none.
 	DefaultTimeout time.Duration
-	// MaxMatrix limits the number of combinations of one task. Default: 256.
+	// MaxMatrix limits the number of matrix combinations of one task. Default: 256.
 	MaxMatrix int
 
 	ParamEnum         bool     // Tekton's feature flag enable-param-enum
-	Alpha             bool     // enable-api-fields: alpha, which allows nested pipelines
+	Alpha             bool     // set for enable-api-fields: alpha, which allows nested pipelines
 	CEL               bool     // Tekton's feature flag enable-cel-in-whenexpression
-	Stable            bool     // enable-api-fields: stable, which rejects beta fields
+	Stable            bool     // set for enable-api-fields: stable, which rejects beta fields
 	Artifacts         bool     // Tekton's feature flag enable-artifacts
 	DisableInlineSpec []string // disable-inline-spec: the kinds that may not embed a spec
 
-	// Resolver selects the external resolvers, which are called through a
-	// ResolutionRequest even if one of that name is built in. Default: none.
+	// Resolver reports whether the named resolver is external. An external resolver is called
+	// through a ResolutionRequest, even if a built-in resolver has the same name. Default: none.
 	Resolver func(name string) bool
-	// DefaultResolver is for references without a name or a resolver: default-resolver-type.
+	// DefaultResolver (default-resolver-type) resolves references that have no name or resolver.
 	DefaultResolver string
 	// ResolutionTimeout limits the resolution of one reference. Default: one minute.
 	ResolutionTimeout time.Duration
-	// Namespace restricts references to Pipelines to one namespace. Default: all namespaces.
+	// Namespace, if set, is the only namespace in which a run may refer to Pipelines.
 	Namespace string
 
 	// Provenance is copied into the status of every run that starts. Default: none.
@@ -55,14 +55,14 @@ type Config struct {
 	Coschedule coschedule.Config
 
 	// These fields record whether Parts has Resolution.Fetch, Objects and Pins.
-	canFetch, hasObjects, canPin bool
+	canFetchRemote, hasObjectClient, canPinDefinitions bool
 }
 
 func (c *Config) canResolve(resolver string) bool {
-	return resolver == resolution.ClusterResolver || c.canFetch && resolution.IsRemote(resolver) || c.Resolver != nil && c.Resolver(resolver)
+	return resolver == resolution.ClusterResolver || c.canFetchRemote && resolution.IsRemote(resolver) || c.Resolver != nil && c.Resolver(resolver)
 }
 
-func (c *Config) rules() validation.Options {
+func (c *Config) validationOptions() validation.Options {
 	return validation.Options{
 		Strict: true, Alpha: c.Alpha, ParamEnum: c.ParamEnum, CEL: c.CEL, MaxMatrix: c.MaxMatrix,
 		Stable: c.Stable, Artifacts: c.Artifacts, DisableInlineSpec: c.DisableInlineSpec,
@@ -70,13 +70,13 @@ func (c *Config) rules() validation.Options {
 	}
 }
 
-// forPlanner applies the defaults and passes in the pure functions of coschedule and concurrency.
-func (c *Config) forPlanner() *planner.Config {
+// plannerConfig applies the defaults and passes in the pure functions of coschedule and concurrency.
+func (c *Config) plannerConfig() *planner.Config {
 	timeout := defaulting.Defaults{Timeout: c.DefaultTimeout}.RunTimeout()
 	return &planner.Config{
 		ManagedBy: c.ManagedBy, Namespace: c.Namespace, DefaultTimeout: timeout, MaxMatrix: cmp.Or(c.MaxMatrix, 256),
-		Provenance: c.Provenance, OmitRefSource: c.OmitRefSource, CanPin: c.canPin, CanManageObjects: c.hasObjects,
-		Check:       check.Options{Rules: c.rules(), CanResolve: c.canResolve},
+		Provenance: c.Provenance, OmitRefSource: c.OmitRefSource, CanPin: c.canPinDefinitions, CanManageObjects: c.hasObjectClient,
+		Check:       check.Options{Rules: c.validationOptions(), CanResolve: c.canResolve},
 		Concurrency: planner.Concurrency{Joined: concurrency.Joined, Join: concurrency.Join, WithArrival: concurrency.WithArrival},
 		Children: children.Config{
 			ManagedByLabel: c.ManagedByLabel, Release: c.Release, DefaultTimeout: timeout, Inherit: concurrency.Inherit,

@@ -9,23 +9,23 @@ import (
 	"millrace/reconcile/pipelinerun/internal/dag"
 )
 
-// decodedRuns saves decoding a large PipelineRun again each time a child completes. A reconcile
-// takes its entry out of the map, so no two workers share one.
-type decodedRuns struct {
+// A decodedRunCache avoids decoding a large PipelineRun again each time a child completes. A
+// reconcile removes its run's entry while it works, so no two workers share an entry.
+type decodedRunCache struct {
 	mu   sync.Mutex
 	runs map[types.NamespacedName]decodedRun
 }
 
 type decodedRun struct {
-	run            *crds.PipelineRun
-	index          *dag.Index
-	childSnapshots []childSnapshot
-	confirmed      bool            // Observation.Confirmed; valid until the version changes
-	gone           map[string]bool // Observation.Gone; the cache overrides it for a recreated child
+	run                  *crds.PipelineRun
+	dagIndex             *dag.Index
+	childSnapshots       []childSnapshot
+	confirmedByAPIServer bool            // saved Observation.Confirmed; valid until the run's resourceVersion changes
+	deletedChildren      map[string]bool // saved Observation.Gone; ignored for a child that reappears in the cache
 }
 
 // take removes a run's entry, and returns it if the UID and version match.
-func (d *decodedRuns) take(key types.NamespacedName, uid types.UID, resourceVersion string) decodedRun {
+func (d *decodedRunCache) take(key types.NamespacedName, uid types.UID, resourceVersion string) decodedRun {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	entry := d.runs[key]
@@ -36,8 +36,8 @@ func (d *decodedRuns) take(key types.NamespacedName, uid types.UID, resourceVers
 	return entry
 }
 
-func (d *decodedRuns) put(key types.NamespacedName, o *observation) {
-	// Another controller's run would leak, because no reconcile sees it complete.
+func (d *decodedRunCache) put(key types.NamespacedName, o *observation) {
+	// Skip another controller's run, whose entry would leak: no reconcile sees it complete.
 	if !o.isManaged() || o.Run.IsDone() || o.Unreadable != nil {
 		return
 	}

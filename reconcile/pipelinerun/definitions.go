@@ -23,8 +23,8 @@ import (
 type definitionLoader struct{ parts *Parts }
 
 func (l definitionLoader) resolutionScope(o *observation) *resolution.Scope {
-	rules := o.config.rules()
-	rules.Strict = false // admission is not strict either
+	rules := o.config.validationOptions()
+	rules.Strict = false // matches admission, which also does not validate strictly
 	return &resolution.Scope{
 		Hooks: l.parts.Resolution, Run: o.Run, Owner: runinfo.OwnerReference(o.Run), GetRequest: l.parts.Client.GetRequest,
 		Watched: o.config.Namespace, External: o.config.Resolver, Timeout: o.config.ResolutionTimeout, Now: time.Now(), Rules: &rules,
@@ -38,7 +38,7 @@ func setDefaultResolver(run *crds.PipelineRun, c Config) {
 	}
 }
 
-// loadPipeline leaves it to the plan to report a spec with no Pipeline or more than one.
+// loadPipeline loads the run's Pipeline. The planner reports a missing or ambiguous reference.
 func (l definitionLoader) loadPipeline(ctx context.Context, o *observation) (err error) {
 	run, s := o.Run, l.resolutionScope(o)
 	switch ref := runinfo.PipelineRef(run); {
@@ -47,18 +47,18 @@ func (l definitionLoader) loadPipeline(ctx context.Context, o *observation) (err
 		_, _, err = resolution.Load(ctx, s, crds.KindPipeline, resolution.Reference[crds.Pipeline]{Embedded: embedded}, l.getPipeline)
 		run.Spec.PipelineSpec = &embedded.Spec
 	case ref == nil, (ref.Name == "") == (ref.Resolver == ""):
-	case ref.Name != "" || shouldResolve(run):
-		from := resolution.Reference[crds.Pipeline]{Name: ref.Name, Remote: ref.ResolverRef, PinnedBy: o.pipelinePinnedBy()}
+	case ref.Name != "" || shouldResolvePipeline(run):
+		from := resolution.Reference[crds.Pipeline]{Name: ref.Name, Remote: ref.ResolverRef, PinnedBy: o.pinnedPipelineOwner()}
 		o.Pipeline, o.Lookup, err = resolution.Load(ctx, s, crds.KindPipeline, from, l.getPipeline)
 	}
 	return err
 }
 
-func shouldResolve(run *crds.PipelineRun) bool {
+func shouldResolvePipeline(run *crds.PipelineRun) bool {
 	return run.HasStarted() || !run.IsPending() && !run.IsCancelled()
 }
 
-func (l definitionLoader) loadByName(ctx context.Context, o *observation, p planner.Plan) error {
+func (l definitionLoader) loadLocalDefinitions(ctx context.Context, o *observation, p planner.Plan) error {
 	s := l.resolutionScope(o)
 	for _, name := range p.Tasks {
 		task, outcome, err := resolution.Load(ctx, s, crds.KindTask, resolution.Reference[crds.Task]{Name: name}, l.getTask)
@@ -70,7 +70,7 @@ func (l definitionLoader) loadByName(ctx context.Context, o *observation, p plan
 			local.Spec = &task.Spec
 		}
 		o.Definitions.Tasks[name] = local
-		o.addIfPending(outcome)
+		o.trackPendingLookup(outcome)
 	}
 	for _, key := range p.Pipelines {
 		_, outcome, err := resolution.Load(ctx, s, crds.KindPipeline, resolution.Reference[crds.Pipeline]{Name: key.Name}, l.getPipeline)
@@ -78,18 +78,19 @@ func (l definitionLoader) loadByName(ctx context.Context, o *observation, p plan
 			return err
 		}
 		o.Definitions.Pipelines[key] = outcome.Err
-		o.addIfPending(outcome)
+		o.trackPendingLookup(outcome)
 	}
 	return nil
 }
 
-func (o *observation) addIfPending(outcome resolution.Outcome) {
+func (o *observation) trackPendingLookup(outcome resolution.Outcome) {
 	if outcome.Pending {
 		o.Definitions.Pending = append(o.Definitions.Pending, outcome)
 	}
 }
 
-// getTask falls back to the API server, because a Task created with its run may not be cached yet.
+// getTask reads a Task from the cache, or else from the API server. A Task that was created
+// together with its run may not be cached yet.
 func (l definitionLoader) getTask(ctx context.Context, key types.NamespacedName) (task *crds.Task, unavailable, err error) {
 	if task, unavailable, err = call.Find(ctx, key, l.parts.Caches.Task, l.parts.Client.GetTask); err != nil {
 		err = fmt.Errorf("get Task: %w", err)
@@ -104,8 +105,8 @@ func (l definitionLoader) getPipeline(ctx context.Context, key types.NamespacedN
 	return pipeline, unavailable, err
 }
 
-// loadRemote resolves each distinct reference once, and keeps the worst verification result.
-func (l definitionLoader) loadRemote(ctx context.Context, o *observation, refs []planner.RemoteRef) (err error) {
+// loadRemoteDefinitions resolves each distinct reference once, and keeps the worst verification result.
+func (l definitionLoader) loadRemoteDefinitions(ctx context.Context, o *observation, refs []planner.RemoteRef) (err error) {
 	s, resolved := l.resolutionScope(o), map[string]check.Remote{}
 	for _, ref := range refs {
 		id := fmt.Sprintf("%s %#v", ref.Kind, ref.Ref)
@@ -114,9 +115,9 @@ func (l definitionLoader) loadRemote(ctx context.Context, o *observation, refs [
 		switch {
 		case ok:
 		case ref.Kind == crds.KindPipeline:
-			_, remote.Outcome, err = resolution.Load(ctx, s, ref.Kind, resolution.Reference[crds.Pipeline]{Remote: ref.Ref, PinnedBy: o.pinnedBy()}, l.getPipeline)
+			_, remote.Outcome, err = resolution.Load(ctx, s, ref.Kind, resolution.Reference[crds.Pipeline]{Remote: ref.Ref, PinnedBy: o.pinnedTasksOwner()}, l.getPipeline)
 		default:
-			task, remote.Outcome, err = resolution.Load(ctx, s, ref.Kind, resolution.Reference[crds.Task]{Remote: ref.Ref, PinnedBy: o.pinnedBy()}, l.getTask)
+			task, remote.Outcome, err = resolution.Load(ctx, s, ref.Kind, resolution.Reference[crds.Task]{Remote: ref.Ref, PinnedBy: o.pinnedTasksOwner()}, l.getTask)
 		}
 		if err != nil {
 			return err
@@ -133,8 +134,8 @@ func (l definitionLoader) loadRemote(ctx context.Context, o *observation, refs [
 	return nil
 }
 
-// ancestors returns the check.AncestorKey of each run that encloses run, nearest first.
-func (l definitionLoader) ancestors(ctx context.Context, run *crds.PipelineRun) (pipelines []types.NamespacedName, err error) {
+// ancestorPipelines returns the Pipeline key of each PipelineRun that encloses run, nearest first.
+func (l definitionLoader) ancestorPipelines(ctx context.Context, run *crds.PipelineRun) (pipelines []types.NamespacedName, err error) {
 	for len(pipelines) <= check.MaxNesting {
 		controller := metav1.GetControllerOf(run)
 		if controller == nil || controller.Kind != crds.KindPipelineRun {
@@ -148,32 +149,34 @@ func (l definitionLoader) ancestors(ctx context.Context, run *crds.PipelineRun) 
 		case parent == nil || parent.UID != controller.UID:
 			return pipelines, nil // the parent is gone, and garbage collection will delete this run
 		}
-		pipeline, _ := check.AncestorKey(runinfo.PipelineRef(parent), parent.Namespace) // an invalid reference matches no Pipeline
+		pipeline, _ := check.AncestorKey(runinfo.PipelineRef(parent), parent.Namespace) // ignore the error: an invalid reference cannot be part of a cycle
 		pipelines = append(pipelines, pipeline)
 		run = parent
 	}
 	return pipelines, nil
 }
 
-// pinnedBy returns the run whose pins hold the definitions of pipeline tasks. A run reads
-// its own pins, so that a start that is repeated after a crash sees the same versions.
-func (o *observation) pinnedBy() types.UID {
-	if !o.config.canPin {
+// pinnedTasksOwner returns the UID of the run that owns the pinned (stored) Task definitions, or
+// "". A start that is repeated after a crash reads them, and so sees the same versions.
+func (o *observation) pinnedTasksOwner() types.UID {
+	if !o.config.canPinDefinitions {
 		return ""
 	}
 	return o.Run.UID
 }
 
-// pipelinePinnedBy returns the run whose pin holds the Pipeline: the parent of a nested run.
-func (o *observation) pipelinePinnedBy() types.UID {
-	if o.config.canPin && runinfo.IsNested(o.Run) {
+// pinnedPipelineOwner returns the UID of the run that stored this run's resolved Pipeline. For a
+// nested run, that is its parent.
+func (o *observation) pinnedPipelineOwner() types.UID {
+	if o.config.canPinDefinitions && runinfo.IsNested(o.Run) {
 		return metav1.GetControllerOfNoCopy(o.Run).UID
 	}
-	return o.pinnedBy()
+	return o.pinnedTasksOwner()
 }
 
-// createPin needs two writes, because the API server ignores the status in a create.
-func (l definitionLoader) createPin(ctx context.Context, pin *crds.ResolutionRequest) error {
+// createPinnedDefinition stores a resolved definition in a ResolutionRequest. It needs two writes,
+// because the API server ignores the status in a create.
+func (l definitionLoader) createPinnedDefinition(ctx context.Context, pin *crds.ResolutionRequest) error {
 	empty := *pin
 	empty.Status = crds.ResolutionRequestStatus{}
 	if err := l.parts.Client.CreateRequest(ctx, &empty); err != nil && !apierrors.IsAlreadyExists(err) {

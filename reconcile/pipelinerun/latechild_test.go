@@ -29,7 +29,7 @@ func TestChildCreatedAfterCompletionIsCancelled(t *testing.T) {
 			c := newCluster(t, oneTask)
 			c.patch(crds.ResourcePipelineRuns, "run", `{"spec":{"status":"Cancelled"}}`)
 			c.settle(nil)
-			if !c.run().IsDone() || !c.rec.settled.Is(runKey, c.run().ResourceVersion) || c.rec.HasUnended(c.run().UID) {
+			if !c.run().IsDone() || !c.rec.completedRuns.Is(runKey, c.run().ResourceVersion) || c.rec.HasUnended(c.run().UID) {
 				t.Fatalf("the run is at %+v", c.run().Succeeded())
 			}
 			calls := len(c.Calls)

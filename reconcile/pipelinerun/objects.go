@@ -21,14 +21,14 @@ import (
 	"millrace/reconcile/rerun"
 )
 
-// claimProtection keeps a deleted PVC for as long as a pod refers to it, even a completed one.
-const claimProtection = "kubernetes.io/pvc-protection"
+// pvcProtectionFinalizer keeps a deleted PVC while any pod refers to it, even a completed pod.
+const pvcProtectionFinalizer = "kubernetes.io/pvc-protection"
 
 // An objectManager handles a run's PVCs and affinity assistants, which are not cached.
 type objectManager struct{ parts *Parts }
 
-// find returns the first of the named objects that exists.
-func (m objectManager) find(ctx context.Context, kind, namespace string, names ...string) (_ *metav1.PartialObjectMetadata, found bool, _ error) {
+// findFirstExisting returns the first of the named objects that exists.
+func (m objectManager) findFirstExisting(ctx context.Context, kind, namespace string, names ...string) (_ *metav1.PartialObjectMetadata, found bool, _ error) {
 	for _, name := range names {
 		if len(utilvalidation.IsDNS1123Subdomain(name)) > 0 {
 			continue
@@ -45,22 +45,22 @@ func (m objectManager) find(ctx context.Context, kind, namespace string, names .
 }
 
 func (m objectManager) delete(ctx context.Context, run *crds.PipelineRun, a planner.DeleteObject) error {
-	object, found, err := m.find(ctx, a.Kind, run.Namespace, a.Name)
+	object, found, err := m.findFirstExisting(ctx, a.Kind, run.Namespace, a.Name)
 	if !found || slices.ContainsFunc(object.OwnerReferences, func(owner metav1.OwnerReference) bool { return owner.UID != run.UID }) {
 		return err
 	}
 	if a.Kind == planner.KindStatefulSet && !metav1.IsControlledBy(object, run) {
-		return nil // not ours: unlike a PVC's name, a StatefulSet's name lacks the run's UID
+		return nil // a StatefulSet's name lacks the run's UID, so this one may not belong to the run
 	}
 	if object.DeletionTimestamp == nil {
 		if err := m.parts.Objects.DeleteObject(ctx, object); err != nil || !a.Unprotect {
 			return err
 		}
-		if object, found, err = m.find(ctx, a.Kind, run.Namespace, a.Name); !found {
+		if object, found, err = m.findFirstExisting(ctx, a.Kind, run.Namespace, a.Name); !found {
 			return err
 		}
 	}
-	i := slices.Index(object.Finalizers, claimProtection)
+	i := slices.Index(object.Finalizers, pvcProtectionFinalizer)
 	if i < 0 || !a.Unprotect || object.DeletionTimestamp == nil {
 		return nil
 	}
@@ -70,7 +70,7 @@ func (m objectManager) delete(ctx context.Context, run *crds.PipelineRun, a plan
 func (m objectManager) createAssistant(ctx context.Context, o *observation, set *appsv1.StatefulSet) (replan bool, err error) {
 	err = m.parts.Objects.CreateObject(ctx, planner.KindStatefulSet, set)
 	if apierrors.IsAlreadyExists(err) { // an earlier run may have had the same name
-		existing, found, getErr := m.find(ctx, planner.KindStatefulSet, set.Namespace, set.Name)
+		existing, found, getErr := m.findFirstExisting(ctx, planner.KindStatefulSet, set.Namespace, set.Name)
 		if getErr != nil {
 			return false, getErr
 		}
@@ -78,10 +78,10 @@ func (m objectManager) createAssistant(ctx context.Context, o *observation, set 
 			err = errNameInUse(planner.KindStatefulSet, set.Name)
 		}
 	}
-	return o.recordCreate(set.Name, err)
+	return o.handleCreateResult(set.Name, err)
 }
 
-func (m objectManager) shareClaim(ctx context.Context, o *observation, claim *metav1.PartialObjectMetadata) (replan bool, err error) {
+func (m objectManager) addRunAsPVCOwner(ctx context.Context, o *observation, claim *metav1.PartialObjectMetadata) (replan bool, err error) {
 	self := runinfo.OwnerReference(o.Run)
 	self.Controller = nil
 	err = m.parts.Objects.PatchObject(ctx, claim, map[string]any{"ownerReferences": append(slices.Clip(claim.OwnerReferences), self)})
@@ -92,8 +92,8 @@ func (m objectManager) shareClaim(ctx context.Context, o *observation, claim *me
 	return false, err
 }
 
-// observeTakeover finds the PVCs and affinity assistants of a run that Tekton started.
-func (m objectManager) observeTakeover(ctx context.Context, o *observation) error {
+// observeTektonObjects finds the PVCs and affinity assistants of a run that Tekton started.
+func (m objectManager) observeTektonObjects(ctx context.Context, o *observation) error {
 	run := o.Run
 	if m.parts.Objects == nil || run.IsDone() || !runinfo.IsLegacy(run) {
 		return nil
@@ -102,7 +102,7 @@ func (m objectManager) observeTakeover(ctx context.Context, o *observation) erro
 	if run.Status.Provenance != nil {
 		flags = run.Status.Provenance.FeatureFlags
 	}
-	if _, legacy := flags["keepPodOnCancel"]; legacy { // written by an older Millrace; Tekton's key is enableKeepPodOnCancel
+	if _, legacy := flags["keepPodOnCancel"]; legacy { // an older Millrace started the run; Tekton names this flag enableKeepPodOnCancel
 		return nil
 	}
 	assistants, err := m.findAssistants(ctx, run)
@@ -118,7 +118,7 @@ func (m objectManager) observeTakeover(ctx context.Context, o *observation) erro
 			continue
 		}
 		assistantClaim := coschedule.TektonAssistantClaimName(run, b)
-		switch claim, found, err := m.find(ctx, planner.KindPVC, run.Namespace, coschedule.TektonClaimName(run.UID, b), assistantClaim); {
+		switch claim, found, err := m.findFirstExisting(ctx, planner.KindPVC, run.Namespace, coschedule.TektonClaimName(run.UID, b), assistantClaim); {
 		case err != nil:
 			return err
 		case found:
@@ -142,7 +142,7 @@ func (m objectManager) findAssistants(ctx context.Context, run *crds.PipelineRun
 		}
 	}
 	for _, workspace := range workspaces {
-		set, found, err := m.find(ctx, planner.KindStatefulSet, run.Namespace, coschedule.AssistantName(run.Name, workspace))
+		set, found, err := m.findFirstExisting(ctx, planner.KindStatefulSet, run.Namespace, coschedule.AssistantName(run.Name, workspace))
 		if err != nil {
 			return nil, err
 		}

@@ -43,7 +43,7 @@ func (c objectCluster) restart() {
 func (c objectCluster) names(kind string) []string { return slices.Sorted(maps.Keys(c.Objects[kind])) }
 
 func (c objectCluster) CreateClaim(ctx context.Context, claim *corev1.PersistentVolumeClaim) error {
-	claim.Finalizers = []string{claimProtection}
+	claim.Finalizers = []string{pvcProtectionFinalizer}
 	return c.CreateObject(ctx, planner.KindPVC, claim)
 }
 

@@ -25,19 +25,19 @@ type observation struct {
 	planner.Observation
 
 	config         Config
-	childSnapshots []childSnapshot // parallel to Caches.Children
+	childSnapshots []childSnapshot // one snapshot for each entry of Caches.Children
 }
 
 func (o *observation) isManaged() bool { return runinfo.IsManagedBy(o.Run, o.config.ManagedBy) }
 
-// observe returns nil if the run does not exist. While the caches are untrusted, it reads from the
-// API server. Otherwise a cancelled run could complete and leave a child running.
+// observe reads a run and its children. It returns nil if the run does not exist. While the caches
+// may be stale, it reads from the API server, so that a cancelled run misses no running child.
 func (r *Reconciler) observe(ctx context.Context, key types.NamespacedName) (*observation, error) {
 	uid, version, _ := r.parts.Caches.Known(key)
 	last := r.decodedRuns.take(key, uid, version)
 	untrusted := r.parts.Gate.InDoubt(key)
 	o := &observation{config: r.currentConfig(), childSnapshots: last.childSnapshots, Observation: planner.Observation{
-		Run: last.run, Index: last.index, Gone: last.gone, Confirmed: last.confirmed,
+		Run: last.run, Index: last.dagIndex, Gone: last.deletedChildren, Confirmed: last.confirmedByAPIServer,
 		Results: map[string][]crds.TaskRunResult{}, Rejected: planner.Rejections{},
 		Definitions: check.Definitions{Tasks: map[string]check.LocalTask{}, Remote: map[string]check.Remote{}, Pipelines: map[types.NamespacedName]error{}},
 	}}
@@ -46,7 +46,7 @@ func (r *Reconciler) observe(ctx context.Context, key types.NamespacedName) (*ob
 	}
 	if err := r.observeRun(ctx, key, untrusted, o); err != nil || o.Run == nil {
 		if err == nil {
-			r.unrecorded.prune(key, nil)
+			r.unrecordedChildren.prune(key, nil)
 		}
 		return nil, err
 	}
@@ -56,7 +56,7 @@ func (r *Reconciler) observe(ctx context.Context, key types.NamespacedName) (*ob
 	if err := r.observeChildren(ctx, key, untrusted, o); err != nil {
 		return nil, err
 	}
-	if err := r.observeUnrecorded(ctx, key, o); err != nil {
+	if err := r.observeUnrecordedChildren(ctx, key, o); err != nil {
 		return nil, err
 	}
 	if o.ChildrenListed = untrusted; untrusted {
@@ -67,14 +67,14 @@ func (r *Reconciler) observe(ctx context.Context, key types.NamespacedName) (*ob
 
 func (r *Reconciler) observeRun(ctx context.Context, key types.NamespacedName, fromServer bool, o *observation) (err error) {
 	if o.Run != nil && !fromServer {
-		return nil // decoded by an earlier reconcile
+		return nil // an earlier reconcile has already decoded the run
 	}
-	o.Run, o.Unreadable, err = r.runs.Read(ctx, key, fromServer)
+	o.Run, o.Unreadable, err = r.runClient.Read(ctx, key, fromServer)
 	o.Confirmed = o.Confirmed || fromServer && o.Run != nil && o.Unreadable == nil
 	return err
 }
 
-func (r *Reconciler) readHead(key types.NamespacedName) (crds.PipelineRun, bool, error) {
+func (r *Reconciler) readPartialRun(key types.NamespacedName) (crds.PipelineRun, bool, error) {
 	head, ok, err := r.parts.Caches.Head(key)
 	return crds.PipelineRun{
 		ObjectMeta: head.ObjectMeta,
@@ -98,12 +98,12 @@ func (r *Reconciler) observeChildren(ctx context.Context, key types.NamespacedNa
 		o.childSnapshots[i] = current
 		found := current.children
 		if untrusted {
-			if found, err = r.listLive(ctx, key, ofKind, o.Run, found); err != nil {
+			if found, err = r.listLiveChildren(ctx, key, ofKind, o.Run, found); err != nil {
 				return err
 			}
 		}
 		if len(o.Children) == 0 {
-			o.Children = slices.Clip(found) // most runs have children of one kind
+			o.Children = slices.Clip(found) // avoids a copy, because most runs have children of only one kind
 			continue
 		}
 		o.Children = append(o.Children, found...)
@@ -111,8 +111,8 @@ func (r *Reconciler) observeChildren(ctx context.Context, key types.NamespacedNa
 	return nil
 }
 
-// listLive lists children from the API server. The next reconcile waits for the cache to catch up.
-func (r *Reconciler) listLive(ctx context.Context, key types.NamespacedName, ofKind Children, run *crds.PipelineRun, cached []*dag.Child) ([]*dag.Child, error) {
+// listLiveChildren lists children from the API server. The next reconcile waits for the cache to catch up.
+func (r *Reconciler) listLiveChildren(ctx context.Context, key types.NamespacedName, ofKind Children, run *crds.PipelineRun, cached []*dag.Child) ([]*dag.Child, error) {
 	all, err := ofKind.listLive(ctx, r.parts.Client, run, cached)
 	for _, c := range all {
 		r.parts.Gate.Wrote(key, ofKind.cache, c.Version)
@@ -123,26 +123,27 @@ func (r *Reconciler) listLive(ctx context.Context, key types.NamespacedName, ofK
 // observePipeline reads what a run needs in order to start, or to be taken over from Tekton.
 func (r *Reconciler) observePipeline(ctx context.Context, o *observation) (err error) {
 	if o.Run.Status.PipelineSpec != nil {
-		return r.objects.observeTakeover(ctx, o)
+		return r.objects.observeTektonObjects(ctx, o)
 	}
 	if o.Run.IsDone() || o.Unreadable != nil {
 		return nil //nolint:nilerr // the plan reports an unreadable run
 	}
-	if err := r.observeSlot(ctx, o); err != nil || o.Wait != nil {
+	if err := r.observeConcurrency(ctx, o); err != nil || o.Wait != nil {
 		return err
 	}
 	setDefaultResolver(o.Run, o.config)
 	if rerun.Requested(o.Run) {
-		return r.reruns.observe(ctx, o)
+		return r.rerunObserver.observe(ctx, o)
 	}
-	if o.Definitions.Ancestors, err = r.definitions.ancestors(ctx, o.Run); err != nil {
+	if o.Definitions.Ancestors, err = r.definitions.ancestorPipelines(ctx, o.Run); err != nil {
 		return err
 	}
 	return r.definitions.loadPipeline(ctx, o)
 }
 
-// observeSlot requests a slot for a concurrency group member, or else reads the run's arrival.
-func (r *Reconciler) observeSlot(ctx context.Context, o *observation) (err error) {
+// observeConcurrency asks whether a run may start in its concurrency group. For a run that has not
+// joined a group, it reads the resourceVersion that will decide the run's place in the queue.
+func (r *Reconciler) observeConcurrency(ctx context.Context, o *observation) (err error) {
 	o.Wait, o.Arrival = nil, ""
 	switch run := o.Run; {
 	case r.parts.Groups == nil:
@@ -156,22 +157,23 @@ func (r *Reconciler) observeSlot(ctx context.Context, o *observation) (err error
 	return err
 }
 
-func (r *Reconciler) lookUp(ctx context.Context, key types.NamespacedName, o *observation, p planner.Plan) (replan bool, result reconcile.Result, err error) {
+func (r *Reconciler) performLookups(ctx context.Context, key types.NamespacedName, o *observation, p planner.Plan) (replan bool, result reconcile.Result, err error) {
 	if p.Confirm {
-		return r.confirmRun(ctx, key, o)
+		return r.rereadRunFromAPIServer(ctx, key, o)
 	}
-	if err := r.definitions.loadByName(ctx, o, p); err != nil {
+	if err := r.definitions.loadLocalDefinitions(ctx, o, p); err != nil {
 		return true, result, err
 	}
 	if err := r.lookUpChildren(ctx, key, o, p); err != nil {
 		return true, result, err
 	}
-	return true, result, r.definitions.loadRemote(ctx, o, p.Remote)
+	return true, result, r.definitions.loadRemoteDefinitions(ctx, o, p.Remote)
 }
 
-// confirmRun reads the run from the API server. It retries an undecodable response. If the run has
-// changed, its status may have been erased, so confirmRun observes the pipeline again.
-func (r *Reconciler) confirmRun(ctx context.Context, key types.NamespacedName, o *observation) (replan bool, result reconcile.Result, err error) {
+// rereadRunFromAPIServer reads the run from the API server to check that the cached copy is current. If the run
+// has changed, it loads the pipeline again, because the status may have been erased. An undecodable
+// response is an error, so that the read is retried.
+func (r *Reconciler) rereadRunFromAPIServer(ctx context.Context, key types.NamespacedName, o *observation) (replan bool, result reconcile.Result, err error) {
 	live := *o
 	if err := r.observeRun(ctx, key, true, &live); err != nil {
 		return false, result, err
@@ -195,26 +197,26 @@ func (r *Reconciler) confirmRun(ctx context.Context, key types.NamespacedName, o
 
 func (r *Reconciler) lookUpChildren(ctx context.Context, key types.NamespacedName, o *observation, p planner.Plan) error {
 	for _, name := range p.Results {
-		results, err := r.readResults(ctx, key, o.kindOf(name), name)
+		results, err := r.readResults(ctx, key, o.childKind(name), name)
 		if err != nil {
 			return err
 		}
 		o.Results[name] = results
 	}
 	if len(p.Kinds) > 0 {
-		if err := r.listKinds(ctx, key, o, p.Kinds); err != nil {
+		if err := r.listChildrenOfKinds(ctx, key, o, p.Kinds); err != nil {
 			return err
 		}
 	}
 	for _, name := range p.Missing {
-		if err := r.readChild(ctx, key, o, o.kindOf(name), name); err != nil {
+		if err := r.readChild(ctx, key, o, o.childKind(name), name); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (r *Reconciler) listKinds(ctx context.Context, key types.NamespacedName, o *observation, kinds []string) error {
+func (r *Reconciler) listChildrenOfKinds(ctx context.Context, key types.NamespacedName, o *observation, kinds []string) error {
 	for _, ofKind := range r.parts.Caches.Children {
 		if !slices.Contains(kinds, ofKind.kind) {
 			continue
@@ -222,7 +224,7 @@ func (r *Reconciler) listKinds(ctx context.Context, key types.NamespacedName, o 
 		hasKind := func(c *dag.Child) bool { return c.Kind == ofKind.kind }
 		others := slices.DeleteFunc(slices.Clone(o.Children), hasKind)
 		known := slices.DeleteFunc(slices.Clone(o.Children), func(c *dag.Child) bool { return !hasKind(c) })
-		listed, err := r.listLive(ctx, key, ofKind, o.Run, known)
+		listed, err := r.listLiveChildren(ctx, key, ofKind, o.Run, known)
 		if err != nil {
 			return err
 		}
@@ -232,7 +234,7 @@ func (r *Reconciler) listKinds(ctx context.Context, key types.NamespacedName, o 
 	return nil
 }
 
-func (o *observation) kindOf(name string) string {
+func (o *observation) childKind(name string) string {
 	for _, c := range o.Children {
 		if c.Name == name {
 			return c.Kind
@@ -248,7 +250,7 @@ func (o *observation) kindOf(name string) string {
 
 // readChild gets an uncached child from the API server. An object with another owner counts as gone.
 func (r *Reconciler) readChild(ctx context.Context, key types.NamespacedName, o *observation, kind, name string) error {
-	live, err := getChild(ctx, r.parts.Client, siblingKey(key, name), kind)
+	live, err := getChild(ctx, r.parts.Client, keyInSameNamespace(key, name), kind)
 	switch {
 	case apierrors.IsNotFound(err):
 		o.Gone[name] = true
@@ -264,9 +266,10 @@ func (r *Reconciler) readChild(ctx context.Context, key types.NamespacedName, o 
 	return nil
 }
 
-// addLiveChild keeps a completed child's results too, because the cache may still lack them.
+// addLiveChild adds a child that was read from the API server to the observation. It includes a
+// completed child's results, because the cache may still lack them.
 func (r *Reconciler) addLiveChild(key types.NamespacedName, o *observation, live liveChild) {
-	r.parts.Gate.Wrote(key, r.parts.Caches.forKind(live.Kind), live.object.GetResourceVersion())
+	r.parts.Gate.Wrote(key, r.parts.Caches.cacheForKind(live.Kind), live.object.GetResourceVersion())
 	o.Children = append(o.Children, &live.Child)
 	if live.Done() {
 		o.Results[live.Name] = live.results
@@ -288,7 +291,7 @@ func getChild(ctx context.Context, client Client, key types.NamespacedName, kind
 		if err != nil {
 			return liveChild{}, err
 		}
-		return liveChild{summarizeCustomRun(run), run, customResults(run), run.Spec.Params}, nil
+		return liveChild{summarizeCustomRun(run), run, customRunResults(run), run.Spec.Params}, nil
 	case crds.KindPipelineRun:
 		run, err := client.GetPipelineRun(ctx, key)
 		if err != nil {
@@ -306,22 +309,22 @@ func getChild(ctx context.Context, client Client, key types.NamespacedName, kind
 
 // readResults returns the results of a completed child. A deleted or undecodable child has none.
 func (r *Reconciler) readResults(ctx context.Context, key types.NamespacedName, kind, name string) ([]crds.TaskRunResult, error) {
-	childKey := siblingKey(key, name)
+	childKey := keyInSameNamespace(key, name)
 	switch kind {
 	case crds.KindCustomRun:
-		run, err := getCompleted(ctx, childKey, r.parts.Caches.CustomRun, r.parts.Client.GetCustomRun)
+		run, err := getCompletedChild(ctx, childKey, r.parts.Caches.CustomRun, r.parts.Client.GetCustomRun)
 		if run == nil || err != nil {
 			return nil, err
 		}
-		return customResults(run), nil
+		return customRunResults(run), nil
 	case crds.KindPipelineRun:
-		run, err := getCompleted(ctx, childKey, r.parts.Caches.PipelineRun, r.parts.Client.GetPipelineRun)
+		run, err := getCompletedChild(ctx, childKey, r.parts.Caches.PipelineRun, r.parts.Client.GetPipelineRun)
 		if run == nil || err != nil {
 			return nil, err
 		}
 		return pipelineResults(run), nil
 	default:
-		run, err := getCompleted(ctx, childKey, r.parts.Caches.TaskRun, r.parts.Client.GetTaskRun)
+		run, err := getCompletedChild(ctx, childKey, r.parts.Caches.TaskRun, r.parts.Client.GetTaskRun)
 		if run == nil || err != nil {
 			return nil, err
 		}
@@ -329,8 +332,8 @@ func (r *Reconciler) readResults(ctx context.Context, key types.NamespacedName, 
 	}
 }
 
-// getCompleted reads from the API server unless the cache shows the child as completed.
-func getCompleted[T any, P interface {
+// getCompletedChild reads a child from the API server, unless it is cached as completed.
+func getCompletedChild[T any, P interface {
 	*T
 	IsDone() bool
 }](
@@ -348,7 +351,7 @@ func getCompleted[T any, P interface {
 	return run, nil
 }
 
-func customResults(run *crds.CustomRun) []crds.TaskRunResult {
+func customRunResults(run *crds.CustomRun) []crds.TaskRunResult {
 	results := make([]crds.TaskRunResult, 0, len(run.Status.Results))
 	for _, result := range run.Status.Results {
 		results = append(results, crds.TaskRunResult{Name: result.Name, Type: crds.ParamTypeString, Value: crds.NewString(result.Value)})
@@ -364,8 +367,8 @@ func pipelineResults(run *crds.PipelineRun) []crds.TaskRunResult {
 	return results
 }
 
-// siblingKey returns the key of another object in the same namespace.
-func siblingKey(key types.NamespacedName, name string) types.NamespacedName {
+// keyInSameNamespace returns the key of another object in the same namespace.
+func keyInSameNamespace(key types.NamespacedName, name string) types.NamespacedName {
 	key.Name = name
 	return key
 }

@@ -30,13 +30,13 @@ type Caches struct {
 	CustomRun   func(types.NamespacedName) (crds.CustomRun, bool, error)
 	Children    []Children
 
-	// PipelineRuns, TaskRuns and CustomRuns let the gate wait until a cache has seen a write.
+	// The Gate uses these three caches to delay a reconcile until they show this process's writes.
 	PipelineRuns reconcile.Cache
 	TaskRuns     reconcile.Cache
 	CustomRuns   reconcile.Cache
 }
 
-func (c *Caches) forKind(kind string) reconcile.Cache {
+func (c *Caches) cacheForKind(kind string) reconcile.Cache {
 	switch kind {
 	case crds.KindCustomRun:
 		return c.CustomRuns
@@ -47,7 +47,7 @@ func (c *Caches) forKind(kind string) reconcile.Cache {
 	}
 }
 
-// Head is the part of a PipelineRun that is decoded if the whole object cannot be.
+// Head holds the fields of a PipelineRun that are decoded when decoding the whole object fails.
 type Head struct {
 	metav1.ObjectMeta `json:"metadata"`
 
@@ -71,9 +71,10 @@ type Parts struct {
 	Settings func(*Config)
 	// Resolution adds the built-in remote resolvers and verification. Optional.
 	Resolution resolution.Hooks
-	// Objects adds PVC cleanup, affinity assistants and takeover from Tekton. Optional.
+	// Objects enables PVC cleanup, affinity assistants and migration from Tekton. Optional.
 	Objects ObjectClient
-	// Pins makes the children of a run use the remote definitions that it resolved. Optional.
+	// Pins stores each resolved remote definition, so that child runs use the same version.
+	// Optional.
 	Pins PinClient
 	// Groups enforces the limits of concurrency groups. Optional.
 	Groups *concurrency.Groups
@@ -81,79 +82,80 @@ type Parts struct {
 
 // Reconciler executes PipelineRuns.
 type Reconciler struct {
-	config Config
-	parts  Parts
-	runs   shell.Runs[crds.PipelineRun, *crds.PipelineRun]
+	config    Config
+	parts     Parts
+	runClient shell.Runs[crds.PipelineRun, *crds.PipelineRun]
 
-	definitions definitionLoader
-	objects     objectManager
-	reruns      rerunObserver
+	definitions   definitionLoader
+	objects       objectManager
+	rerunObserver rerunObserver
 
-	decodedRuns decodedRuns
-	settled     reconcile.Settled
-	unrecorded  unrecordedChildren
+	decodedRuns        decodedRunCache
+	completedRuns      reconcile.Settled
+	unrecordedChildren unrecordedChildren
 }
 
 // New returns a Reconciler. It starts no goroutines.
 func New(config Config, parts Parts) *Reconciler {
 	r := &Reconciler{config: config, parts: parts}
 	r.definitions, r.objects = definitionLoader{&r.parts}, objectManager{&r.parts}
-	r.reruns = rerunObserver{&r.parts, r.definitions, r.objects}
+	r.rerunObserver = rerunObserver{&r.parts, r.definitions, r.objects}
 	tracker := &shell.Tracker{Gate: parts.Gate, Cache: parts.Caches.PipelineRuns, Known: parts.Caches.Known}
-	r.runs = shell.Runs[crds.PipelineRun, *crds.PipelineRun]{
-		Tracker: tracker, Kind: crds.KindPipelineRun, Cached: parts.Caches.PipelineRun, Head: r.readHead,
+	r.runClient = shell.Runs[crds.PipelineRun, *crds.PipelineRun]{
+		Tracker: tracker, Kind: crds.KindPipelineRun, Cached: parts.Caches.PipelineRun, Head: r.readPartialRun,
 		Recorder: parts.Recorder, Started: parts.Trace.Started, Completed: r.traceDone,
 	}
 	if parts.Client != nil { // the client is optional for a Reconciler that only receives watch events
-		r.runs.Get, r.runs.Patch = parts.Client.GetPipelineRun, parts.Client.PatchPipelineRun
+		r.runClient.Get, r.runClient.Patch = parts.Client.GetPipelineRun, parts.Client.PatchPipelineRun
 	}
 	return r
 }
 
 func (r *Reconciler) currentConfig() Config {
 	c := r.config
-	c.canFetch = r.parts.Resolution.Fetch != nil
-	c.hasObjects, c.canPin = r.parts.Objects != nil, r.parts.Pins != nil
+	c.canFetchRemote = r.parts.Resolution.Fetch != nil
+	c.hasObjectClient, c.canPinDefinitions = r.parts.Objects != nil, r.parts.Pins != nil
 	if r.parts.Settings != nil {
 		r.parts.Settings(&c)
 	}
 	return c
 }
 
-// maxPlans allows a reconcile one plan per kind of lookup, one per rejected create, and a last one.
-const maxPlans = 10
+// maxPlansPerReconcile bounds replanning. It allows one plan for each kind of lookup, one for each
+// rejected create, and a final plan.
+const maxPlansPerReconcile = 10
 
 // Reconcile advances one run as far as it can. It is safe for concurrent use with different keys.
 // An error means that an API call failed. An invalid run gets a failed condition, not an error.
 func (r *Reconciler) Reconcile(ctx context.Context, key types.NamespacedName) (result reconcile.Result, err error) {
 	uid, version, _ := r.parts.Caches.Known(key)
-	if r.isSettled(key, uid, version) {
+	if r.isFullyCompleted(key, uid, version) {
 		return result, nil
 	}
-	if wait := r.runs.DeferIfDeleted(key, uid); wait > 0 {
+	if wait := r.runClient.DeferIfDeleted(key, uid); wait > 0 {
 		return reconcile.Result{RequeueAfter: wait}, nil
 	}
 	o, err := r.observe(ctx, key)
 	if o == nil || err != nil {
-		return r.runs.NotObserved(key, uid), err
+		return r.runClient.NotObserved(key, uid), err
 	}
-	defer r.finish(key, o)
-	for range maxPlans {
-		p := r.plan(ctx, key, o)
-		if replan, result, err := r.act(ctx, key, o, p); !replan || err != nil {
+	defer r.finishReconcile(key, o)
+	for range maxPlansPerReconcile {
+		p := r.nextPlan(ctx, key, o)
+		if replan, result, err := r.executePlan(ctx, key, o, p); !replan || err != nil {
 			return result, err
 		}
 	}
 	return reconcile.Result{Requeue: true}, nil
 }
 
-// act performs a plan's actions in order, then its lookups, and stops at the first failure.
-// It returns replan if a response changed the observation.
-func (r *Reconciler) act(ctx context.Context, key types.NamespacedName, o *observation, p planner.Plan) (replan bool, result reconcile.Result, err error) {
+// executePlan performs a plan's actions in order, then its lookups. It stops at the first error.
+// replan is true if a response changed the observation, so that a new plan is needed.
+func (r *Reconciler) executePlan(ctx context.Context, key types.NamespacedName, o *observation, p planner.Plan) (replan bool, result reconcile.Result, err error) {
 	uid := o.Run.UID
 	for _, action := range p.Actions {
-		if replan, err = r.perform(ctx, key, o, action); err != nil {
-			result, err = r.runs.WriteFailed(key, uid, describe(action), err)
+		if replan, err = r.performAction(ctx, key, o, action); err != nil {
+			result, err = r.runClient.WriteFailed(key, uid, describeAction(action), err)
 			return false, result, err
 		}
 		if replan {
@@ -161,18 +163,18 @@ func (r *Reconciler) act(ctx context.Context, key types.NamespacedName, o *obser
 		}
 	}
 	if p.HasLookups() {
-		return r.lookUp(ctx, key, o, p)
+		return r.performLookups(ctx, key, o, p)
 	}
 	return false, reconcile.Result{RequeueAfter: p.Requeue}, nil
 }
 
-func (r *Reconciler) finish(key types.NamespacedName, o *observation) {
-	r.unrecorded.prune(key, o.Run)
+func (r *Reconciler) finishReconcile(key types.NamespacedName, o *observation) {
+	r.unrecordedChildren.prune(key, o.Run)
 	r.decodedRuns.put(key, o)
 }
 
-func (r *Reconciler) isSettled(key types.NamespacedName, uid types.UID, resourceVersion string) bool {
-	return r.settled.Is(key, resourceVersion) && !r.HasUnended(uid)
+func (r *Reconciler) isFullyCompleted(key types.NamespacedName, uid types.UID, resourceVersion string) bool {
+	return r.completedRuns.Is(key, resourceVersion) && !r.HasUnended(uid)
 }
 
 // HasUnended reports whether a run has a cached child that has not completed, such as one that a
@@ -188,8 +190,8 @@ func (r *Reconciler) UnfinishedTaskRuns(run types.UID) (keys []types.NamespacedN
 		if c.kind != crds.KindTaskRun {
 			continue
 		}
-		for _, g := range c.index.Glances(run) {
-			if summary, known := c.facets.summary(c.kind, g); known && !summary.Done() {
+		for _, g := range c.byParentUID.Glances(run) {
+			if summary, known := c.extractedFields.summarizeChild(c.kind, g); known && !summary.Done() {
 				keys = append(keys, g.Key())
 			}
 		}
@@ -197,15 +199,15 @@ func (r *Reconciler) UnfinishedTaskRuns(run types.UID) (keys []types.NamespacedN
 	return keys
 }
 
-// plan calls the pure planner and reports the plan to the log and the trace hooks.
-func (r *Reconciler) plan(ctx context.Context, key types.NamespacedName, o *observation) planner.Plan {
+// nextPlan calls the planner and reports the plan to the log and the trace hooks.
+func (r *Reconciler) nextPlan(ctx context.Context, key types.NamespacedName, o *observation) planner.Plan {
 	if status := &o.Run.Status; status.PipelineSpec != nil && !o.Run.IsDone() {
 		o.Index = o.Index.Update(status.PipelineSpec, status.ChildReferences, o.Children)
 	}
-	p := planner.Next(o.Observation, time.Now(), o.config.forPlanner())
+	p := planner.Next(o.Observation, time.Now(), o.config.plannerConfig())
 	noop := len(p.Actions) == 0 && !p.HasLookups()
 	if noop && p.Requeue == 0 && o.Run.IsDone() && !o.HasRunningChildren() {
-		r.settled.Add(key, o.Run.ResourceVersion)
+		r.completedRuns.Add(key, o.Run.ResourceVersion)
 	}
 	klog.FromContext(ctx).V(4).Info("Planned", "plan", p)
 	if r.parts.Trace.Planned != nil {

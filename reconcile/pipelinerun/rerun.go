@@ -38,7 +38,7 @@ type rerunObserver struct {
 	objects     objectManager
 }
 
-// observe reads the source run, or the pipeline that was copied from it.
+// observe reads a rerun's source run. If the rerun has already copied it, observe loads that copy.
 func (r rerunObserver) observe(ctx context.Context, o *observation) (err error) {
 	if rerun.IsRerun(o.Run) {
 		o.Snapshot = nil
@@ -46,14 +46,14 @@ func (r rerunObserver) observe(ctx context.Context, o *observation) (err error) 
 	}
 	o.Snapshot = &planner.Snapshot{Annotations: map[string]string{}}
 	if rerun.NeedsRequester(o.Run) {
-		o.Snapshot.CopyOf, err = r.findCopied(ctx, o.Run)
+		o.Snapshot.CopyOf, err = r.findCopiedRerun(ctx, o.Run)
 		return err
 	}
 	if errs := validation.Annotations(crds.KindPipelineRun, o.Run.Annotations); len(errs) > 0 {
 		o.Snapshot.Failure = failure.Invalid("%s", failure.Summarize(errs))
 		return nil
 	}
-	problem, err := r.takeSnapshot(ctx, o)
+	problem, err := r.snapshotSourceRun(ctx, o)
 	if problem != "" {
 		o.Snapshot.Failure = failure.New(crds.PipelineRunReasonRerunUnavailable, "%s: cannot reuse PipelineRun %q: %s",
 			crds.AnnotationRerunOf, o.Run.Annotations[crds.AnnotationRerunOf], problem)
@@ -61,9 +61,9 @@ func (r rerunObserver) observe(ctx context.Context, o *observation) (err error) 
 	return err
 }
 
-// findCopied returns the rerun that the Dashboard copied to create this run, if any. It
-// recognizes copies of reruns that completed without a requester.
-func (r rerunObserver) findCopied(ctx context.Context, run *crds.PipelineRun) (string, error) {
+// findCopiedRerun returns the name of the rerun that the Tekton Dashboard copied to create run, or
+// "". This detects copies of reruns that completed without a reuse-request annotation.
+func (r rerunObserver) findCopiedRerun(ctx context.Context, run *crds.PipelineRun) (string, error) {
 	name := run.Labels[rerun.LabelDashboardRerunOf]
 	if len(utilvalidation.IsDNS1123Subdomain(name)) > 0 {
 		return "", nil
@@ -78,10 +78,11 @@ func (r rerunObserver) findCopied(ctx context.Context, run *crds.PipelineRun) (s
 	return "", nil
 }
 
-// takeSnapshot reads from the API server: a stale cache would repeat a succeeded task.
-func (r rerunObserver) takeSnapshot(ctx context.Context, o *observation) (problem string, err error) {
+// snapshotSourceRun records what a rerun takes from its source run. It reads from the API server,
+// because a stale cache could make the rerun repeat a task that succeeded.
+func (r rerunObserver) snapshotSourceRun(ctx context.Context, o *observation) (problem string, err error) {
 	run, s := o.Run, o.Snapshot
-	source, problem, err := r.getSource(ctx, run)
+	source, problem, err := r.getSourceRun(ctx, run)
 	if source == nil {
 		return problem, err
 	}
@@ -89,28 +90,28 @@ func (r rerunObserver) takeSnapshot(ctx context.Context, o *observation) (proble
 	if name := rerun.DifferingField(run.Spec, source.Spec); name != "" {
 		return "spec." + name + " differs; copy it unchanged", nil
 	}
-	claims, f := planner.ClaimsByWorkspace(source, o.config.forPlanner())
+	claims, f := planner.ClaimsByWorkspace(source, o.config.plannerConfig())
 	if f != nil {
 		return f.Message + rerun.RerunAll, nil
 	}
-	plan, err := rerun.Decide(source, r.recordGetter(ctx, source.Namespace))
+	plan, err := rerun.Decide(source, r.newChildGetter(ctx, source.Namespace))
 	if unavailable := rerun.UnavailableError(""); errors.As(err, &unavailable) {
 		return unavailable.Error(), nil
 	} else if err != nil {
 		return "", err
 	}
-	if problem, err := r.findSourceClaims(ctx, source, claims, s); problem != "" || err != nil {
+	if problem, err := r.findSourcePVCs(ctx, source, claims, s); problem != "" || err != nil {
 		return problem, err
 	}
-	if ref := runinfo.PipelineRef(source); ref != nil && ref.Resolver != "" && o.config.canPin {
+	if ref := runinfo.PipelineRef(source); ref != nil && ref.Resolver != "" && o.config.canPinDefinitions {
 		if doc, ok, err := r.definitions.resolutionScope(o).ReadPin(ctx, source.UID, crds.KindPipeline, ref.ResolverRef); err != nil {
 			return "", err
 		} else if ok {
 			s.Pinned = &doc
 		}
 	}
-	// The pin may have been missing because the source was deleted a moment ago.
-	if current, problem, err := r.getSource(ctx, run); current == nil {
+	// Check that the source run still exists. If it was just deleted, so was its pinned Pipeline.
+	if current, problem, err := r.getSourceRun(ctx, run); current == nil {
 		return problem, err
 	}
 	annotations, err := rerun.Annotations(source, plan, concurrency.Strip)
@@ -118,7 +119,7 @@ func (r rerunObserver) takeSnapshot(ctx context.Context, o *observation) (proble
 	return "", err
 }
 
-func (r rerunObserver) getSource(ctx context.Context, run *crds.PipelineRun) (source *crds.PipelineRun, problem string, err error) {
+func (r rerunObserver) getSourceRun(ctx context.Context, run *crds.PipelineRun) (source *crds.PipelineRun, problem string, err error) {
 	source, err = r.parts.Client.GetPipelineRun(ctx, types.NamespacedName{Namespace: run.Namespace, Name: run.Annotations[crds.AnnotationRerunOf]})
 	switch {
 	case apierrors.IsNotFound(err), err == nil && source.DeletionTimestamp != nil:
@@ -129,12 +130,12 @@ func (r rerunObserver) getSource(ctx context.Context, run *crds.PipelineRun) (so
 		return nil, "this controller has no ObjectClient" + rerun.RerunAll, nil
 	}
 	if err := rerun.Check(source); err != nil {
-		return nil, err.Error(), nil //nolint:nilerr // the problem fails the rerun, not the reconcile
+		return nil, err.Error(), nil //nolint:nilerr // this problem fails the rerun; it is not a reconcile error
 	}
 	return source, "", nil
 }
 
-func (r rerunObserver) recordGetter(ctx context.Context, namespace string) rerun.Getter {
+func (r rerunObserver) newChildGetter(ctx context.Context, namespace string) rerun.Getter {
 	return func(kind, name string) (record *rerun.Record, _ error) {
 		c, err := getChild(ctx, r.parts.Client, types.NamespacedName{Namespace: namespace, Name: name}, kind)
 		if err == nil {
@@ -146,7 +147,7 @@ func (r rerunObserver) recordGetter(ctx context.Context, namespace string) rerun
 	}
 }
 
-func (r rerunObserver) findSourceClaims(ctx context.Context, source *crds.PipelineRun, claims map[string]string, s *planner.Snapshot) (problem string, err error) {
+func (r rerunObserver) findSourcePVCs(ctx context.Context, source *crds.PipelineRun, claims map[string]string, s *planner.Snapshot) (problem string, err error) {
 	for _, b := range source.Spec.Workspaces {
 		name, ok := claims[b.Name]
 		if !ok || expand.HasVariables(name) {
@@ -156,7 +157,7 @@ func (r rerunObserver) findSourceClaims(ctx context.Context, source *crds.Pipeli
 		if b.VolumeClaimTemplate != nil {
 			names = append(names, coschedule.TektonClaimName(source.UID, b))
 		}
-		switch claim, found, err := r.objects.find(ctx, planner.KindPVC, source.Namespace, names...); {
+		switch claim, found, err := r.objects.findFirstExisting(ctx, planner.KindPVC, source.Namespace, names...); {
 		case err != nil:
 			return "", err
 		case !found || claim.DeletionTimestamp != nil:
@@ -168,8 +169,8 @@ func (r rerunObserver) findSourceClaims(ctx context.Context, source *crds.Pipeli
 	return "", nil
 }
 
-// loadSourcePipeline loads the pipeline that a rerun copied from its source. No signature covers
-// that substituted copy, so it also loads the original, under the current keys and policies.
+// loadSourcePipeline loads the pipeline that a rerun copied from its source run. The copy has no
+// signature, so the original Pipeline is also loaded and verified with the current policies.
 func (r rerunObserver) loadSourcePipeline(ctx context.Context, o *observation) error {
 	var copied rerun.SourcePipeline
 	if err := json.Unmarshal([]byte(o.Run.Status.Annotations[rerun.AnnotationPipeline]), &copied); err != nil {
@@ -181,30 +182,31 @@ func (r rerunObserver) loadSourcePipeline(ctx context.Context, o *observation) e
 	}
 	original, ref := o.Pipeline, o.Run.Spec.PipelineRef
 	remote := ref != nil && ref.Resolver != ""
-	if remote && (o.Lookup.Pending || !shouldResolve(o.Run)) {
-		return nil // the run does not start now
+	if remote && (o.Lookup.Pending || !shouldResolvePipeline(o.Run)) {
+		return nil // the run is still resolving, or is pending or cancelled
 	}
 	o.Pipeline = &crds.Pipeline{ObjectMeta: copied.Metadata(original, ref == nil), Spec: copied.Pipeline.Spec}
 	switch lookup := o.Lookup; {
 	case !remote:
-		o.Lookup = resolution.Outcome{} // the original may have been deleted
-	case lookup.Pinned, sameContent(lookup.Source, copied.RefSource):
+		o.Lookup = resolution.Outcome{} // ignore lookup errors, because the rerun does not need the original Pipeline
+	case lookup.Pinned, sameDigest(lookup.Source, copied.RefSource):
 		o.Lookup.Source = copied.RefSource
 	default:
-		return r.verifyCopy(ctx, o, copied)
+		return r.verifyCopiedPipeline(ctx, o, copied)
 	}
 	return nil
 }
 
-func sameContent(a, b *crds.RefSource) bool {
+func sameDigest(a, b *crds.RefSource) bool {
 	return a != nil && b != nil && len(a.Digest) > 0 && maps.Equal(a.Digest, b.Digest)
 }
 
-// verifyCopy handles an unpinned remote Pipeline that has changed or is gone. The copy is verified
-// as an unsigned document, so it runs only if no policy requires a signature.
-func (r rerunObserver) verifyCopy(ctx context.Context, o *observation, copied rerun.SourcePipeline) (err error) {
+// verifyCopiedPipeline is used when the original remote Pipeline has changed or is gone. It
+// verifies the rerun's copy as an unsigned document, which passes only if no policy requires a
+// signature.
+func (r rerunObserver) verifyCopiedPipeline(ctx context.Context, o *observation, copied rerun.SourcePipeline) (err error) {
 	source := copied.RefSource
-	if source == nil { // provenance is disabled
+	if source == nil { // the source run recorded no provenance
 		source = o.Lookup.Source
 	}
 	o.Lookup = resolution.Outcome{Source: copied.RefSource}

@@ -53,7 +53,7 @@ func (c objectCluster) complete(name string, failing ...string) string {
 	var children []string
 	for range 30 {
 		c.made = nil
-		if _, err := c.rec.Reconcile(c.t.Context(), siblingKey(runKey, name)); err != nil {
+		if _, err := c.rec.Reconcile(c.t.Context(), keyInSameNamespace(runKey, name)); err != nil {
 			c.restart()
 		}
 		for _, child := range c.made {
@@ -127,7 +127,7 @@ func TestRerunOutlivesItsSource(t *testing.T) {
 		t.Errorf("results: %s", got)
 	}
 	binding := c.taskRun("run-deploy").Spec.Workspaces[0]
-	claim := must(c.GetObject(t.Context(), planner.KindPVC, siblingKey(runKey, binding.PersistentVolumeClaim.ClaimName)))
+	claim := must(c.GetObject(t.Context(), planner.KindPVC, keyInSameNamespace(runKey, binding.PersistentVolumeClaim.ClaimName)))
 	if len(claim.OwnerReferences) != 3 || binding.SubPath != "first" {
 		t.Errorf("owners %v, subPath %s", claim.OwnerReferences, binding.SubPath)
 	}

@@ -44,7 +44,7 @@ func (c objectCluster) step(name string) string {
 	c.t.Helper()
 	c.made = nil
 	for range 5 {
-		must(c.rec.Reconcile(c.t.Context(), siblingKey(runKey, name)))
+		must(c.rec.Reconcile(c.t.Context(), keyInSameNamespace(runKey, name)))
 	}
 	return strings.Join(c.made, " ")
 }
@@ -237,7 +237,7 @@ func TestRanPipeline(t *testing.T) {
 	c.rerun("first", "run")
 	c.complete("run")
 	for _, name := range []string{"first", "run"} {
-		pipeline := must(c.GetPipeline(t.Context(), siblingKey(runKey, "release")))
+		pipeline := must(c.GetPipeline(t.Context(), keyInSameNamespace(runKey, "release")))
 		pipeline.Spec.Params[0].Type = crds.ParamTypeString // as admission would
 		for _, task := range append(pipeline.Spec.Tasks, pipeline.Spec.Finally...) {
 			task.TaskSpec.Results[0].Type = "string"

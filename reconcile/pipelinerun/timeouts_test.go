@@ -31,7 +31,7 @@ func TestTimeouts(t *testing.T) {
 	} {
 		run := parse(t, "metadata: {name: run}\nspec:\n  pipelineSpec: {tasks: [{name: a, taskSpec: {steps: [{image: x}]}}], finally: [{name: f, taskSpec: {steps: [{image: x}]}}]}\n  "+c.given)
 		w := newWorld(t, run)
-		if got := runinfo.TimeoutsOf(w.run, w.config.forPlanner().DefaultTimeout); got != c.want {
+		if got := runinfo.TimeoutsOf(w.run, w.config.plannerConfig().DefaultTimeout); got != c.want {
 			t.Errorf("%s: %v, want %v", c.given, got, c.want)
 		}
 		w.reconcile()

@@ -12,12 +12,12 @@ import (
 	"millrace/reconcile/pipelinerun/internal/planner"
 )
 
-// Trace holds optional hooks. They run on the worker and block it.
+// Trace holds optional hooks. They run on the reconcile worker's goroutine and block it.
 type Trace struct {
-	Started func(key types.NamespacedName)         // after the status write that starts a run
-	Done    func(Done)                             // after the status write that completes a run
-	Planned func(key types.NamespacedName, p Plan) // before a plan is performed
-	Noop    func(key types.NamespacedName)         // after Planned, if the plan has nothing to do
+	Started func(key types.NamespacedName)         // called after the status write that starts a run
+	Done    func(Done)                             // called after the status write that completes a run
+	Planned func(key types.NamespacedName, p Plan) // called before a plan is performed
+	Noop    func(key types.NamespacedName)         // called after Planned, if the plan has nothing to do
 }
 
 // Done describes a completed run.
@@ -46,21 +46,21 @@ type Plan struct {
 	Why     string        // the reason for the plan
 	Actions []Action      // idempotent writes, in order
 	Tasks   []string      // Tasks to look up
-	Results []string      // children whose results to read
+	Results []string      // child runs whose results must be read
 	Missing []string      // children to get from the API server
 	Kinds   []string      // kinds of children to list from the API server
 	Confirm bool          // get the run from the API server
 	Requeue time.Duration // reconcile again after this delay; zero waits for a watch event
 
-	Pipelines []types.NamespacedName // nested Pipelines to look up
-	remote    []planner.RemoteRef
+	Pipelines  []types.NamespacedName // nested Pipelines to look up
+	remoteRefs []planner.RemoteRef
 }
 
 // String returns the reason, followed by one line for each step.
 func (p Plan) String() string {
 	internal := planner.Plan{
 		Why: p.Why, Tasks: p.Tasks, Results: p.Results, Missing: p.Missing, Kinds: p.Kinds,
-		Confirm: p.Confirm, Requeue: p.Requeue, Pipelines: p.Pipelines, Remote: p.remote,
+		Confirm: p.Confirm, Requeue: p.Requeue, Pipelines: p.Pipelines, Remote: p.remoteRefs,
 	}
 	for _, action := range p.Actions {
 		internal.Actions = append(internal.Actions, action)
@@ -71,7 +71,7 @@ func (p Plan) String() string {
 func publicPlan(p planner.Plan) Plan {
 	public := Plan{
 		Why: p.Why, Tasks: p.Tasks, Results: p.Results, Missing: p.Missing, Kinds: p.Kinds,
-		Confirm: p.Confirm, Requeue: p.Requeue, Pipelines: p.Pipelines, remote: p.Remote,
+		Confirm: p.Confirm, Requeue: p.Requeue, Pipelines: p.Pipelines, remoteRefs: p.Remote,
 	}
 	for _, action := range p.Actions {
 		public.Actions = append(public.Actions, publicAction(action))
@@ -82,7 +82,7 @@ func publicPlan(p planner.Plan) Plan {
 // An Action is one idempotent API write.
 type Action interface {
 	fmt.Stringer
-	action()
+	isAction()
 }
 
 // PatchMetadata adds labels and annotations to the run.
@@ -114,8 +114,8 @@ type CancelChild struct {
 	As               crds.PipelineRunSpecStatus // spec.status for a nested PipelineRun
 }
 
-// otherAction wraps an action that has no exported type.
-type otherAction struct{ planner.Action }
+// unexportedAction wraps an action that has no exported type.
+type unexportedAction struct{ planner.Action }
 
 func publicAction(action planner.Action) Action {
 	switch a := action.(type) {
@@ -136,19 +136,19 @@ func publicAction(action planner.Action) Action {
 	case planner.CancelChild:
 		return CancelChild(a)
 	default:
-		return otherAction{a}
+		return unexportedAction{a}
 	}
 }
 
-func (PatchMetadata) action()     {}
-func (PatchStatus) action()       {}
-func (CreateTaskRun) action()     {}
-func (CreateCustomRun) action()   {}
-func (CreatePipelineRun) action() {}
-func (CreateClaim) action()       {}
-func (CreateRequest) action()     {}
-func (CancelChild) action()       {}
-func (otherAction) action()       {}
+func (PatchMetadata) isAction()     {}
+func (PatchStatus) isAction()       {}
+func (CreateTaskRun) isAction()     {}
+func (CreateCustomRun) isAction()   {}
+func (CreatePipelineRun) isAction() {}
+func (CreateClaim) isAction()       {}
+func (CreateRequest) isAction()     {}
+func (CancelChild) isAction()       {}
+func (unexportedAction) isAction()  {}
 
 func (a PatchMetadata) String() string     { return planner.PatchMetadata(a).String() }
 func (a PatchStatus) String() string       { return planner.PatchStatus(a).String() }

@@ -13,50 +13,50 @@ import (
 	"millrace/wire"
 )
 
-// unrecordedChildren holds the children that this process created and childReferences does not list yet. If
-// such a child is deleted, nothing else keeps its task from running twice.
+// unrecordedChildren holds the children that this process created but status.childReferences does
+// not list yet. Without this record, deleting such a child would run its task twice.
 type unrecordedChildren struct {
-	mu   sync.Mutex
-	runs map[types.NamespacedName][]createdChild
+	mu       sync.Mutex
+	byParent map[types.NamespacedName][]createdChild
 }
 
 type createdChild struct {
 	dag.Child
 
-	parent types.UID
-	// confirmed is false until a response or a watch event shows that the create succeeded.
-	confirmed bool
+	parentUID types.UID
+	// createConfirmed is false until a response or a watch event shows that the create succeeded.
+	createConfirmed bool
 }
 
-func (u *unrecordedChildren) recordAttempt(key types.NamespacedName, parent types.UID, c dag.Child) {
+func (u *unrecordedChildren) recordCreateAttempt(key types.NamespacedName, parent types.UID, c dag.Child) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	if u.runs == nil {
-		u.runs = map[types.NamespacedName][]createdChild{}
+	if u.byParent == nil {
+		u.byParent = map[types.NamespacedName][]createdChild{}
 	}
 	if u.findLocked(key, parent, c.ID()) == nil {
-		u.runs[key] = append(u.runs[key], createdChild{Child: c, parent: parent})
+		u.byParent[key] = append(u.byParent[key], createdChild{Child: c, parentUID: parent})
 	}
 }
 
-func (u *unrecordedChildren) confirm(key types.NamespacedName, parent types.UID, id dag.ChildID) {
+func (u *unrecordedChildren) confirmCreated(key types.NamespacedName, parent types.UID, id dag.ChildID) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if c := u.findLocked(key, parent, id); c != nil {
-		c.confirmed = true
+		c.createConfirmed = true
 	}
 }
 
-// dropAttempt forgets an attempt that the API server rejected.
-func (u *unrecordedChildren) dropAttempt(key types.NamespacedName, id dag.ChildID) {
+// dropCreateAttempt forgets a child whose create request the API server rejected.
+func (u *unrecordedChildren) dropCreateAttempt(key types.NamespacedName, id dag.ChildID) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	u.dropLocked(key, func(c createdChild) bool { return !c.confirmed && c.ID() == id })
+	u.dropLocked(key, func(c createdChild) bool { return !c.createConfirmed && c.ID() == id })
 }
 
 func (u *unrecordedChildren) findLocked(key types.NamespacedName, parent types.UID, id dag.ChildID) *createdChild {
-	for i := range u.runs[key] {
-		if c := &u.runs[key][i]; c.parent == parent && c.ID() == id {
+	for i := range u.byParent[key] {
+		if c := &u.byParent[key][i]; c.parentUID == parent && c.ID() == id {
 			return c
 		}
 	}
@@ -64,35 +64,37 @@ func (u *unrecordedChildren) findLocked(key types.NamespacedName, parent types.U
 }
 
 func (u *unrecordedChildren) dropLocked(key types.NamespacedName, drop func(createdChild) bool) {
-	if left := slices.DeleteFunc(u.runs[key], drop); len(left) > 0 {
-		u.runs[key] = left
+	if left := slices.DeleteFunc(u.byParent[key], drop); len(left) > 0 {
+		u.byParent[key] = left
 	} else {
-		delete(u.runs, key)
+		delete(u.byParent, key)
 	}
 }
 
-// prune drops recorded children, or all if run is nil, and returns the other confirmed ones.
+// prune forgets the children that the run's status now lists, or all children if run is nil. It
+// returns the remaining children that are known to have been created.
 func (u *unrecordedChildren) prune(key types.NamespacedName, run *crds.PipelineRun) []createdChild {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	u.dropLocked(key, func(c createdChild) bool {
-		return run == nil || run.UID != c.parent || run.IsDone() ||
+		return run == nil || run.UID != c.parentUID || run.IsDone() ||
 			slices.ContainsFunc(run.Status.ChildReferences, func(ref crds.ChildStatusReference) bool { return ref.Name == c.Name })
 	})
-	return slices.DeleteFunc(slices.Clone(u.runs[key]), func(c createdChild) bool { return !c.confirmed })
+	return slices.DeleteFunc(slices.Clone(u.byParent[key]), func(c createdChild) bool { return !c.createConfirmed })
 }
 
-// ChildSeen reports a child's watch event, which proves that its task ran even if the create
-// response is lost and the child is deleted. It is safe for concurrent use and does not block.
+// ChildSeen records a child's watch event. The event proves that the child was created, even if the
+// create response is lost. ChildSeen is safe for concurrent use and does not block.
 func (r *Reconciler) ChildSeen(kind string, run *wire.Object) {
 	if owner, ok := run.Controller(); ok && owner.Kind == crds.KindPipelineRun {
-		r.unrecorded.confirm(siblingKey(run.Key(), owner.Name), owner.UID, dag.ChildID{Kind: kind, Name: run.Key().Name})
+		r.unrecordedChildren.confirmCreated(keyInSameNamespace(run.Key(), owner.Name), owner.UID, dag.ChildID{Kind: kind, Name: run.Key().Name})
 	}
 }
 
-// observeUnrecorded counts an unrecorded child that has been deleted as failed.
-func (r *Reconciler) observeUnrecorded(ctx context.Context, key types.NamespacedName, o *observation) error {
-	for _, c := range r.unrecorded.prune(key, o.Run) {
+// observeUnrecordedChildren looks up created children that neither the status nor the cache shows. A child
+// that has been deleted counts as failed.
+func (r *Reconciler) observeUnrecordedChildren(ctx context.Context, key types.NamespacedName, o *observation) error {
+	for _, c := range r.unrecordedChildren.prune(key, o.Run) {
 		if slices.ContainsFunc(o.Children, func(known *dag.Child) bool { return known.ID() == c.ID() }) {
 			continue
 		}

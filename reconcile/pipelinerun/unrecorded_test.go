@@ -17,7 +17,7 @@ func TestChildDeletedBeforeItIsRecordedIsNotRepeated(t *testing.T) {
 	if got := c.run().Succeeded(); len(c.made) != 1 || got.Reason != "Failed" || !strings.Contains(got.Message, `"run-a" was deleted`) {
 		t.Errorf("created %v: %+v", c.made, got)
 	}
-	if left := c.rec.unrecorded.runs; len(left) > 0 {
+	if left := c.rec.unrecordedChildren.byParent; len(left) > 0 {
 		t.Errorf("still remembered: %v", left)
 	}
 }
@@ -38,7 +38,7 @@ func TestChildWithALostCreateRequestIsCreatedAgain(t *testing.T) {
 	c := newCluster(t, oneTask)
 	c.Faults[2] = fakeapi.LostRequest // the create
 	c.settle(nil)
-	if got := c.run().Succeeded(); len(c.made) != 1 || got.Reason != "Running" || len(c.rec.unrecorded.runs) > 0 {
-		t.Errorf("created %v: %+v, still remembered: %v", c.made, got, c.rec.unrecorded.runs)
+	if got := c.run().Succeeded(); len(c.made) != 1 || got.Reason != "Running" || len(c.rec.unrecordedChildren.byParent) > 0 {
+		t.Errorf("created %v: %+v, still remembered: %v", c.made, got, c.rec.unrecordedChildren.byParent)
 	}
 }

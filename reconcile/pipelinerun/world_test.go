@@ -304,13 +304,13 @@ func text(value any) string {
 }
 
 func plan(o planner.Observation, now time.Time, c Config) planner.Plan {
-	return planner.Next(o, now, c.forPlanner())
+	return planner.Next(o, now, c.plannerConfig())
 }
 
 func reject(o *planner.Observation, name string, err error) {
-	(&observation{Observation: *o}).reject(name, err)
+	(&observation{Observation: *o}).recordRejectedCreate(name, err)
 }
 
 func templateClaimName(run *crds.PipelineRun, b crds.WorkspaceBinding) string {
-	return new(Config).forPlanner().Children.Coschedule.TemplateClaimName(run, b)
+	return new(Config).plannerConfig().Children.Coschedule.TemplateClaimName(run, b)
 }

@@ -13,8 +13,8 @@ import (
 // LabelDashboardRerunOf names the run that the Tekton Dashboard copied.
 const LabelDashboardRerunOf = "dashboard.tekton.dev/rerunOf"
 
-// perRunState matches the labels and annotations in which tools keep state about one run.
-var perRunState = regexp.MustCompile(`^((chains|results|pipelinesascode)\.tekton\.dev/|kubectl\.kubernetes\.io/|pruner\.tekton\.dev/historyLimitCheckProcessed$|` +
+// perRunMetadataKeys matches the labels and annotations in which tools store per-run state.
+var perRunMetadataKeys = regexp.MustCompile(`^((chains|results|pipelinesascode)\.tekton\.dev/|kubectl\.kubernetes\.io/|pruner\.tekton\.dev/historyLimitCheckProcessed$|` +
 	`tekton\.dev/pipelinerunSpanContext$|millrace\.dev/(status-message|rerun-of|reuse-request)$)`)
 
 // CopyMetadata returns the labels and annotations that a copy of source inherits.
@@ -22,28 +22,28 @@ var perRunState = regexp.MustCompile(`^((chains|results|pipelinesascode)\.tekton
 func CopyMetadata(source metav1.Object, leaveGroup func(labels, annotations map[string]string)) (labels, annotations map[string]string) {
 	labels, annotations = maps.Clone(source.GetLabels()), maps.Clone(source.GetAnnotations())
 	for _, metadata := range []map[string]string{labels, annotations} {
-		maps.DeleteFunc(metadata, func(name, _ string) bool { return perRunState.MatchString(name) })
+		maps.DeleteFunc(metadata, func(name, _ string) bool { return perRunMetadataKeys.MatchString(name) })
 	}
 	delete(labels, LabelDashboardRerunOf)
 	leaveGroup(labels, annotations)
 	return labels, annotations
 }
 
-func requester(run *crds.PipelineRun) string {
+func reuseRequesterName(run *crds.PipelineRun) string {
 	if name, source, _ := strings.Cut(run.Annotations[crds.AnnotationReuseRequest], "/"); source == run.Annotations[crds.AnnotationRerunOf] {
 		return name
 	}
 	return ""
 }
 
-// NeedsRequester reports whether a run has a rerun-of annotation but no recorded requester. Tools
-// that copy a run copy that annotation, but their users expect every task to run. So the controller
-// records the requesting run's name, which a copy inherits but does not match.
+// NeedsRequester reports whether a run has a rerun-of annotation but no reuse-request annotation
+// for it. The controller then records the run's name there. A copy of the run inherits both
+// annotations but has another name, so it runs every task, as its user expects.
 func NeedsRequester(run *crds.PipelineRun) bool {
-	return run.Annotations[crds.AnnotationRerunOf] != "" && requester(run) == ""
+	return run.Annotations[crds.AnnotationRerunOf] != "" && reuseRequesterName(run) == ""
 }
 
-// Requested reports whether a run is a rerun, or requests reuse and is not a copy.
+// Requested reports whether a run should reuse tasks. It is false for a copy of a rerun.
 func Requested(run *crds.PipelineRun) bool {
-	return IsRerun(run) || NeedsRequester(run) || requester(run) == run.Name
+	return IsRerun(run) || NeedsRequester(run) || reuseRequesterName(run) == run.Name
 }

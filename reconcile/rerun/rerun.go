@@ -1,5 +1,5 @@
-// Package rerun decides which tasks of a completed PipelineRun a rerun reuses. The controller and
-// `millrace rerun` share it, so they agree. It has no client: callers supply the records.
+// Package rerun decides which tasks of a completed PipelineRun, the source run, a rerun reuses. The
+// controller and `millrace rerun` both use it, so they agree. It makes no API calls itself.
 package rerun
 
 import (
@@ -19,26 +19,26 @@ type Action string
 
 // The actions of a Step.
 const (
-	Reuse  Action = "reuse"  // the task keeps its outcome and results
-	Skip   Action = "skip"   // the task is skipped, as it was in the source
-	Run    Action = "run"    // only work that has not succeeded runs
-	Repeat Action = "repeat" // work that succeeded runs again
+	Reuse  Action = "reuse"  // the task does not run; the rerun uses its earlier status and results
+	Skip   Action = "skip"   // the task is skipped, as it was in the source run
+	Run    Action = "run"    // the task runs, and repeats nothing that succeeded
+	Repeat Action = "repeat" // the task runs again although all or part of it succeeded
 )
 
-// A Step is the decision for one task.
+// A Step records what a rerun does with one task, and why.
 type Step struct {
 	Task   string `json:"task"`
 	Action Action `json:"action"`
 	Reason string `json:"reason"`
 }
 
-// A Plan is the decision for a rerun.
+// A Plan lists what a rerun does with each task, and which child runs it reuses.
 type Plan struct {
-	Steps  []Step // in dependency order, then finally
+	Steps  []Step // in dependency order, followed by the finally tasks
 	Reused Children
 }
 
-// Repeats returns the steps that run succeeded work again.
+// Repeats returns the steps whose action is Repeat.
 func (p Plan) Repeats() []Step {
 	return slices.DeleteFunc(slices.Clone(p.Steps), func(s Step) bool { return s.Action != Repeat })
 }
@@ -48,23 +48,23 @@ type UnavailableError string
 
 func (e UnavailableError) Error() string { return string(e) }
 
-// RerunAll ends the message of a problem that only a full rerun avoids.
+// RerunAll is a suffix for error messages that advises the user to rerun every task.
 const RerunAll = "; rerun all tasks instead"
 
-// A task is a node of the source's graph, with its outcome and its step.
+// A task is a pipeline task of the source run, with its history and the decision for the rerun.
 type task struct {
 	*graph.Node
 	Step
 
-	outcome
-	dependents                             []*task // the tasks that depend on it directly
+	taskHistory
+	dependents                             []*task // the tasks that depend directly on this task
 	downstreamStarted, downstreamSucceeded bool
-	stale                                  bool // its earlier success or skip is void, and so is everything downstream
+	inputChanged                           bool // an input changed, so the earlier results of this task and its dependents cannot be reused
 }
 
 func (t *task) willRun() bool { return t.Action == Run || t.Action == Repeat }
 
-func (t *task) decidef(action Action, format string, args ...any) {
+func (t *task) setActionf(action Action, format string, args ...any) {
 	t.Step = Step{t.Name, action, fmt.Sprintf(format, args...)}
 }
 
@@ -73,11 +73,11 @@ func Decide(source *crds.PipelineRun, get Getter) (Plan, error) {
 	if err := Check(source); err != nil {
 		return Plan{}, err
 	}
-	g, faults := graph.Draw(source.Status.PipelineSpec, field.NewPath("spec"))
-	if len(faults) > 0 {
-		return Plan{}, UnavailableError(faults[0].Detail + RerunAll)
+	g, graphErrs := graph.Draw(source.Status.PipelineSpec, field.NewPath("spec"))
+	if len(graphErrs) > 0 {
+		return Plan{}, UnavailableError(graphErrs[0].Detail + RerunAll)
 	}
-	tasks, err := readOutcomes(source, g, get)
+	tasks, err := readTaskHistories(source, g, get)
 	if err != nil {
 		return Plan{}, err
 	}
@@ -87,20 +87,20 @@ func Decide(source *crds.PipelineRun, get Getter) (Plan, error) {
 			n := tasks[need]
 			n.dependents = append(n.dependents, t)
 			n.downstreamStarted = n.downstreamStarted || t.downstreamStarted || t.started()
-			n.downstreamSucceeded = n.downstreamSucceeded || t.downstreamSucceeded || len(t.succeeded) > 0
+			n.downstreamSucceeded = n.downstreamSucceeded || t.downstreamSucceeded || len(t.succeededChildren) > 0
 		}
 	}
 	plan := Plan{Reused: Children{}}
 	for _, i := range g.Order {
 		t := tasks[i]
-		if kept := t.plan(tasks); len(kept) > 0 {
+		if kept := t.decideAction(tasks); len(kept) > 0 {
 			plan.Reused[t.Name] = kept
 		}
 		plan.Steps = append(plan.Steps, t.Step)
 	}
 	for _, t := range tasks[len(g.Order):] {
-		t.decidef(Run, "finally tasks always run")
-		if len(t.succeeded)+len(t.gone)+len(t.unfinished)+len(t.nested) > 0 {
+		t.setActionf(Run, "finally tasks always run")
+		if len(t.succeededChildren)+len(t.deletedChildren)+len(t.unfinishedChildren)+len(t.nestedTasksToRepeat) > 0 {
 			t.Action = Repeat
 		}
 		plan.Steps = append(plan.Steps, t.Step)
@@ -108,112 +108,114 @@ func Decide(source *crds.PipelineRun, get Getter) (Plan, error) {
 	return plan, nil
 }
 
-// plan requires that the task's dependencies are planned. It returns the children to reuse.
-func (t *task) plan(tasks []*task) []Child {
-	change := t.changedInput(tasks)
+// decideAction sets the task's Step and returns the children to reuse. Decide its dependencies
+// first.
+func (t *task) decideAction(tasks []*task) []Child {
+	change := t.describeChangedInput(tasks)
 	switch {
 	case !t.started():
-		t.planUnstarted(tasks, change)
+		t.decideUnstartedTask(tasks, change)
 		return nil
-	case change != "" && len(t.succeeded) > 0:
-		t.stale = true
-		t.decidef(Repeat, "it succeeded, but %s", change)
+	case change != "" && len(t.succeededChildren) > 0:
+		t.inputChanged = true
+		t.setActionf(Repeat, "it succeeded, but %s", change)
 		return nil
-	case len(t.failed) == 0 && !t.incomplete():
-		t.decidef(Reuse, "it succeeded in PipelineRun %s", t.succeeded[len(t.succeeded)-1].PipelineRun)
-		return t.succeeded
-	case change == "" && t.downstreamSucceeded && len(t.failed) > 0 && !t.cancelled() && t.missingResult() == "":
-		t.decidef(Reuse, "its failure was ignored, and a task that follows it succeeded")
-		return slices.Concat(t.succeeded, t.failed)
+	case len(t.failedChildren) == 0 && !t.hasUnstartedCombinations():
+		t.setActionf(Reuse, "it succeeded in PipelineRun %s", t.succeededChildren[len(t.succeededChildren)-1].PipelineRun)
+		return t.succeededChildren
+	case change == "" && t.downstreamSucceeded && len(t.failedChildren) > 0 && !t.cancelled() && t.describeMissingResult() == "":
+		t.setActionf(Reuse, "its failure was ignored, and a task that follows it succeeded")
+		return slices.Concat(t.succeededChildren, t.failedChildren)
 	}
-	t.stale = change != ""
-	t.planFailed()
-	kept := slices.Clone(t.succeeded)
+	t.inputChanged = change != ""
+	t.decideFailedTask()
+	kept := slices.Clone(t.succeededChildren)
 	for i := range kept {
 		kept[i].Partial = true
 	}
 	return kept
 }
 
-// changedInput returns why the task's outcome in the source is no longer valid, or "". An ignored
-// failure that runs again affects only the tasks that use its results.
-func (t *task) changedInput(tasks []*task) string {
+// describeChangedInput explains which of the task's inputs will change in the rerun, or returns "".
+// Retrying a task whose failure was ignored changes the input only of tasks that use its results.
+func (t *task) describeChangedInput(tasks []*task) string {
 	for _, i := range t.Needs {
 		n := tasks[i]
 		uses := func(r reference.Task) bool { return r.Task == n.Name }
 		switch {
 		case n.willRun() && (slices.ContainsFunc(t.Refs, uses) || slices.ContainsFunc(t.WhenRefs, uses)):
 			return fmt.Sprintf("it uses a result of %s, which runs again", n.Name)
-		case n.stale:
+		case n.inputChanged:
 			return fmt.Sprintf("it follows %s, which runs again", n.Name)
 		}
 	}
 	return ""
 }
 
-func (t *task) planUnstarted(tasks []*task, change string) {
+func (t *task) decideUnstartedTask(tasks []*task, change string) {
 	parentRuns := slices.ContainsFunc(t.Needs, func(i int) bool { return tasks[i].willRun() })
 	switch {
 	case change == "" && t.skippedByWhen():
-		t.decidef(Skip, "its when expressions were false")
+		t.setActionf(Skip, "its when expressions were false")
 	case !parentRuns && t.staysSkipped():
-		t.decidef(Skip, "it was skipped: %s", t.skipped)
+		t.setActionf(Skip, "it was skipped: %s", t.skipReason)
 	case len(t.When) > 0:
-		t.stale = change != ""
-		t.decidef(Run, "it did not start; its when expressions are evaluated again")
+		t.inputChanged = change != ""
+		t.setActionf(Run, "it did not start; its when expressions are evaluated again")
 	default:
-		t.stale = change != ""
-		t.decidef(Run, "it did not start")
+		t.inputChanged = change != ""
+		t.setActionf(Run, "it did not start")
 	}
 }
 
 // skippedByWhen reports whether when expressions skipped the task. A run that stops early
-// overwrites the reason, but no other skip lets the tasks downstream start.
+// overwrites the skip reason. If a downstream task started, the reason must have been a when
+// expression.
 func (t *task) skippedByWhen() bool {
-	return t.skipped == crds.SkippingReasonWhen || t.skipped != "" && t.downstreamStarted
+	return t.skipReason == crds.SkippingReasonWhen || t.skipReason != "" && t.downstreamStarted
 }
 
 // staysSkipped reports whether the task is skipped again if its inputs are the same.
 func (t *task) staysSkipped() bool {
-	return slices.Contains([]crds.SkippingReason{crds.SkippingReasonParentTasks, crds.SkippingReasonMissingResults, crds.SkippingReasonEmptyMatrix}, t.skipped)
+	return slices.Contains([]crds.SkippingReason{crds.SkippingReasonParentTasks, crds.SkippingReasonMissingResults, crds.SkippingReasonEmptyMatrix}, t.skipReason)
 }
 
-func (t *task) planFailed() {
+func (t *task) decideFailedTask() {
 	reason := "it failed"
 	switch {
-	case len(t.failed) == 0:
+	case len(t.failedChildren) == 0:
 		reason = "some of its combinations did not start"
 	case t.cancelled():
 		reason = "it was cancelled"
 	case t.Matrix != nil:
-		reason = fmt.Sprintf("%d of its combinations failed", len(t.failed))
+		reason = fmt.Sprintf("%d of its combinations failed", len(t.failedChildren))
 	}
-	if missing := t.missingResult(); t.downstreamSucceeded && missing != "" {
+	if missing := t.describeMissingResult(); t.downstreamSucceeded && missing != "" {
 		reason += ", and " + missing
 	}
-	if len(t.succeeded) > 0 {
-		reason += fmt.Sprintf("; the %d that succeeded will be reused", len(t.succeeded))
+	if len(t.succeededChildren) > 0 {
+		reason += fmt.Sprintf("; the %d that succeeded will be reused", len(t.succeededChildren))
 	}
-	if len(t.nested) > 0 {
-		t.decidef(Repeat, "%s, and a nested pipeline runs whole, including %s", reason, List(t.nested))
+	if len(t.nestedTasksToRepeat) > 0 {
+		t.setActionf(Repeat, "%s, and a nested pipeline runs whole, including %s", reason, List(t.nestedTasksToRepeat))
 		return
 	}
-	t.decidef(Run, "%s", reason)
+	t.setActionf(Run, "%s", reason)
 }
 
-// missingResult names a task that cannot start because this one failed without a result.
-// Reusing the failure would fail every rerun.
-func (t *task) missingResult() string {
+// describeMissingResult describes a dependent task that needs a result that this failed task did not emit,
+// or returns "". The failed task must then run again, or every rerun would fail.
+func (t *task) describeMissingResult() string {
 	for _, f := range t.dependents {
 		if f.started() || f.skippedByWhen() || f.OnError == crds.PipelineTaskContinue {
 			continue
 		}
 		refs := f.Refs
-		if f.skipped == "" { // a missing result in a when expression may only skip the task
+		if f.skipReason == "" { // when expressions count only for a task that was not skipped
 			refs = slices.Concat(refs, f.WhenRefs)
 		}
 		for _, r := range refs {
-			if r.Task == t.Name && r.Kind == reference.Result && !t.emitted(r.Result) {
+			if r.Task == t.Name && r.Kind == reference.Result && !t.emittedResult(r.Result) {
 				return fmt.Sprintf("%s needs its result %s", f.Name, r.Result)
 			}
 		}

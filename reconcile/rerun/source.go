@@ -45,8 +45,8 @@ func Annotations(source *crds.PipelineRun, plan Plan, leaveGroup func(labels, an
 	return annotations, nil
 }
 
-// Metadata returns the metadata that the rerun inherits: that of the original Pipeline, or of
-// the source run if the original is gone. The concurrency settings are always the source's.
+// Metadata returns the metadata that a rerun inherits from the original Pipeline, or from the
+// source run if that Pipeline is gone. Concurrency annotations always come from the source run.
 func (s SourcePipeline) Metadata(original *crds.Pipeline, embedded bool) metav1.ObjectMeta {
 	if original == nil && !embedded {
 		return s.Pipeline.ObjectMeta
@@ -69,7 +69,8 @@ func isConcurrencySetting(annotation string) bool {
 	return strings.HasPrefix(annotation, crds.AnnotationConcurrencyPrefix)
 }
 
-// DifferingField names a spec field that must equal the source's but does not, or returns "".
+// DifferingField returns a spec field in which a rerun must match its source run but does not, or
+// "".
 func DifferingField(run, source crds.PipelineRunSpec) string {
 	embedded := func(spec crds.PipelineRunSpec) (copied crds.PipelineSpec) {
 		if spec.PipelineSpec != nil {
@@ -82,7 +83,7 @@ func DifferingField(run, source crds.PipelineRunSpec) string {
 		byName := map[string]crds.WorkspaceBinding{}
 		for _, b := range spec.Workspaces {
 			if b.VolumeClaimTemplate != nil {
-				b.VolumeClaimTemplate = &corev1.PersistentVolumeClaim{} // a rerun ignores the template's content
+				b.VolumeClaimTemplate = &corev1.PersistentVolumeClaim{} // leave the template's content out of the comparison, because a rerun does not use it
 			}
 			if b.PersistentVolumeClaim != nil || b.VolumeClaimTemplate != nil {
 				byName[b.Name] = b
@@ -108,7 +109,7 @@ func DifferingField(run, source crds.PipelineRunSpec) string {
 // it would sign a rerun's artifact without the tasks and the commit that built it.
 const AnnotationWithheld = "millrace.dev/withheld-results"
 
-var subjectName = regexp.MustCompile(`^IMAGES$|(IMAGE_URL|IMAGE_DIGEST|ARTIFACT_URI|ARTIFACT_DIGEST|ARTIFACT_OUTPUTS)$`)
+var chainsArtifactResultPattern = regexp.MustCompile(`^IMAGES$|(IMAGE_URL|IMAGE_DIGEST|ARTIFACT_URI|ARTIFACT_DIGEST|ARTIFACT_OUTPUTS)$`)
 
 // IsSubject reports whether Tekton Chains treats a result of this name as an artifact to sign.
-func IsSubject(result string) bool { return subjectName.MatchString(result) }
+func IsSubject(result string) bool { return chainsArtifactResultPattern.MatchString(result) }

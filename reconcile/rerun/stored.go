@@ -13,31 +13,31 @@ import (
 // A rerun stores what it took from its source in these status annotations.
 const (
 	AnnotationOrigin   = "millrace.dev/origin"          // NAME/UID of the first run in a series of reruns
-	AnnotationReused   = "millrace.dev/reused"          // Plan.Reused as JSON
+	AnnotationReused   = "millrace.dev/reused"          // Plan.Reused, encoded as JSON
 	AnnotationRepeated = "millrace.dev/repeated"        // Plan.Repeats as JSON, if there are any
-	AnnotationPipeline = "millrace.dev/source-pipeline" // a SourcePipeline, until the run starts
+	AnnotationPipeline = "millrace.dev/source-pipeline" // a SourcePipeline as JSON; removed when the rerun starts
 )
 
-// AnnotationClaimOf plus a workspace name is a status annotation. It names the PVC of
-// a volumeClaimTemplate if Tekton or another run created that PVC.
+// AnnotationClaimOf plus a workspace name is the key of a status annotation. Its value is the PVC
+// of the workspace's volumeClaimTemplate, if Tekton or another run created that PVC.
 const AnnotationClaimOf = "millrace.dev/pvc."
 
 // Children are the reused children of earlier runs, by pipeline task. A rerun omits them from
 // childReferences, because tools fail on a reference to a deleted run.
 type Children map[string][]Child
 
-// A Child is the outcome of a TaskRun, CustomRun or nested PipelineRun.
+// A Child holds the final status and results of a TaskRun, CustomRun or nested PipelineRun.
 type Child struct {
 	PipelineRun string               `json:"pipelineRun"`
 	Name        string               `json:"name"`
 	Reason      string               `json:"reason"`
-	Failed      bool                 `json:"failed,omitempty"`  // the pipeline ignored the failure
-	Partial     bool                 `json:"partial,omitempty"` // other combinations of its task are not reused
+	Failed      bool                 `json:"failed,omitempty"`  // the child failed, and the pipeline ignored the failure
+	Partial     bool                 `json:"partial,omitempty"` // only some matrix combinations of this child's task are reused
 	Matrix      map[string]string    `json:"matrix,omitempty"`
 	Results     []crds.TaskRunResult `json:"results,omitempty"`
 }
 
-// IsRerun reports whether a run has stored what it takes from a source.
+// IsRerun reports whether a run is a rerun that has stored its plan in its status annotations.
 func IsRerun(run *crds.PipelineRun) bool { return run.Status.Annotations[AnnotationOrigin] != "" }
 
 // Origin returns the first run in a series of reruns, which may be the run itself.
@@ -48,7 +48,7 @@ func Origin(run *crds.PipelineRun) (string, types.UID) {
 	return run.Name, run.UID
 }
 
-// Stored returns the plan that a rerun has stored. Its steps are only the repeats.
+// Stored returns the plan in a rerun's status annotations. Steps holds only the Repeat steps.
 func Stored(run *crds.PipelineRun) (p Plan, err error) {
 	if !IsRerun(run) {
 		return p, nil

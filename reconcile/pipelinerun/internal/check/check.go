@@ -67,13 +67,13 @@ func ResolverDisabled(resolver, kind string) string {
 	return fmt.Sprintf("%s is not enabled; add it to --resolvers, or apply the %s to the cluster and refer to it by name", resolver, kind)
 }
 
-func (c *checker) invalidSpec(format string, args ...any) *failure.Failure {
+func (c *checker) invalidSpecFailure(format string, args ...any) *failure.Failure {
 	return failure.Invalid("Pipeline %s can't be Run; it has an invalid spec: %s", runinfo.QualifiedPipelineName(c.run), fmt.Sprintf(format, args...))
 }
 
 func (c *checker) checkRun(*crds.PipelineSpec) *failure.Failure {
 	run := *c.run
-	run.Spec.Params = c.scope.RunSpec.Params // text from a parent's results must not count as references
+	run.Spec.Params = c.scope.RunSpec.Params // validate the escaped params, so that text from the parent's results is not read as a reference
 	if errs := validation.RunningPipelineRun(&run, c.options.Rules); len(errs) > 0 {
 		return failure.Invalid("PipelineRun %s can't be Run: %s", runinfo.Key(c.run), failure.Summarize(errs))
 	}
@@ -85,14 +85,14 @@ func (c *checker) checkRun(*crds.PipelineSpec) *failure.Failure {
 
 func (c *checker) checkSpec(spec *crds.PipelineSpec) *failure.Failure {
 	if rerun.IsRerun(c.run) {
-		return nil // validated by the source run before substitution
+		return nil // the source run has already validated the pipeline
 	}
 	if errs, _ := validation.PipelineSpec(spec, field.NewPath("spec"), c.options.Rules); len(errs) > 0 {
-		return c.invalidSpec("%s", failure.Summarize(errs))
+		return c.invalidSpecFailure("%s", failure.Summarize(errs))
 	}
 	for _, t := range c.tasks {
 		if t.TaskRef != nil && t.TaskRef.Resolver != "" && !c.options.CanResolve(t.TaskRef.Resolver) {
-			return c.invalidSpec("pipeline task %q: taskRef.resolver: %s", t.Name, ResolverDisabled(t.TaskRef.Resolver, crds.KindTask))
+			return c.invalidSpecFailure("pipeline task %q: taskRef.resolver: %s", t.Name, ResolverDisabled(t.TaskRef.Resolver, crds.KindTask))
 		}
 	}
 	return nil
@@ -117,7 +117,7 @@ func (c *checker) checkWorkspaces(spec *crds.PipelineSpec) *failure.Failure {
 	return nil
 }
 
-// checkParams allows undeclared params, because they are propagated to embedded tasks.
+// checkParams validates the run's params. It allows undeclared ones, which embedded tasks may use.
 func (c *checker) checkParams(spec *crds.PipelineSpec) *failure.Failure {
 	given := variables.Values(nil, c.run.Spec.Params)
 	var missing, mistyped []string
@@ -142,11 +142,11 @@ func (c *checker) checkParams(spec *crds.PipelineSpec) *failure.Failure {
 	if f := c.checkEnums(spec, given); f != nil {
 		return f
 	}
-	return cmp.Or(c.checkDefaults(spec, given), c.checkParamReferences())
+	return cmp.Or(c.checkParamDefaults(spec, given), c.checkParamReferences())
 }
 
-// checkDefaults rejects a string default that is in use and refers to an unknown param.
-func (c *checker) checkDefaults(spec *crds.PipelineSpec, given map[string]crds.ParamValue) *failure.Failure {
+// checkParamDefaults rejects a param default that refers to an unknown param, if the run uses it.
+func (c *checker) checkParamDefaults(spec *crds.PipelineSpec, given map[string]crds.ParamValue) *failure.Failure {
 	for _, param := range spec.Params {
 		if _, overridden := given[param.Name]; overridden || param.Default == nil {
 			continue
@@ -189,7 +189,8 @@ func (c *checker) checkEnums(spec *crds.PipelineSpec, given map[string]crds.Para
 	return nil
 }
 
-// checkParamReferences skips embedded specs and display names, which also see the task's params.
+// checkParamReferences rejects references to unknown params and out-of-range indexes. It skips
+// embedded specs and display names, because they may also refer to the task's own params.
 func (c *checker) checkParamReferences() *failure.Failure {
 	var unknown, outOfRange []string
 	classify := func(name string) {
@@ -215,7 +216,7 @@ func (c *checker) checkParamReferences() *failure.Failure {
 	slices.Sort(outOfRange)
 	switch {
 	case len(unknown) > 0:
-		return c.invalidSpec("non-existent variable in %v; declare the param in the pipeline or set it in spec.params", slices.Compact(unknown))
+		return c.invalidSpecFailure("non-existent variable in %v; declare the param in the pipeline or set it in spec.params", slices.Compact(unknown))
 	case len(outOfRange) > 0:
 		return failure.New(crds.PipelineRunReasonParamArrayIndexingInvalid, "PipelineRun %s's Pipeline %s can't be Run: non-existent param references:%v", runinfo.Key(c.run), runinfo.QualifiedPipelineName(c.run), slices.Compact(outOfRange))
 	default:

@@ -21,14 +21,14 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// MaxNesting limits nested PipelineRuns, and so ends cycles through remote resolvers.
+// MaxNesting limits the depth of nested PipelineRuns. It also stops cycles of remote Pipelines.
 const MaxNesting = 10
 
-// Definitions are the Tasks and Pipelines that a pipeline refers to, as far as they have been read.
+// Definitions holds the referenced Tasks and Pipelines that have been looked up so far.
 type Definitions struct {
-	Tasks     map[string]LocalTask           // by Task name
-	Remote    map[string]Remote              // by pipeline task
-	Pipelines map[types.NamespacedName]error // nested Pipelines; nil if the Pipeline exists
+	Tasks     map[string]LocalTask           // Tasks in the run's namespace, by Task name
+	Remote    map[string]Remote              // resolved remote references, by pipeline task name
+	Pipelines map[types.NamespacedName]error // the lookup error of each nested Pipeline; nil if the Pipeline exists
 	Pending   []resolution.Outcome           // unfinished lookups of Tasks and Pipelines
 	Ancestors []types.NamespacedName         // the AncestorKey of each enclosing run, nearest first
 }
@@ -47,7 +47,7 @@ type Remote struct {
 	Spec *crds.TaskSpec
 }
 
-// Resolved returns the first failed lookup, or else the pending lookups.
+// Resolved returns a failure for the first lookup that failed, or else the lookups still pending.
 func Resolved(s *scope.Scope, definitions Definitions) (pending []resolution.Outcome, _ *failure.Failure) {
 	pending = slices.Clone(definitions.Pending)
 	for _, t := range s.Graph.Nodes {
@@ -71,23 +71,23 @@ func Tasks(s *scope.Scope, definitions Definitions, options Options) *failure.Fa
 	workspaces := runinfo.ByName(s.Spec.Workspaces, func(w crds.PipelineWorkspaceDeclaration) string { return w.Name })
 	checkTask := func(t *graph.Node) *failure.Failure { return c.checkTask(t, workspaces) }
 	for _, t := range c.tasks {
-		for _, check := range []func(*graph.Node) *failure.Failure{c.checkReferences, c.checkOnError, checkTask, c.checkNested, c.checkMatrix} {
+		for _, check := range []func(*graph.Node) *failure.Failure{c.checkResultReferences, c.checkOnError, checkTask, c.checkNestedPipelineRef, c.checkMatrix} {
 			if f := check(t); f != nil {
 				return f
 			}
 		}
 	}
-	return cmp.Or(c.checkResults(s.Spec), c.checkNesting(s.Spec))
+	return cmp.Or(c.checkResults(s.Spec), c.checkNestingDepthAndCycles(s.Spec))
 }
 
-func (c *checker) task(name string) *graph.Node {
+func (c *checker) taskByName(name string) *graph.Node {
 	if i, ok := c.scope.Graph.Find(name); ok {
 		return c.tasks[i]
 	}
 	return nil
 }
 
-// taskSpec returns nil for a custom task and for a Task that only the TaskRun can resolve.
+// taskSpec returns t's spec, or nil for a custom task or a Task that only the TaskRun can resolve.
 func (c *checker) taskSpec(t *graph.Node) *crds.TaskSpec {
 	if t.TaskSpec != nil && !runinfo.IsCustomTask(t.PipelineTask) {
 		return &t.TaskSpec.TaskSpec
@@ -95,15 +95,15 @@ func (c *checker) taskSpec(t *graph.Node) *crds.TaskSpec {
 	return cmp.Or(c.definitions.Remote[t.Name].Spec, c.definitions.Tasks[runinfo.LocalTaskName(t.PipelineTask)].Spec)
 }
 
-// mayEmit reports whether a task declares the result or has an unknown spec.
-func (c *checker) mayEmit(t *graph.Node, result string) bool {
+// mayEmitResult reports whether a task declares the result or has an unknown spec.
+func (c *checker) mayEmitResult(t *graph.Node, result string) bool {
 	spec := c.taskSpec(t)
 	return spec == nil || result == "" || slices.ContainsFunc(spec.Results, func(r crds.TaskResult) bool { return r.Name == result })
 }
 
-func (c *checker) checkReferences(t *graph.Node) *failure.Failure {
+func (c *checker) checkResultReferences(t *graph.Node) *failure.Failure {
 	for _, r := range slices.Concat(t.Refs, t.WhenRefs) {
-		if r.Kind == reference.Result && !c.mayEmit(c.task(r.Task), r.Result) {
+		if r.Kind == reference.Result && !c.mayEmitResult(c.taskByName(r.Task), r.Result) {
 			return failure.New(crds.PipelineRunReasonInvalidTaskResultReference, "invalid result reference in pipeline task %q: %q is not a named result returned by pipeline task %q", t.Name, r.Result, r.Task)
 		}
 	}
@@ -114,9 +114,9 @@ func (c *checker) checkOnError(t *graph.Node) *failure.Failure {
 	valid := []crds.PipelineTaskOnErrorType{"", crds.PipelineTaskContinue, crds.PipelineTaskStopAndFail}
 	switch policy := c.scope.OnError(t); {
 	case !slices.Contains(valid, policy):
-		return c.invalidSpec("pipeline task %q: onError is %q; use %s or %s", t.Name, policy, crds.PipelineTaskContinue, crds.PipelineTaskStopAndFail)
+		return c.invalidSpecFailure("pipeline task %q: onError is %q; use %s or %s", t.Name, policy, crds.PipelineTaskContinue, crds.PipelineTaskStopAndFail)
 	case policy == crds.PipelineTaskContinue && t.Retries > 0:
-		return c.invalidSpec("pipeline task %q: onError: continue cannot be combined with retries; remove one of them", t.Name)
+		return c.invalidSpecFailure("pipeline task %q: onError: continue cannot be combined with retries; remove one of them", t.Name)
 	default:
 		return nil
 	}
@@ -151,7 +151,7 @@ func (c *checker) checkTaskWorkspaces(t *graph.Node, spec *crds.TaskSpec, ofPipe
 		wanted, ok := ofTask[w.Name]
 		_, declared := ofPipeline[runinfo.WorkspaceName(w)]
 		if _, bound := c.scope.Binding(runinfo.WorkspaceName(w)); !declared && !bound && !wanted.Optional {
-			return c.invalidSpec("pipeline task %q expects workspace with name %q but none exists in pipeline spec", t.Name, runinfo.WorkspaceName(w))
+			return c.invalidSpecFailure("pipeline task %q expects workspace with name %q but none exists in pipeline spec", t.Name, runinfo.WorkspaceName(w))
 		}
 		// Tekton applies this rule only to a binding that sets the workspace field.
 		if ofPipeline[w.Workspace].Optional && ok && !wanted.Optional {
@@ -161,7 +161,7 @@ func (c *checker) checkTaskWorkspaces(t *graph.Node, spec *crds.TaskSpec, ofPipe
 	return nil
 }
 
-// checkMatrix counts the combinations, unless they depend on results.
+// checkMatrix validates a matrix and its size, unless the matrix depends on task results.
 func (c *checker) checkMatrix(t *graph.Node) *failure.Failure {
 	if t.Matrix == nil || t.DynamicMatrix {
 		return nil
@@ -174,7 +174,7 @@ func (c *checker) checkResults(spec *crds.PipelineSpec) *failure.Failure {
 	for _, declared := range spec.Results {
 		_, refs := expand.PipelineResult(declared.Value)
 		for _, r := range refs {
-			if from := c.task(r.Task); r.Kind == reference.Result && from != nil && !c.mayEmit(from, r.Result) {
+			if from := c.taskByName(r.Task); r.Kind == reference.Result && from != nil && !c.mayEmitResult(from, r.Result) {
 				return failure.New(crds.PipelineRunReasonInvalidPipelineResultReference, "invalid pipeline result reference: %q is not a named result returned by pipeline task %q", r.Result, r.Task)
 			}
 		}
@@ -182,9 +182,9 @@ func (c *checker) checkResults(spec *crds.PipelineSpec) *failure.Failure {
 	return nil
 }
 
-func (c *checker) checkNested(t *graph.Node) *failure.Failure {
+func (c *checker) checkNestedPipelineRef(t *graph.Node) *failure.Failure {
 	if ref := t.PipelineRef; ref != nil && ref.Resolver != "" && !c.options.CanResolve(ref.Resolver) {
-		return c.invalidSpec("pipeline task %q: pipelineRef.resolver: %s", t.Name, ResolverDisabled(ref.Resolver, crds.KindPipeline))
+		return c.invalidSpecFailure("pipeline task %q: pipelineRef.resolver: %s", t.Name, ResolverDisabled(ref.Resolver, crds.KindPipeline))
 	}
 	if key, ok := runinfo.NestedPipelineKey(t.PipelineTask, c.run.Namespace); ok && c.definitions.Pipelines[key] != nil {
 		return failure.New(crds.PipelineRunReasonCouldntGetPipeline, "Pipeline %s can't be Run; it contains child Pipelines that don't exist: Couldn't retrieve Pipeline %q: %v", runinfo.QualifiedPipelineName(c.run), key.Name, c.definitions.Pipelines[key])
@@ -192,8 +192,8 @@ func (c *checker) checkNested(t *graph.Node) *failure.Failure {
 	return nil
 }
 
-// AncestorKey identifies a Pipeline for cycle detection. The cluster resolver's default
-// namespace need not be the run's, so it gets a name that no namespace has.
+// AncestorKey identifies a Pipeline for cycle detection. The cluster resolver's default namespace
+// may differ from the run's, so the key uses a placeholder for it.
 func AncestorKey(ref *crds.PipelineRef, namespace string) (types.NamespacedName, error) {
 	if ref != nil && ref.Resolver != "" {
 		namespace = "(default-namespace)"
@@ -201,7 +201,7 @@ func AncestorKey(ref *crds.PipelineRef, namespace string) (types.NamespacedName,
 	return runinfo.PipelineKey(ref, namespace)
 }
 
-func (c *checker) checkNesting(spec *crds.PipelineSpec) *failure.Failure {
+func (c *checker) checkNestingDepthAndCycles(spec *crds.PipelineSpec) *failure.Failure {
 	enclosing := c.definitions.Ancestors
 	if self, err := AncestorKey(runinfo.PipelineRef(c.run), c.run.Namespace); err == nil {
 		enclosing = append([]types.NamespacedName{self}, enclosing...)
@@ -260,11 +260,11 @@ func MistypedResults(s *scope.Scope, definitions Definitions) map[string]string 
 	return annotations
 }
 
-// typeOfWholeResult returns the declared type of the result, if value is one whole result.
+// typeOfWholeResult returns a result's declared type, if value is just a reference to that result.
 func (c *checker) typeOfWholeResult(value crds.ParamValue) (_ crds.ParamType, known bool) {
 	name, _ := reference.Whole(value.StringVal)
 	r, ok := reference.OfTask(name)
-	from := c.task(r.Task)
+	from := c.taskByName(r.Task)
 	if !ok || r.Kind != reference.Result || from == nil || !r.Whole && r.Name != expand.ResultName(r) {
 		return "", false
 	}
@@ -280,7 +280,7 @@ func (c *checker) typeOfWholeResult(value crds.ParamValue) (_ crds.ParamType, kn
 		return "", false
 	}
 	declared := resultType(spec.Results[i])
-	return declared, declared != crds.ParamTypeString || !r.Whole // [*] of a string is not substituted
+	return declared, declared != crds.ParamTypeString || !r.Whole // a string result with [*] is not substituted, so its type is unknown
 }
 
 func resultType(result crds.TaskResult) crds.ParamType {

@@ -20,7 +20,7 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// Metadata that tkn, dashboards and Tekton's tests expect on a child.
+// Labels and annotations that tkn, dashboards and Tekton's tests expect on a child run.
 const (
 	labelPipelineRunUID = "tekton.dev/pipelineRunUID"
 	labelMemberOf       = "tekton.dev/memberOf"
@@ -33,7 +33,7 @@ type Config struct {
 	Release        string
 	DefaultTimeout time.Duration // zero means no limit
 	Coschedule     Coschedule
-	Inherit        func(labels, annotations map[string]string, parent metav1.Object) // set to concurrency.Inherit
+	Inherit        func(labels, annotations map[string]string, parent metav1.Object) // copies a parent's metadata to a child; set it to concurrency.Inherit
 }
 
 // A Request identifies the child to build.
@@ -44,16 +44,16 @@ type Request struct {
 	IgnoreFailure bool        // the task has onError: continue
 }
 
-// A Builder builds the children of one run. It lasts for one plan.
+// A Builder builds the children of one run. Each plan creates a new Builder.
 type Builder struct {
 	scope  *scope.Scope
 	config *Config
 
 	// These fields are computed on first use.
-	overrides      map[string]crds.PipelineTaskRunSpec // spec.taskRunSpecs, by task
-	merged         map[string]crds.PipelineTaskRunSpec // cached results of runSpec, by task; "" for tasks without an override
-	claimVars      *variables.Set
-	combinesClaims *bool // cached result of CombinesClaims
+	taskRunSpecs             map[string]crds.PipelineTaskRunSpec // spec.taskRunSpecs, by task
+	mergedRunSpecs           map[string]crds.PipelineTaskRunSpec // cached results of mergedRunSpec, by task; tasks without an override share the key ""
+	pvcNameVariables         *variables.Set
+	anyTaskMountsSeveralPVCs *bool // cached result of CombinesClaims
 }
 
 // NewBuilder returns a Builder for the run of s.
@@ -63,14 +63,14 @@ func NewBuilder(s *scope.Scope, config *Config) *Builder { return &Builder{scope
 func (b *Builder) TaskRun(req Request) (_ *crds.TaskRun, err error) {
 	t := req.Task
 	v := b.scope.ForTask(t).Marked()
-	override := b.runSpec(t.Name)
+	override := b.mergedRunSpec(t.Name)
 	tr := &crds.TaskRun{
 		TypeMeta:   metav1.TypeMeta{APIVersion: crds.APIVersion, Kind: crds.KindTaskRun},
-		ObjectMeta: b.metadata(req, override, crds.KindTaskRun),
+		ObjectMeta: b.childMetadata(req, override, crds.KindTaskRun),
 		Spec: crds.TaskRunSpec{
 			Params:             matrix.ChildParams(v, t.PipelineTask, req.Combination),
 			Retries:            max(t.Retries, 0),
-			Timeout:            b.defaultedTimeout(t, override),
+			Timeout:            b.childTimeoutOrDefault(t, override),
 			ServiceAccountName: override.ServiceAccountName,
 			PodTemplate:        override.PodTemplate,
 			TaskRef:            expand.TaskRef(v, t.TaskRef),
@@ -80,7 +80,7 @@ func (b *Builder) TaskRun(req Request) (_ *crds.TaskRun, err error) {
 			ManagedBy:          b.scope.Run.Spec.ManagedBy,
 		},
 	}
-	if _, ok := tr.Labels[defaulting.LabelManagedBy]; !ok { // apply admission's default
+	if _, ok := tr.Labels[defaulting.LabelManagedBy]; !ok { // set the default that admission would set
 		tr.Labels[defaulting.LabelManagedBy] = defaulting.Defaults{ManagedBy: b.config.ManagedByLabel}.Manager()
 	}
 	if b.config.Release != "" {
@@ -101,9 +101,9 @@ func (b *Builder) TaskRun(req Request) (_ *crds.TaskRun, err error) {
 			return nil, err
 		}
 	}
-	tr.Spec.Workspaces = b.workspaces(v, workspaces)
-	b.assignPlacement(&tr.ObjectMeta, workspaces)
-	b.annotateClaims(tr.Annotations, tr.Spec.Workspaces)
+	tr.Spec.Workspaces = b.childWorkspaces(v, workspaces)
+	b.assignCoscheduling(&tr.ObjectMeta, workspaces)
+	b.annotatePipelinePVCs(tr.Annotations, tr.Spec.Workspaces)
 	tr.Spec, err = variables.Seal(&tr.ObjectMeta, tr.Spec)
 	return tr, err
 }
@@ -136,16 +136,16 @@ func legacyTaskParams(t *graph.Node, taskParams crds.Params) crds.Params {
 func (b *Builder) CustomRun(req Request) (_ *crds.CustomRun, err error) {
 	t := req.Task
 	v := b.scope.ForTask(t).Marked()
-	override := b.runSpec(t.Name)
+	override := b.mergedRunSpec(t.Name)
 	cr := &crds.CustomRun{
 		TypeMeta:   metav1.TypeMeta{APIVersion: crds.APIVersionCustomRuns, Kind: crds.KindCustomRun},
-		ObjectMeta: b.metadata(req, override, crds.KindCustomRun),
+		ObjectMeta: b.childMetadata(req, override, crds.KindCustomRun),
 		Spec: crds.CustomRunSpec{
 			Params:             matrix.ChildParams(v, t.PipelineTask, req.Combination),
 			Retries:            max(t.Retries, 0),
-			Timeout:            b.runTimeout(t, override),
+			Timeout:            b.childTimeout(t, override),
 			ServiceAccountName: override.ServiceAccountName,
-			Workspaces:         b.workspaces(v, t.Workspaces),
+			Workspaces:         b.childWorkspaces(v, t.Workspaces),
 			CustomRef:          expand.TaskRef(v, t.TaskRef),
 		},
 	}
@@ -154,8 +154,8 @@ func (b *Builder) CustomRun(req Request) (_ *crds.CustomRun, err error) {
 			APIVersion: t.TaskSpec.APIVersion, Kind: t.TaskSpec.Kind, Metadata: t.TaskSpec.Metadata, Spec: t.TaskSpec.Spec,
 		}
 	}
-	b.assignPlacement(&cr.ObjectMeta, t.Workspaces)
-	cr.Spec, err = variables.Seal(&metav1.ObjectMeta{}, cr.Spec) // a custom controller does not read the annotation
+	b.assignCoscheduling(&cr.ObjectMeta, t.Workspaces)
+	cr.Spec, err = variables.Seal(&metav1.ObjectMeta{}, cr.Spec) // discard the annotation that Seal adds, because a custom task's controller does not read it
 	return cr, err
 }
 
@@ -163,27 +163,27 @@ func (b *Builder) CustomRun(req Request) (_ *crds.CustomRun, err error) {
 func (b *Builder) PipelineRun(req Request) (_ *crds.PipelineRun, err error) {
 	t := req.Task
 	v := b.scope.ForTask(t).Marked()
-	override := b.runSpec(t.Name)
+	override := b.mergedRunSpec(t.Name)
 	pr := &crds.PipelineRun{
 		TypeMeta:   metav1.TypeMeta{APIVersion: crds.APIVersion, Kind: crds.KindPipelineRun},
-		ObjectMeta: b.metadata(req, override, crds.KindPipelineRun),
+		ObjectMeta: b.childMetadata(req, override, crds.KindPipelineRun),
 		Spec: crds.PipelineRunSpec{
 			Params:          matrix.ChildParams(v, t.PipelineTask, req.Combination),
 			PipelineRef:     expand.PipelineRef(v, t.PipelineRef),
 			PipelineSpec:    t.PipelineSpec,
 			TaskRunTemplate: crds.PipelineTaskRunTemplate{ServiceAccountName: override.ServiceAccountName, PodTemplate: override.PodTemplate},
-			Workspaces:      b.workspaces(v, t.Workspaces),
-			Timeouts:        &crds.TimeoutFields{Pipeline: b.defaultedTimeout(t, override)},
+			Workspaces:      b.childWorkspaces(v, t.Workspaces),
+			Timeouts:        &crds.TimeoutFields{Pipeline: b.childTimeoutOrDefault(t, override)},
 			ManagedBy:       b.scope.Run.Spec.ManagedBy,
 		},
 	}
-	b.assignPlacement(&pr.ObjectMeta, t.Workspaces)
-	b.annotateClaims(pr.Annotations, pr.Spec.Workspaces)
+	b.assignCoscheduling(&pr.ObjectMeta, t.Workspaces)
+	b.annotatePipelinePVCs(pr.Annotations, pr.Spec.Workspaces)
 	if runinfo.HasLegacyParams(b.scope.Run) {
 		pr.Annotations[runinfo.AnnotationLegacyParams] = "true"
 	}
 	if spec := t.PipelineSpec; spec != nil {
-		defaults := variables.Values(spec.Params, nil) // unlike a task's defaults, these override the outer pipeline's params
+		defaults := variables.Values(spec.Params, nil) // a nested pipeline's defaults override the outer pipeline's params, unlike a task's defaults
 		for _, param := range b.scope.Inherited(expand.References(spec), spec.Params, pr.Spec.Params) {
 			if _, ok := defaults[param.Name]; !ok {
 				pr.Spec.Params = append(pr.Spec.Params, param)
@@ -194,9 +194,10 @@ func (b *Builder) PipelineRun(req Request) (_ *crds.PipelineRun, err error) {
 	return pr, err
 }
 
-// metadata returns a child's metadata. For a TaskRun, taskRunSpecs override the PipelineRun's
-// labels and annotations, which override an embedded task's. Other kinds get only the run's.
-func (b *Builder) metadata(req Request, override crds.PipelineTaskRunSpec, kind string) metav1.ObjectMeta {
+// childMetadata returns a child's metadata, which inherits the PipelineRun's labels and
+// annotations. A TaskRun also gets those of its embedded task (lowest precedence) and taskRunSpecs
+// (highest).
+func (b *Builder) childMetadata(req Request, override crds.PipelineTaskRunSpec, kind string) metav1.ObjectMeta {
 	labels, annotations := map[string]string{}, map[string]string{}
 	t, run, isTaskRun := req.Task, b.scope.Run, kind == crds.KindTaskRun
 	if isTaskRun && t.TaskSpec != nil {
@@ -208,8 +209,8 @@ func (b *Builder) metadata(req Request, override crds.PipelineTaskRunSpec, kind 
 		maps.Copy(labels, override.Metadata.Labels)
 		maps.Copy(annotations, override.Metadata.Annotations)
 	}
-	// Children bypass admission, which would drop these annotations.
-	maps.DeleteFunc(annotations, func(name, _ string) bool { return isParentOnly(name) })
+	// Drop the annotations that admission would drop, because child runs bypass admission.
+	maps.DeleteFunc(annotations, func(name, _ string) bool { return isParentOnlyAnnotation(name) })
 	labels[crds.LabelPipeline] = cmp.Or(labels[crds.LabelPipeline], runinfo.PipelineName(run))
 	labels[runinfo.LabelPipelineRun] = run.Name
 	labels[labelPipelineRunUID] = string(run.UID)
@@ -228,34 +229,34 @@ func (b *Builder) metadata(req Request, override crds.PipelineTaskRunSpec, kind 
 	}
 }
 
-// isParentOnly matches annotations that children must not inherit, such as those of Tekton Chains.
-func isParentOnly(annotation string) bool {
+// isParentOnlyAnnotation matches annotations that children must not inherit, such as those of Tekton Chains.
+func isParentOnlyAnnotation(annotation string) bool {
 	return !resolution.IsInheritable(annotation) || annotation == runinfo.AnnotationStatusMessage || crds.IsReservedAnnotation(annotation)
 }
 
-// runSpec merges a task's entry in taskRunSpecs over taskRunTemplate, field by field.
+// mergedRunSpec merges a task's entry in taskRunSpecs over taskRunTemplate, field by field.
 // Results are cached and shared between tasks, so callers must not modify them.
-func (b *Builder) runSpec(task string) crds.PipelineTaskRunSpec {
+func (b *Builder) mergedRunSpec(task string) crds.PipelineTaskRunSpec {
 	run := b.scope.Run
-	if b.overrides == nil {
-		b.overrides = runinfo.ByName(run.Spec.TaskRunSpecs, func(s crds.PipelineTaskRunSpec) string { return s.PipelineTaskName })
-		b.merged = map[string]crds.PipelineTaskRunSpec{}
+	if b.taskRunSpecs == nil {
+		b.taskRunSpecs = runinfo.ByName(run.Spec.TaskRunSpecs, func(s crds.PipelineTaskRunSpec) string { return s.PipelineTaskName })
+		b.mergedRunSpecs = map[string]crds.PipelineTaskRunSpec{}
 	}
-	spec := b.overrides[task]
-	if merged, ok := b.merged[spec.PipelineTaskName]; ok {
+	spec := b.taskRunSpecs[task]
+	if merged, ok := b.mergedRunSpecs[spec.PipelineTaskName]; ok {
 		return merged
 	}
 	if spec.ServiceAccountName == "" {
 		spec.ServiceAccountName = run.Spec.TaskRunTemplate.ServiceAccountName
 	}
 	spec.PodTemplate = defaulting.MergePodTemplate(spec.PodTemplate, run.Spec.TaskRunTemplate.PodTemplate)
-	b.merged[spec.PipelineTaskName] = spec
+	b.mergedRunSpecs[spec.PipelineTaskName] = spec
 	return spec
 }
 
-// runTimeout returns a child's timeout: that of taskRunSpecs, of the pipeline task, or of its
-// section (tasks or finally) if that exceeds the default. nil means the default.
-func (b *Builder) runTimeout(t *graph.Node, spec crds.PipelineTaskRunSpec) *metav1.Duration {
+// childTimeout returns the timeout from taskRunSpecs, or else from the pipeline task. Otherwise it
+// returns timeouts.tasks or timeouts.finally if that exceeds the default. nil means the default.
+func (b *Builder) childTimeout(t *graph.Node, spec crds.PipelineTaskRunSpec) *metav1.Duration {
 	if timeout := cmp.Or(spec.Timeout, t.Timeout); timeout != nil {
 		return timeout
 	}
@@ -273,7 +274,7 @@ func (b *Builder) runTimeout(t *graph.Node, spec crds.PipelineTaskRunSpec) *meta
 	return nil
 }
 
-// defaultedTimeout is runTimeout with the default filled in, as Tekton's admission would do.
-func (b *Builder) defaultedTimeout(t *graph.Node, spec crds.PipelineTaskRunSpec) *metav1.Duration {
-	return cmp.Or(b.runTimeout(t, spec), &metav1.Duration{Duration: b.config.DefaultTimeout})
+// childTimeoutOrDefault is childTimeout with the default filled in, as Tekton's admission would do.
+func (b *Builder) childTimeoutOrDefault(t *graph.Node, spec crds.PipelineTaskRunSpec) *metav1.Duration {
+	return cmp.Or(b.childTimeout(t, spec), &metav1.Duration{Duration: b.config.DefaultTimeout})
 }

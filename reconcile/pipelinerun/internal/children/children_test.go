@@ -17,18 +17,18 @@ func TestPodTemplateIsMergedOncePerPlan(t *testing.T) {
 		TaskRunSpecs:    []crds.PipelineTaskRunSpec{{PipelineTaskName: "own", PodTemplate: &crds.PodTemplate{RuntimeClassName: &class}}},
 	}}}}
 	for _, task := range []string{"own", "a"} {
-		first := d.runSpec(task)
-		if n := testing.AllocsPerRun(1000, func() { d.runSpec(task) }); n != 0 {
+		first := d.mergedRunSpec(task)
+		if n := testing.AllocsPerRun(1000, func() { d.mergedRunSpec(task) }); n != 0 {
 			t.Errorf("%s: it takes %v allocations again", task, n)
 		}
-		if again := d.runSpec(task); again.PodTemplate != first.PodTemplate || first.PodTemplate.NodeSelector["zone"] != "a" {
+		if again := d.mergedRunSpec(task); again.PodTemplate != first.PodTemplate || first.PodTemplate.NodeSelector["zone"] != "a" {
 			t.Errorf("%s: %+v, then %+v", task, first.PodTemplate, again.PodTemplate)
 		}
 		if (first.PodTemplate.RuntimeClassName != nil) != (task == "own") {
 			t.Errorf("%s: it has the class %v", task, first.PodTemplate.RuntimeClassName)
 		}
 	}
-	if d.runSpec("b").PodTemplate != d.runSpec("a").PodTemplate {
+	if d.mergedRunSpec("b").PodTemplate != d.mergedRunSpec("a").PodTemplate {
 		t.Error("another task without a spec of its own has another copy")
 	}
 }
@@ -36,7 +36,7 @@ func TestPodTemplateIsMergedOncePerPlan(t *testing.T) {
 func TestResultCannotEscapeAWorkspaceWithoutSubPath(t *testing.T) {
 	d := &Builder{scope: &scope.Scope{Run: &crds.PipelineRun{}}}
 	v := variables.New().Marked().With(map[string]string{"tasks.a.results.r": variables.Literal("../x")})
-	if b := d.bind(v, crds.WorkspaceBinding{}, "w", "$(tasks.a.results.r)"); b.SubPath != "x" {
+	if b := d.childBinding(v, crds.WorkspaceBinding{}, "w", "$(tasks.a.results.r)"); b.SubPath != "x" {
 		t.Errorf("of a workspace without a path of its own: %q", b.SubPath)
 	}
 }

@@ -22,10 +22,11 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// annotationClaims lists, with commas, the child's PVCs that its pipeline created.
-const annotationClaims = "millrace.dev/pipeline-claims"
+// annotationPipelinePVCs is a comma-separated list of the child's PVCs that its pipeline created.
+const annotationPipelinePVCs = "millrace.dev/pipeline-claims"
 
-// Coschedule passes in parts of package coschedule, which uses a client and cannot be imported.
+// Coschedule holds values from package coschedule. Planning code cannot import that package,
+// because it uses an API client.
 type Coschedule struct {
 	Disabled, PerRun bool
 
@@ -37,7 +38,7 @@ type Coschedule struct {
 	Assistant     func(run *crds.PipelineRun, owner metav1.OwnerReference, claims []string) *appsv1.StatefulSet
 }
 
-// TemplateClaimName returns the PVC for a volumeClaimTemplate, preferring one that the run adopted.
+// TemplateClaimName returns the name of the PVC that backs a run's volumeClaimTemplate.
 func (c *Coschedule) TemplateClaimName(run *crds.PipelineRun, b crds.WorkspaceBinding) string {
 	return cmp.Or(run.Status.Annotations[rerun.AnnotationClaimOf+b.Name], c.ClaimName(run.UID, b))
 }
@@ -62,7 +63,8 @@ func (c *Coschedule) Claims(run *crds.PipelineRun) (claims []*corev1.PersistentV
 	return claims
 }
 
-// AssistantFor returns the run's affinity assistant for a workspace, or with "" for all its pods.
+// AssistantFor returns the affinity assistant of a workspace, or of the whole run if workspace is
+// "".
 func (c *Coschedule) AssistantFor(run *crds.PipelineRun, workspace string) (name string, ok bool) {
 	all := runinfo.Assistants(run)
 	if len(all) == 0 {
@@ -75,11 +77,12 @@ func (c *Coschedule) AssistantFor(run *crds.PipelineRun, workspace string) (name
 // Assistant builds the run's affinity assistant.
 func (b *Builder) Assistant() *appsv1.StatefulSet {
 	run := b.scope.Run
-	return b.config.Coschedule.Assistant(run, runinfo.OwnerReference(run), slices.DeleteFunc(b.allClaims(), expand.HasVariables))
+	return b.config.Coschedule.Assistant(run, runinfo.OwnerReference(run), slices.DeleteFunc(b.allPVCNames(), expand.HasVariables))
 }
 
-// assignPlacement assigns a child to an assistant or a coscheduling group. A nested run passes on its own.
-func (b *Builder) assignPlacement(child *metav1.ObjectMeta, workspaces []crds.WorkspacePipelineTaskBinding) {
+// assignCoscheduling assigns a child to an affinity assistant or a coscheduling group. A nested run
+// passes its own assignment on to its children.
+func (b *Builder) assignCoscheduling(child *metav1.ObjectMeta, workspaces []crds.WorkspacePipelineTaskBinding) {
 	c, run := &b.config.Coschedule, b.scope.Run
 	delete(child.Labels, c.LabelGroup)
 	if !runinfo.IsNested(run) {
@@ -98,7 +101,7 @@ func (b *Builder) assignPlacement(child *metav1.ObjectMeta, workspaces []crds.Wo
 	if len(claims) > 1 && run.Status.Annotations[runinfo.AnnotationOnePVC] == "" {
 		child.Annotations[c.AnnotationSeveralPVCs] = "true"
 	}
-	_, uid := rerun.Origin(run) // reruns of one source share its PVCs
+	_, uid := rerun.Origin(run) // use the original run's UID, because its reruns share its PVCs
 	switch inherited := run.Labels[c.LabelGroup]; {
 	case len(claims) == 0, c.Disabled, child.Annotations[c.AnnotationAssistant] != "":
 	case inherited != "" && runinfo.IsNested(run):
@@ -110,25 +113,25 @@ func (b *Builder) assignPlacement(child *metav1.ObjectMeta, workspaces []crds.Wo
 	}
 }
 
-// ClaimNames returns the distinct PVCs behind a task's workspaces. It does not replace
-// results, so every plan gets the same answer.
+// ClaimNames returns the distinct PVC names of a task's workspaces. It does not substitute task
+// results in the names, so every plan gets the same answer.
 func (b *Builder) ClaimNames(workspaces []crds.WorkspacePipelineTaskBinding) (claims []string) {
 	for _, w := range workspaces {
 		switch binding, _ := b.scope.Binding(runinfo.WorkspaceName(w)); {
 		case binding.VolumeClaimTemplate != nil:
 			claims = append(claims, b.config.Coschedule.TemplateClaimName(b.scope.Run, binding))
 		case binding.PersistentVolumeClaim != nil:
-			if b.claimVars == nil {
-				b.claimVars = new(b.scope.WithoutResults())
+			if b.pvcNameVariables == nil {
+				b.pvcNameVariables = new(b.scope.WithoutResults())
 			}
-			claims = append(claims, b.claimVars.Text(binding.PersistentVolumeClaim.ClaimName))
+			claims = append(claims, b.pvcNameVariables.Text(binding.PersistentVolumeClaim.ClaimName))
 		}
 	}
 	slices.Sort(claims)
 	return slices.Compact(claims)
 }
 
-func (b *Builder) allClaims() []string {
+func (b *Builder) allPVCNames() []string {
 	all := make([]crds.WorkspacePipelineTaskBinding, len(b.scope.Run.Spec.Workspaces))
 	for i, binding := range b.scope.Run.Spec.Workspaces {
 		all[i].Name = binding.Name
@@ -136,39 +139,39 @@ func (b *Builder) allClaims() []string {
 	return b.ClaimNames(all)
 }
 
-// CombinesClaims reports whether any task mounts two PVCs. A pod can be in only one group,
-// so all pods with a PVC then form one group.
+// CombinesClaims reports whether any task mounts two PVCs. All pods with a PVC then share one
+// coscheduling group, because a pod can be in only one group.
 func (b *Builder) CombinesClaims() bool {
-	if b.combinesClaims == nil {
-		b.combinesClaims = new(len(b.allClaims()) > 1 && slices.ContainsFunc(b.scope.Graph.Nodes, func(t graph.Node) bool {
+	if b.anyTaskMountsSeveralPVCs == nil {
+		b.anyTaskMountsSeveralPVCs = new(len(b.allPVCNames()) > 1 && slices.ContainsFunc(b.scope.Graph.Nodes, func(t graph.Node) bool {
 			workspaces := t.Workspaces
 			if t.TaskSpec != nil && !runinfo.IsCustomTask(t.PipelineTask) {
-				workspaces, _ = b.embeddedWorkspaces(&t, &t.TaskSpec.TaskSpec) // an error surfaces when the child is built
+				workspaces, _ = b.embeddedWorkspaces(&t, &t.TaskSpec.TaskSpec) // an error is reported later, when the child is built
 			}
 			return len(b.ClaimNames(workspaces)) > 1
 		}))
 	}
-	return *b.combinesClaims
+	return *b.anyTaskMountsSeveralPVCs
 }
 
-// workspaces returns a child's bindings, omitting those that the run does not provide.
-func (b *Builder) workspaces(v variables.Set, wanted []crds.WorkspacePipelineTaskBinding) []crds.WorkspaceBinding {
+// childWorkspaces returns a child's bindings, omitting those that the run does not provide.
+func (b *Builder) childWorkspaces(v variables.Set, wanted []crds.WorkspacePipelineTaskBinding) []crds.WorkspaceBinding {
 	var bindings []crds.WorkspaceBinding
 	for _, w := range wanted {
 		if binding, bound := b.scope.Binding(runinfo.WorkspaceName(w)); bound {
-			bindings = append(bindings, b.bind(v, binding, w.Name, w.SubPath))
+			bindings = append(bindings, b.childBinding(v, binding, w.Name, w.SubPath))
 		}
 	}
 	return bindings
 }
 
-// bind renames one of the run's bindings for a child and appends the task's subPath.
-func (b *Builder) bind(v variables.Set, binding crds.WorkspaceBinding, name, subPath string) crds.WorkspaceBinding {
+// childBinding adapts one of the run's workspace bindings for a child, with its name and subPath.
+func (b *Builder) childBinding(v variables.Set, binding crds.WorkspaceBinding, name, subPath string) crds.WorkspaceBinding {
 	if binding.VolumeClaimTemplate != nil {
 		binding.PersistentVolumeClaim = &corev1.PersistentVolumeClaimVolumeSource{ClaimName: b.config.Coschedule.TemplateClaimName(b.scope.Run, binding)}
 		binding.VolumeClaimTemplate = nil
 	}
-	if replaced, err := variables.Apply(v, binding); err == nil { // an error means that the budget is spent, which the caller checks
+	if replaced, err := variables.Apply(v, binding); err == nil { // the only error is an exceeded substitution budget, which the caller checks
 		binding = replaced
 	}
 	binding.Name = name
@@ -181,7 +184,7 @@ func (b *Builder) bind(v variables.Set, binding crds.WorkspaceBinding, name, sub
 	return binding
 }
 
-// embeddedWorkspaces adds the workspaces that an embedded task refers to or requires.
+// embeddedWorkspaces returns t's workspaces, plus those that its embedded task uses or requires.
 func (b *Builder) embeddedWorkspaces(t *graph.Node, spec *crds.TaskSpec) ([]crds.WorkspacePipelineTaskBinding, error) {
 	used, optional, legacy := map[string]bool{}, map[string]bool{}, runinfo.IsLegacy(b.scope.Run)
 	containers := &crds.TaskSpec{Steps: spec.Steps, Sidecars: spec.Sidecars, StepTemplate: spec.StepTemplate}
@@ -214,9 +217,9 @@ func (b *Builder) embeddedWorkspaces(t *graph.Node, spec *crds.TaskSpec) ([]crds
 	return all, nil
 }
 
-// annotateClaims records which of a child's PVCs the pipeline created. If one is deleted, the
+// annotatePipelinePVCs records which of a child's PVCs the pipeline created. If one is deleted, the
 // child then fails instead of waiting for it. A nested run's children inherit the annotation.
-func (b *Builder) annotateClaims(annotations map[string]string, bound []crds.WorkspaceBinding) {
+func (b *Builder) annotatePipelinePVCs(annotations map[string]string, bound []crds.WorkspaceBinding) {
 	for _, declared := range b.scope.Run.Spec.Workspaces {
 		if declared.VolumeClaimTemplate == nil {
 			continue
@@ -226,7 +229,7 @@ func (b *Builder) annotateClaims(annotations map[string]string, bound []crds.Wor
 			return binding.PersistentVolumeClaim != nil && binding.PersistentVolumeClaim.ClaimName == name
 		}
 		if slices.ContainsFunc(bound, uses) {
-			annotations[annotationClaims] = strings.TrimPrefix(annotations[annotationClaims]+","+name, ",")
+			annotations[annotationPipelinePVCs] = strings.TrimPrefix(annotations[annotationPipelinePVCs]+","+name, ",")
 		}
 	}
 }

@@ -19,11 +19,11 @@ import (
 	"millrace/reconcile/rerun"
 )
 
-// Input is what a DAG needs besides its Index.
+// Input holds the per-plan data that a DAG needs in addition to its Index.
 type Input struct {
 	Scope   *scope.Scope
 	Expired runinfo.Expired
-	Results map[string][]crds.TaskRunResult // by child name; see NeededResults
+	Results map[string][]crds.TaskRunResult // task results, by child name; see NeededResults
 	Gone    map[string]bool                 // children that the API server no longer has
 }
 
@@ -35,19 +35,19 @@ type DAG struct {
 	Order []*Task    // non-finally tasks in dependency order
 	Rerun rerun.Plan // empty unless the run is a rerun
 
-	index       *Index
-	needed      map[string]bool // children whose results are missing from Results
-	stopping    bool            // a task has failed the run
-	statusesSet bool            // $(tasks.*.status) is defined
+	index              *Index
+	neededResults      map[string]bool // children whose results are missing from Results
+	runIsStopping      bool            // a task has failed, so only finally tasks may start
+	statusVariablesSet bool            // the $(tasks.*.status) variables have been defined
 }
 
-// Load supplies the inputs. Until then, tasks have only the states that their children imply.
+// Load gives the DAG its Input. Before Load, task states are derived from the child runs alone.
 func (d *DAG) Load(in Input) *failure.Failure {
-	d.Input, d.needed = in, map[string]bool{}
+	d.Input, d.neededResults = in, map[string]bool{}
 	for _, t := range d.Tasks {
 		if t.OnError != "" && d.Scope.OnError(t.Node) == crds.PipelineTaskContinue {
 			t.continueOnError = true
-			if t.State == Failed { // the Index does not substitute params
+			if t.State == Failed { // the Index could not see an onError value that comes from a param
 				t.State = Ignored
 			}
 		}
@@ -59,7 +59,7 @@ func (d *DAG) Load(in Input) *failure.Failure {
 	if err != nil {
 		return failure.Invalid("%v; create the rerun again", err)
 	}
-	d.Rerun, d.Results = plan, maps.Clone(d.Results) // cloned because reused children are added
+	d.Rerun, d.Results = plan, maps.Clone(d.Results) // clone Results, because the results of reused children are added to it
 	return nil
 }
 
@@ -104,9 +104,9 @@ func (d *DAG) TasksTimedOut() bool {
 		}))
 }
 
-// EndsEarly reports whether a failure, a timeout or the user keeps tasks from starting.
+// EndsEarly reports whether a failure, a timeout or a cancellation keeps tasks from starting.
 func (d *DAG) EndsEarly() bool {
-	return d.stopping || d.Expired != runinfo.Expired{} || d.Scope.Run.IsCancelled() || runinfo.IsEndingGracefully(d.Scope.Run)
+	return d.runIsStopping || d.Expired != runinfo.Expired{} || d.Scope.Run.IsCancelled() || runinfo.IsEndingGracefully(d.Scope.Run)
 }
 
 // A CreateFunc plans the creation of one child. It returns false to postpone the child.
@@ -115,8 +115,8 @@ type CreateFunc func(name string, combination crds.Params) (planned bool, _ *fai
 // Start calls create for each missing child of a Ready task. Unless a child is postponed,
 // the task becomes Running, or done if all its children already exist and have completed.
 func (d *DAG) Start(t *Task, create CreateFunc) *failure.Failure {
-	if len(t.Runs) > 0 { // some children exist but are not recorded
-		if !d.loadInputs(t) {
+	if len(t.Runs) > 0 { // some children exist, but status.childReferences does not list them yet
+		if !d.loadReferencedResults(t) {
 			return nil
 		}
 		if _, when, f := evaluateWhen(d.Scope.Vars, t); f == nil {
@@ -128,7 +128,7 @@ func (d *DAG) Start(t *Task, create CreateFunc) *failure.Failure {
 	if f != nil {
 		return t.Reject(f)
 	}
-	existing := runinfo.ByName(slices.Concat(t.Runs, t.reused), func(r Run) string { return r.Name })
+	existing := runinfo.ByName(slices.Concat(t.Runs, t.reusedRuns), func(r Run) string { return r.Name })
 	runs := make([]Run, 0, len(combinations))
 	complete := true
 	for i, combination := range combinations {
@@ -138,7 +138,7 @@ func (d *DAG) Start(t *Task, create CreateFunc) *failure.Failure {
 		}
 		ref := t.childReference(t.Kind(), name)
 		ref.DisplayName, ref.WhenExpressions = matrix.DisplayName(v, t.PipelineTask, combination), t.EvaluatedWhen
-		runs = append(runs, Run{ChildStatusReference: ref, Child: existing[name].Child, stored: existing[name].stored})
+		runs = append(runs, Run{ChildStatusReference: ref, Child: existing[name].Child, alreadyInStatus: existing[name].alreadyInStatus})
 		if existing[name].Child != nil {
 			continue
 		}
@@ -174,14 +174,14 @@ func (d *DAG) DropUncreated() {
 	}
 }
 
-// AppendReferences appends the children that refs does not list yet. It may use the spare
-// capacity of refs, which is safe because only the new status reads that far.
+// AppendReferences appends the children that refs does not list yet. It may write to the spare
+// capacity of refs. That is safe, because the old status never reads past its own length.
 func (d *DAG) AppendReferences(refs []crds.ChildStatusReference) []crds.ChildStatusReference {
 	for _, t := range d.Tasks {
 		for _, r := range t.Runs {
-			if t.Recorded && !r.stored {
+			if t.Recorded && !r.alreadyInStatus {
 				if len(refs) == cap(refs) {
-					refs = slices.Grow(refs, len(d.Tasks)) // usually enough: most tasks have one child
+					refs = slices.Grow(refs, len(d.Tasks)) // one entry per task is usually enough, because most tasks have one child
 				}
 				refs = append(refs, *r.ChildStatusReference)
 			}
@@ -199,8 +199,8 @@ func (d *DAG) SortReferences(refs []crds.ChildStatusReference) []crds.ChildStatu
 	})
 }
 
-// AffectedByReuse returns the reused tasks and all tasks downstream of them. Data also flows
-// through workspaces, so runAfter counts as much as a result reference.
+// AffectedByReuse returns the reused tasks and all tasks downstream of them. It follows runAfter as
+// well as result references, because data also flows through workspaces.
 func (d *DAG) AffectedByReuse() map[*Task]bool {
 	affected := map[*Task]bool{}
 	for _, t := range d.Order {

@@ -23,8 +23,8 @@ import (
 // A Skipped task keeps its reason, because other tasks depend on that reason in every plan.
 func (d *DAG) Evaluate() *failure.Failure {
 	for {
-		d.stopping = slices.ContainsFunc(d.Tasks, (*Task).stopsRun)
-		before := d.stopping
+		d.runIsStopping = slices.ContainsFunc(d.Tasks, (*Task).stopsRun)
+		before := d.runIsStopping
 		for _, t := range slices.Concat(d.Order, d.Finally()) {
 			evaluate := d.evaluateTask
 			if t.Final && !AllDone(d.Order) {
@@ -40,16 +40,16 @@ func (d *DAG) Evaluate() *failure.Failure {
 	}
 }
 
-// evaluateTask requires that the task's dependencies have been evaluated. It detects an Invalid
-// task even in a stopping run, so that a later failure does not change why the run ends.
+// evaluateTask sets the state of a task whose dependencies have been evaluated. It detects an
+// Invalid task even in a stopping run, so that a later failure does not change why the run ends.
 func (d *DAG) evaluateTask(t *Task) *failure.Failure {
-	if f := d.applyReuse(t); f != nil {
+	if f := d.applyReusedChildren(t); f != nil {
 		return f
 	}
 	switch {
 	case t.Recorded, t.Rejection != nil, t.State == Invalid, t.State == Skipped:
 		return nil
-	case len(t.Runs) > 0: // children exist but are not recorded
+	case len(t.Runs) > 0: // children exist, but status.childReferences does not list them yet
 		t.State = Ready
 		if d.StopReason(t) != "" || d.Expired.Pipeline || d.Expired.Tasks && !t.Final { // the missing children will not be created
 			t.Recorded, t.State = true, t.stateFromRuns()
@@ -62,7 +62,7 @@ func (d *DAG) evaluateTask(t *Task) *failure.Failure {
 	}
 	stopReason := d.StopReason(t)
 	if !d.anyParent(t, func(parent *Task) bool { return !parent.State.Done() || parent.State != Invalid && parent.stopsRun() }) {
-		f := d.evaluateUnblocked(t)
+		f := d.evaluateAfterDependencies(t)
 		if stopReason == "" || t.State == Invalid {
 			return f
 		}
@@ -70,31 +70,31 @@ func (d *DAG) evaluateTask(t *Task) *failure.Failure {
 	switch {
 	case stopReason != "":
 		t.skip(stopReason)
-	case d.parentSkipped(t) && len(t.When) == 0: // a false when expression takes precedence, once all parents are done
+	case d.parentSkipped(t) && len(t.When) == 0: // a task with when expressions waits, because a false expression takes precedence as the skip reason
 		t.skip(crds.SkippingReasonParentTasks)
 	}
 	return nil
 }
 
-func (d *DAG) evaluateUnblocked(t *Task) *failure.Failure {
+func (d *DAG) evaluateAfterDependencies(t *Task) *failure.Failure {
 	if t.Final {
-		d.setStatuses()
+		d.setStatusVariables()
 	}
-	if !d.loadInputs(t) {
+	if !d.loadReferencedResults(t) {
 		return nil
 	}
-	unresolved := d.unresolved(slices.Concat(t.WhenRefs, t.Refs))
-	holds, f := d.whenHolds(t, unresolved)
+	unresolved := d.unresolvedRefs(slices.Concat(t.WhenRefs, t.Refs))
+	holds, f := d.whenExpressionsHold(t, unresolved)
 	if f != nil {
 		return f
 	}
-	switch reason := d.lateSkipReason(t); {
+	switch reason := d.timeoutOrEmptyMatrixSkipReason(t); {
 	case !holds:
 		t.skip(crds.SkippingReasonWhen)
 	case d.parentSkipped(t):
 		t.skip(crds.SkippingReasonParentTasks)
 	case len(unresolved) > 0:
-		d.handleUnresolved(t, unresolved)
+		d.handleUnresolvedRefs(t, unresolved)
 	case reason != "":
 		t.skip(reason)
 	default:
@@ -103,16 +103,17 @@ func (d *DAG) evaluateUnblocked(t *Task) *failure.Failure {
 	return nil
 }
 
-// whenHolds returns true if the unresolved references must decide instead. If a result is missing,
-// Tekton compares all references as literal strings, so "in" skips only this task.
-func (d *DAG) whenHolds(t *Task, unresolved []reference.Task) (holds bool, f *failure.Failure) {
+// whenExpressionsHold evaluates a task's when expressions. It returns true if they depend on an unresolved
+// reference, which the caller handles. If a whole result is missing, it compares references as
+// literal strings, as Tekton does, so an "in" expression skips only this task.
+func (d *DAG) whenExpressionsHold(t *Task, unresolved []reference.Task) (holds bool, f *failure.Failure) {
 	switch {
 	case len(t.When) == 0, t.Final && len(unresolved) > 0:
 		return true, nil
 	case slices.ContainsFunc(unresolved, d.IsResultMissing):
 		holds, t.EvaluatedWhen, f = evaluateWhen(d.Scope.WithoutResults(), t)
 		return holds || f != nil, nil
-	case len(d.unresolved(t.WhenRefs)) > 0: // an index or key that the result lacks
+	case len(d.unresolvedRefs(t.WhenRefs)) > 0: // a when expression uses an index or key that the result lacks
 		return true, nil
 	}
 	holds, t.EvaluatedWhen, f = evaluateWhen(d.Scope.Vars, t)
@@ -122,13 +123,13 @@ func (d *DAG) whenHolds(t *Task, unresolved []reference.Task) (holds bool, f *fa
 func evaluateWhen(v variables.Set, t *Task) (holds bool, expanded crds.WhenExpressions, f *failure.Failure) {
 	expanded, err := expand.When(v, t.When)
 	if err != nil {
-		return false, nil, celFailed(t, err)
+		return false, nil, newCELFailure(t, err)
 	}
 	holds = true
 	for _, w := range expanded {
 		ok, err := expressionHolds(w)
 		if err != nil {
-			return false, nil, celFailed(t, err)
+			return false, nil, newCELFailure(t, err)
 		}
 		holds = holds && ok
 	}
@@ -142,7 +143,7 @@ func expressionHolds(w crds.WhenExpression) (bool, error) {
 	return slices.Contains(w.Values, w.Input) == strings.EqualFold(string(w.Operator), string(crds.WhenIn)), nil
 }
 
-func celFailed(t *Task, err error) *failure.Failure {
+func newCELFailure(t *Task, err error) *failure.Failure {
 	return failure.New(crds.PipelineRunReasonCELEvaluationFailed, "error evaluating CEL of pipeline task %q: %v", t.Name, err)
 }
 
@@ -151,7 +152,7 @@ func (d *DAG) StopReason(t *Task) crds.SkippingReason {
 	switch {
 	case t.Final:
 		return ""
-	case d.stopping:
+	case d.runIsStopping:
 		return crds.SkippingReasonStopping
 	case d.Scope.Run.IsGracefullyCancelled():
 		return crds.SkippingReasonGracefullyCancelled
@@ -162,13 +163,13 @@ func (d *DAG) StopReason(t *Task) crds.SkippingReason {
 	}
 }
 
-// parentSkipped reports whether a dependency was skipped other than by its own when expressions.
+// parentSkipped reports whether a dependency was skipped for a reason other than a when expression.
 func (d *DAG) parentSkipped(t *Task) bool {
 	return d.anyParent(t, func(n *Task) bool { return n.State == Skipped && n.SkipReason != crds.SkippingReasonWhen })
 }
 
-// lateSkipReason returns the reason to skip a task that could otherwise start, or "".
-func (d *DAG) lateSkipReason(t *Task) crds.SkippingReason {
+// timeoutOrEmptyMatrixSkipReason returns the reason to skip a task that could otherwise start, or "".
+func (d *DAG) timeoutOrEmptyMatrixSkipReason(t *Task) crds.SkippingReason {
 	switch {
 	case d.Expired.Pipeline:
 		return crds.SkippingReasonPipelineTimedOut
@@ -183,8 +184,8 @@ func (d *DAG) lateSkipReason(t *Task) crds.SkippingReason {
 	}
 }
 
-// handleUnresolved skips a task if its missing results are expected, and otherwise makes it Invalid.
-func (d *DAG) handleUnresolved(t *Task, unresolved []reference.Task) {
+// handleUnresolvedRefs skips a task whose missing results are tolerated, or else makes it Invalid.
+func (d *DAG) handleUnresolvedRefs(t *Task, unresolved []reference.Task) {
 	first := unresolved[0]
 	from := d.Task(first.Task)
 	expected := t.Final || t.IgnoresFailure() || from != nil && from.State == Skipped
@@ -199,19 +200,20 @@ func (d *DAG) handleUnresolved(t *Task, unresolved []reference.Task) {
 	}
 }
 
-// checkResultUse fails the run, without finally, if a task indexes past the end of a result or
-// passes it to a param of another type. As in Tekton, it waits for all of the task's results.
+// checkResultUse fails the run if a task indexes past the end of a result, or passes a result to a
+// param of another type. As in Tekton, the check waits until all referenced results exist, and
+// finally tasks do not run.
 func (d *DAG) checkResultUse(t *Task) *failure.Failure {
 	mistyped := d.Scope.Run.Status.Annotations[runinfo.AnnotationMistyped+t.Name]
-	if mistyped == "" && !slices.ContainsFunc(t.Refs, isIndexed) && !slices.ContainsFunc(t.WhenRefs, isIndexed) {
+	if mistyped == "" && !slices.ContainsFunc(t.Refs, hasArrayIndex) && !slices.ContainsFunc(t.WhenRefs, hasArrayIndex) {
 		return nil
 	}
 	refs := slices.Concat(t.WhenRefs, t.Refs)
 	if !d.LoadResults(refs) || slices.ContainsFunc(refs, d.IsResultMissing) {
 		return nil
 	}
-	for _, r := range d.unresolved(refs) {
-		if array, ok := d.Scope.Vars.Arrays[expand.ResultName(r)]; ok && isIndexed(r) {
+	for _, r := range d.unresolvedRefs(refs) {
+		if array, ok := d.Scope.Vars.Arrays[expand.ResultName(r)]; ok && hasArrayIndex(r) {
 			return failure.Invalid("PipelineRun %s can't be Run; couldn't resolve all references: task %q refers to $(%s), which is out of bound of size %d", runinfo.Key(d.Scope.Run), t.Name, r.Name, len(array))
 		}
 	}
@@ -221,15 +223,15 @@ func (d *DAG) checkResultUse(t *Task) *failure.Failure {
 	return nil
 }
 
-func isIndexed(r reference.Task) bool {
+func hasArrayIndex(r reference.Task) bool {
 	name, closed := strings.CutSuffix(r.Name, "]")
 	return r.Kind == reference.Result && closed && strings.HasSuffix(strings.TrimRight(name, "0123456789"), "[")
 }
 
-// applyReuse gives a task its reused children, under the names that new ones would have.
-// It waits for an ignored failure upstream that runs again, so that later tasks do too.
-func (d *DAG) applyReuse(t *Task) *failure.Failure {
-	if len(d.Rerun.Reused[t.Name]) == 0 || t.reused != nil {
+// applyReusedChildren gives a rerun's task its reused children, named as new children would be. It waits for
+// the task's dependencies, because one of them may be an ignored failure that is running again.
+func (d *DAG) applyReusedChildren(t *Task) *failure.Failure {
+	if len(d.Rerun.Reused[t.Name]) == 0 || t.reusedRuns != nil {
 		return nil
 	}
 	if !t.Recorded && d.anyParent(t, func(n *Task) bool { return !n.State.Done() }) {
@@ -252,12 +254,12 @@ func (d *DAG) applyReuse(t *Task) *failure.Failure {
 		if unmatched[j].Failed {
 			done.Status = corev1.ConditionFalse
 		}
-		t.reused = append(t.reused, Run{ChildStatusReference: t.childReference(t.Kind(), name), Child: done, stored: true})
+		t.reusedRuns = append(t.reusedRuns, Run{ChildStatusReference: t.childReference(t.Kind(), name), Child: done, alreadyInStatus: true})
 		d.Results[name] = unmatched[j].Results
 		unmatched = slices.Delete(unmatched, j, j+1)
 	}
-	if t.Recorded || len(t.reused) == len(combinations) {
-		t.Runs, t.Recorded = slices.Concat(t.Runs, t.reused), true
+	if t.Recorded || len(t.reusedRuns) == len(combinations) {
+		t.Runs, t.Recorded = slices.Concat(t.Runs, t.reusedRuns), true
 		t.State = t.stateFromRuns()
 	}
 	return nil

@@ -87,13 +87,13 @@ func seen(t *Index) any {
 	for i := range t.tasks {
 		one := oneTask{t.tasks[i].Name, t.tasks[i].Recorded, t.tasks[i].State, nil}
 		for _, r := range t.tasks[i].Runs {
-			one.Runs = append(one.Runs, fmt.Sprintf("%s %s %p %v", r.Kind, r.Name, r.Child, r.stored))
+			one.Runs = append(one.Runs, fmt.Sprintf("%s %s %p %v", r.Kind, r.Name, r.Child, r.alreadyInStatus))
 		}
 		tasks = append(tasks, one)
 	}
-	ties := make([]string, len(t.childOf))
-	for i, c := range t.childOf {
+	ties := make([]string, len(t.childByRefIndex))
+	for i, c := range t.childByRefIndex {
 		ties[i] = fmt.Sprintf("%p", c)
 	}
-	return map[string]any{"tasks": tasks, "ties": ties, "refOf": t.refOf}
+	return map[string]any{"tasks": tasks, "ties": ties, "refOf": t.refIndexByChild}
 }

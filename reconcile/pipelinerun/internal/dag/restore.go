@@ -10,11 +10,11 @@ import (
 	"millrace/reconcile/pipelinerun/internal/scope"
 )
 
-// Restore applies what earlier plans left behind: skipped tasks, rejections and unrecorded
-// children. It returns the recorded children that are neither cached nor known to be gone.
+// Restore loads the skipped tasks and rejected creates from the run's status, and adopts unlisted
+// children. It returns the listed children that are neither cached nor known to be deleted.
 func (d *DAG) Restore() (missing []string) {
-	for i, c := range d.index.childOf {
-		if name := d.index.refs[i].Name; c == nil && !d.Gone[name] && d.index.taskOf(i) != nil {
+	for i, c := range d.index.childByRefIndex {
+		if name := d.index.childRefs[i].Name; c == nil && !d.Gone[name] && d.index.taskForRef(i) != nil {
 			missing = append(missing, name)
 		}
 	}
@@ -23,14 +23,14 @@ func (d *DAG) Restore() (missing []string) {
 			t.State, t.SkipReason, t.EvaluatedWhen = Skipped, skip.Reason, skip.WhenExpressions
 		}
 	}
-	if slices.Contains(d.index.refOf, -1) {
-		d.adoptUnrecorded()
+	if slices.Contains(d.index.refIndexByChild, -1) {
+		d.adoptUnrecordedChildren()
 	}
-	d.loadRejections()
+	d.loadRejectedCreates()
 	return missing
 }
 
-func (d *DAG) loadRejections() {
+func (d *DAG) loadRejectedCreates() {
 	for key, value := range d.Scope.Run.Status.Annotations {
 		name, ok := strings.CutPrefix(key, runinfo.AnnotationRejected)
 		if t := d.Task(name); ok && t != nil {
@@ -41,10 +41,10 @@ func (d *DAG) loadRejections() {
 	}
 }
 
-// adoptUnrecorded assigns the children that status.childReferences lacks, as after a crash, to
-// their tasks. That includes a task that was recorded or skipped while the cache was stale.
-func (d *DAG) adoptUnrecorded() {
-	candidates := d.index.unrecorded()
+// adoptUnrecordedChildren assigns to their tasks the children that status.childReferences lacks, as
+// after a crash. It also corrects a task that was recorded or skipped while the cache was stale.
+func (d *DAG) adoptUnrecordedChildren() {
+	candidates := d.index.unrecordedChildren()
 	for _, t := range d.Tasks {
 		found := candidates.forTask(t, d.Scope)
 		if len(found) == 0 {
@@ -64,16 +64,16 @@ func (d *DAG) adoptUnrecorded() {
 	}
 }
 
-// unrecordedChildren holds the children that no reference names, by their own name and by task label.
+// unrecordedChildren indexes the children that status.childReferences lacks, by name and by task.
 type unrecordedChildren struct {
 	byName map[ChildID]*Child
 	byTask map[ChildID][]*Child
 }
 
-func (x *Index) unrecorded() unrecordedChildren {
+func (x *Index) unrecordedChildren() unrecordedChildren {
 	u := unrecordedChildren{map[ChildID]*Child{}, map[ChildID][]*Child{}}
 	for i, c := range x.children {
-		if x.refOf[i] < 0 {
+		if x.refIndexByChild[i] < 0 {
 			task := ChildID{c.Kind, c.PipelineTask}
 			u.byName[c.ID()] = c
 			u.byTask[task] = append(u.byTask[task], c)
@@ -95,7 +95,7 @@ func (u unrecordedChildren) forTask(t *Task, s *scope.Scope) []*Child {
 	n := s.MaxChildren(t.Node)
 	found := u.withExpectedNames(t, s.Run, n)
 	if len(found) == 0 && !t.Recorded && t.DynamicMatrix {
-		found = u.withExpectedNames(t, s.Run, 1) // n is only an upper bound
+		found = u.withExpectedNames(t, s.Run, 1) // n is only an upper bound, so also try the name of a single child
 	}
 	if t.Recorded || t.State == Skipped || n == 1 && len(found) > 0 {
 		return found
@@ -108,7 +108,7 @@ func (u unrecordedChildren) forTask(t *Task, s *scope.Scope) []*Child {
 	return found
 }
 
-// withExpectedNames returns the children that have the names of a task's n children, even without the label.
+// withExpectedNames finds a task's n children by their generated names, even if they have no label.
 func (u unrecordedChildren) withExpectedNames(t *Task, run *crds.PipelineRun, n int) (found []*Child) {
 	for i := range n {
 		if c := u.byName[ChildID{t.Kind(), runinfo.ChildName(run, t.Name, i, n)}]; c != nil && c.MayBelongTo(t.Name) {

@@ -14,39 +14,40 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// artifactsResult carries a TaskRun's artifacts among its results, so that one read of the
-// child yields both. No reference can contain this name.
-const artifactsResult = "(artifacts)"
+// artifactsResultName names a pseudo-result that holds a TaskRun's artifacts, so that one read of
+// the child yields both results and artifacts. No variable reference can contain this name.
+const artifactsResultName = "(artifacts)"
 
-// TaskRunResults returns a TaskRun's entry for Input.Results.
+// TaskRunResults returns a TaskRun's results and artifacts in the form that Input.Results takes.
 func TaskRunResults(run *crds.TaskRun) []crds.TaskRunResult {
 	if run.Status.Artifacts == nil {
 		return run.Status.Results
 	}
-	return append(slices.Clip(run.Status.Results), crds.TaskRunResult{Name: artifactsResult, Value: crds.NewString(artifactJSON(run.Status.Artifacts))})
+	return append(slices.Clip(run.Status.Results), crds.TaskRunResult{Name: artifactsResultName, Value: crds.NewString(artifactJSON(run.Status.Artifacts))})
 }
 
 func artifactJSON[T *crds.Artifacts | []crds.ArtifactValue](value T) string {
 	raw, err := json.Marshal(value)
 	if err != nil {
-		panic(err) // strings and booleans always encode
+		panic(err) // encoding strings and booleans as JSON cannot fail
 	}
 	return string(raw)
 }
 
 // NeededResults returns the children whose results the caller must add to Input.Results.
 func (d *DAG) NeededResults() []string {
-	if len(d.needed) == 0 {
-		return nil // the common case; iterating would allocate
+	if len(d.neededResults) == 0 {
+		return nil // avoids an allocation in the common case
 	}
-	return slices.Sorted(maps.Keys(d.needed))
+	return slices.Sorted(maps.Keys(d.neededResults))
 }
 
-func (d *DAG) loadInputs(t *Task) bool {
+func (d *DAG) loadReferencedResults(t *Task) bool {
 	return d.LoadResults(slices.Concat(t.WhenRefs, t.Refs, d.Scope.BindingRefs()))
 }
 
-// LoadResults defines the variables for refs. It returns false if it needs more results.
+// LoadResults defines the result variables in refs. It returns false if a child's results are
+// unread.
 func (d *DAG) LoadResults(refs []reference.Task) bool {
 	loaded := true
 	for _, r := range refs {
@@ -77,20 +78,21 @@ func (d *DAG) loadTaskResults(t *Task) bool {
 	loaded := true
 	for _, r := range t.Runs {
 		if _, known := d.Results[r.Name]; !known && r.Child != nil {
-			d.needed[r.Name] = true
+			d.neededResults[r.Name] = true
 			loaded = false
 		}
 	}
 	if loaded {
 		t.resultsLoaded = true
-		d.setResults(t)
-		d.setArtifacts(t)
+		d.setResultVariables(t)
+		d.setArtifactVariables(t)
 	}
 	return loaded
 }
 
-// setResults turns a matrix's results into arrays, in the children's name order as in Tekton.
-func (d *DAG) setResults(t *Task) {
+// setResultVariables defines a task's result variables. Each result of a matrix becomes an array,
+// ordered by child name as in Tekton.
+func (d *DAG) setResultVariables(t *Task) {
 	if t.Matrix == nil {
 		for _, r := range t.Runs {
 			for _, result := range d.Results[r.Name] {
@@ -119,14 +121,14 @@ func (d *DAG) setResults(t *Task) {
 	}
 }
 
-// setArtifacts defines $(tasks.T.inputs.N) and $(tasks.T.outputs.N). Without N they
-// are the first artifact. The artifacts of a matrix are merged.
-func (d *DAG) setArtifacts(t *Task) {
+// setArtifactVariables defines $(tasks.TASK.inputs.NAME) and $(tasks.TASK.outputs.NAME). Without
+// NAME, they refer to the first artifact. The artifacts of a matrix are merged.
+func (d *DAG) setArtifactVariables(t *Task) {
 	var parts []crds.Artifacts
 	for _, r := range t.Runs {
 		for _, result := range d.Results[r.Name] {
 			var part crds.Artifacts
-			if result.Name == artifactsResult && json.Unmarshal([]byte(result.Value.StringVal), &part) == nil {
+			if result.Name == artifactsResultName && json.Unmarshal([]byte(result.Value.StringVal), &part) == nil {
 				parts = append(parts, part)
 			}
 		}
@@ -142,12 +144,12 @@ func (d *DAG) setArtifacts(t *Task) {
 	set("tasks."+t.Name+".outputs", all.Outputs)
 }
 
-// setStatuses defines $(tasks.T.status), $(tasks.T.reason) and $(tasks.status) for finally tasks.
-func (d *DAG) setStatuses() {
-	if d.statusesSet {
+// setStatusVariables defines $(tasks.T.status), $(tasks.T.reason) and $(tasks.status) for finally tasks.
+func (d *DAG) setStatusVariables() {
+	if d.statusVariablesSet {
 		return
 	}
-	d.statusesSet = true
+	d.statusVariablesSet = true
 	aggregate := crds.PipelineRunReasonSuccessful
 	for _, t := range d.Order {
 		status, reason := "None", ""
@@ -169,12 +171,13 @@ func (d *DAG) setStatuses() {
 	d.Scope.Vars.Strings["tasks.status"] = string(aggregate)
 }
 
-// IsResultMissing reports whether the whole result is missing, rather than an index or key.
+// IsResultMissing reports whether r names a result that was not emitted. It ignores indexes and
+// keys.
 func (d *DAG) IsResultMissing(r reference.Task) bool {
 	return r.Kind == reference.Result && !d.Scope.Vars.Known(expand.ResultName(r))
 }
 
-func (d *DAG) unresolved(refs []reference.Task) []reference.Task {
+func (d *DAG) unresolvedRefs(refs []reference.Task) []reference.Task {
 	var missing []reference.Task
 	for _, r := range refs {
 		if r.Kind != reference.Output && r.Kind != reference.State && !d.Scope.Vars.Known(r.Name) {

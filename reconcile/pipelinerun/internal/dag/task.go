@@ -24,8 +24,8 @@ type Child struct {
 	Status       corev1.ConditionStatus // status of the Succeeded condition
 	Reason       string                 // reason of the Succeeded condition
 	Cancelled    bool                   // spec.status requests cancellation
-	TimedOut     bool                   // cancelled because the parent timed out
-	Deleting     bool                   // has a deletionTimestamp
+	TimedOut     bool                   // the child was cancelled because its PipelineRun timed out
+	Deleting     bool                   // the child has a deletionTimestamp
 
 	SpecStatus crds.PipelineRunSpecStatus // set only for a nested PipelineRun
 }
@@ -41,11 +41,11 @@ func (c *Child) Done() bool {
 	return c.Status == corev1.ConditionTrue || c.Status == corev1.ConditionFalse
 }
 
-// MayBelongTo reports whether the child's label is task or is missing. The name alone is
-// ambiguous: combination 0 of task "a" and task "a-0" get the same name.
+// MayBelongTo reports whether the child's pipelineTask label equals task or is missing. The child's
+// name alone is ambiguous: combination 0 of task "a" and task "a-0" get the same name.
 func (c *Child) MayBelongTo(task string) bool { return c.PipelineTask == "" || c.PipelineTask == task }
 
-func (c *Child) endedCancelled() bool {
+func (c *Child) wasCancelled() bool {
 	switch c.Reason {
 	case string(crds.TaskRunReasonCancelled), "CustomRunCancelled":
 		return true
@@ -56,7 +56,7 @@ func (c *Child) endedCancelled() bool {
 	}
 }
 
-// CompareNames orders names that end in numbers, "-2" before "-10".
+// CompareNames orders names by length and then alphabetically, so that "a-2" precedes "a-10".
 func CompareNames(a, b string) int {
 	return cmp.Or(cmp.Compare(len(a), len(b)), strings.Compare(a, b))
 }
@@ -66,12 +66,12 @@ type State int
 
 // The states of a task. A matrix takes the highest state among its completed children.
 const (
-	Waiting   State = iota // its dependencies are not done
-	Ready                  // its children can be created
+	Waiting   State = iota // the task's dependencies are not done
+	Ready                  // the task's children can be created
 	Running                // a child has not completed
 	Succeeded              // all children succeeded
 	Failed                 // a child failed or was deleted
-	Ignored                // failed, with onError: continue
+	Ignored                // the task failed, but has onError: continue
 	Cancelled              // a child was cancelled
 	TimedOut               // a child was cancelled by one of the run's timeouts
 	Skipped                // the task will not run
@@ -92,24 +92,24 @@ type Task struct {
 	*graph.Node
 
 	State         State
-	Runs          []Run                // in creation order
-	Recorded      bool                 // Runs is complete and belongs in status.childReferences
+	Runs          []Run                // the task's child runs, in creation order
+	Recorded      bool                 // Runs lists all of the task's children and can be written to status.childReferences
 	SkipReason    crds.SkippingReason  // set if the state is Skipped
 	EvaluatedWhen crds.WhenExpressions // the when expressions, with variables replaced
 	Problem       string               // why the task is Invalid
 	Rejection     *failure.Failure     // why the children cannot be created
 
-	reused          []Run // taken from the source of a rerun
+	reusedRuns      []Run // children that a rerun reuses from its source run
 	resultsLoaded   bool  // the task's results are in Scope.Vars
 	continueOnError bool  // onError is continue after substitution
 }
 
-// A Run is one of a task's child references and the child that it names.
+// A Run pairs an entry of status.childReferences with the child run that it names.
 type Run struct {
 	*crds.ChildStatusReference
 
-	Child  *Child // nil if the child was deleted or is about to be created
-	stored bool   // the reference is already in the status, or is for a reused child
+	Child           *Child // nil if the child was deleted or is about to be created
+	alreadyInStatus bool   // the reference needs no write: it is already in the status, or names a reused child
 }
 
 // Kind returns the kind of the task's children.
@@ -142,7 +142,7 @@ func (t *Task) stateFromRuns() State {
 		worst = t.failedState()
 	}
 	for _, r := range t.Runs {
-		switch state := t.stateOf(r.Child); {
+		switch state := t.stateFromChild(r.Child); {
 		case state == Running:
 			return Running
 		case state > worst:
@@ -152,17 +152,17 @@ func (t *Task) stateFromRuns() State {
 	return worst
 }
 
-func (t *Task) stateOf(c *Child) State {
+func (t *Task) stateFromChild(c *Child) State {
 	switch {
-	case c == nil: // deleted, so the outcome is unknown
+	case c == nil: // the child was deleted, so count it as failed
 		return t.failedState()
 	case !c.Done():
 		return Running
 	case c.Status == corev1.ConditionTrue:
 		return Succeeded
-	case c.endedCancelled() && c.TimedOut:
+	case c.wasCancelled() && c.TimedOut:
 		return TimedOut
-	case c.endedCancelled():
+	case c.wasCancelled():
 		return Cancelled
 	default:
 		return t.failedState()
@@ -176,7 +176,7 @@ func (t *Task) failedState() State {
 	return Failed
 }
 
-// stopsRun reports whether the task's outcome keeps other non-finally tasks from starting.
+// stopsRun reports whether the task has failed in a way that lets only finally tasks start.
 func (t *Task) stopsRun() bool {
 	return !t.Final && (t.State.Unsuccessful() && !t.IgnoresFailure() || t.State == Invalid)
 }
@@ -193,7 +193,7 @@ func (t *Task) skip(reason crds.SkippingReason) {
 
 // childReason returns the reason of the first child that did not succeed, or else of the first child.
 func (t *Task) childReason() string {
-	i := slices.IndexFunc(t.Runs, func(r Run) bool { return t.stateOf(r.Child) != Succeeded })
+	i := slices.IndexFunc(t.Runs, func(r Run) bool { return t.stateFromChild(r.Child) != Succeeded })
 	if c := t.Runs[max(i, 0)].Child; c != nil {
 		return c.Reason
 	}

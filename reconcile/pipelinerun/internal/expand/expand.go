@@ -1,4 +1,4 @@
-// Package expand finds $(...) variables in the fields of a pipeline, and replaces them in copies.
+// Package expand finds and substitutes the $(...) variables in a pipeline. It modifies only copies.
 package expand
 
 import (
@@ -21,7 +21,7 @@ func HasParamReference(s string) bool {
 	return strings.Contains(s, "$(params") || strings.Contains(s, "$(inputs.params")
 }
 
-// HasResultText reports whether s contains text from a result, which must stay literal.
+// HasResultText reports whether s contains text from a task result, which must never be expanded.
 func HasResultText(s string) bool { return variables.Plain(s) != s }
 
 // AnyString reports whether match is true for any string in value.
@@ -49,7 +49,7 @@ func AsText(value crds.ParamValue) string {
 	}
 	raw, err := value.MarshalJSON()
 	if err != nil {
-		panic(err) // strings always encode
+		panic(err) // encoding strings as JSON cannot fail
 	}
 	return string(raw)
 }
@@ -58,7 +58,7 @@ func AsText(value crds.ParamValue) string {
 func References[T any](spec T) (names []string) {
 	raw, err := json.Marshal(spec)
 	if err != nil {
-		panic(err) // spec was decoded from JSON
+		panic(err) // cannot happen, because spec was decoded from JSON
 	}
 	reference.Each(string(raw), func(name string) { names = append(names, strings.ReplaceAll(name, `\"`, `"`)) })
 	return names
@@ -101,7 +101,7 @@ func SetResult(v variables.Set, task, result string, value crds.ParamValue) {
 	}
 }
 
-// Values replaces the variables in param values once. Result text stays marked as literal.
+// Values substitutes the variables in param values once. Text from task results stays escaped.
 func Values(v variables.Set, values map[string]crds.ParamValue) map[string]crds.ParamValue {
 	out := maps.Clone(values)
 	for name, value := range values {
@@ -141,8 +141,8 @@ func PipelineRef(v variables.Set, ref *crds.PipelineRef) *crds.PipelineRef {
 	return &out
 }
 
-// When replaces the variables in when expressions. An array becomes several values, or
-// JSON if it is the input. In CEL, a value never becomes code.
+// When substitutes the variables in when expressions. An array expands to several values, but to
+// JSON in the input field. In a CEL expression, a substituted value is never parsed as code.
 func When(v variables.Set, when crds.WhenExpressions) (out crds.WhenExpressions, err error) {
 	for _, w := range when {
 		expanded := crds.WhenExpression{Input: AsText(v.Param(crds.NewString(w.Input))), Operator: w.Operator}
@@ -157,8 +157,8 @@ func When(v variables.Set, when crds.WhenExpressions) (out crds.WhenExpressions,
 	return out, nil
 }
 
-// SubPath replaces the variables in a task's subPath. Only the pipeline's author can leave
-// the binding's directory with ".."; a param or result cannot.
+// SubPath substitutes the variables in a task's subPath. Only a ".." that the pipeline's author
+// wrote can leave the workspace directory. A ".." from a param or result cannot.
 func SubPath(v variables.Set, written string) string {
 	subPath := v.Text(written)
 	if HasResultText(subPath) || strings.Count(subPath, "..") > strings.Count(written, "..") {
@@ -172,7 +172,7 @@ func Confine(subPath string) string {
 	segments := strings.Split(subPath, "/")
 	for i, segment := range segments {
 		if plain := variables.Plain(segment); plain == "" || plain == "." || plain == ".." {
-			segments[i] = plain // path.Clean would not recognize a segment that is marked as result text
+			segments[i] = plain // unescape the segment, or path.Clean would miss a ".." that came from a task result
 		}
 	}
 	return strings.TrimPrefix(path.Clean("/"+strings.Join(segments, "/")), "/")

@@ -10,7 +10,7 @@ import (
 	"millrace/crds"
 )
 
-// A Failure is permanent. It becomes the reason and message of the Succeeded condition.
+// A Failure is a permanent error. It becomes the reason and message of the Succeeded condition.
 type Failure struct {
 	Reason  crds.PipelineRunReason
 	Message string
@@ -26,7 +26,7 @@ func Invalid(format string, args ...any) *Failure {
 	return New(crds.PipelineRunReasonFailedValidation, format, args...)
 }
 
-// IsUserError reports whether Tekton marks this reason's messages as user errors.
+// IsUserError reports whether Tekton labels a failure with this reason as a user error.
 func (f *Failure) IsUserError() bool {
 	switch f.Reason {
 	case crds.PipelineRunReasonFailedValidation, crds.PipelineRunReasonInvalidGraph,

@@ -13,9 +13,10 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// Combinations returns the matrix params of each child of t, or one empty combination if t has
-// no matrix. The first param varies fastest. An include entry extends the generated
-// combinations that it does not contradict, and may add another. For legacy, see runinfo.IsLegacy.
+// Combinations returns the matrix params of each child of t, or one empty combination if t has no
+// matrix. The first param varies fastest. An include entry adds its params to the combinations that
+// it does not contradict. If there are none, it may add a new combination. For legacy, see
+// runinfo.IsLegacy.
 func Combinations(v variables.Set, t *crds.PipelineTask, limit int, legacy bool) ([]crds.Params, *failure.Failure) {
 	if t.Matrix == nil {
 		return []crds.Params{nil}, nil
@@ -25,15 +26,15 @@ func Combinations(v variables.Set, t *crds.PipelineTask, limit int, legacy bool)
 	if f != nil {
 		return nil, f
 	}
-	extensible, axes := all, axesOf(all)
+	extensible, axes := all, valueSetsOf(all)
 	for _, include := range t.Matrix.Include {
 		extra := includeParams(v, include)
 		extended := false
 		for _, combination := range extensible {
-			if contradicts(combination, extra) {
+			if includeContradicts(combination, extra) {
 				continue
 			}
-			if !chargeBudget(v, extra) {
+			if !chargeSubstitutionBudget(v, extra) {
 				return nil, failure.Invalid("%v", v.Overspent())
 			}
 			extended = true
@@ -54,11 +55,11 @@ func Combinations(v variables.Set, t *crds.PipelineTask, limit int, legacy bool)
 	return toParams(all), nil
 }
 
-// axisValues holds the set of values of each matrix param.
-type axisValues map[string]map[string]bool
+// matrixValueSets holds the set of values of each matrix param.
+type matrixValueSets map[string]map[string]bool
 
-func axesOf(product []map[string]string) axisValues {
-	axes := axisValues{}
+func valueSetsOf(product []map[string]string) matrixValueSets {
+	axes := matrixValueSets{}
 	for _, combination := range product {
 		for name, value := range combination {
 			if axes[name] == nil {
@@ -70,8 +71,8 @@ func axesOf(product []map[string]string) axisValues {
 	return axes
 }
 
-// hasNewValue reports whether an include entry gives a matrix param a value outside its axis.
-func (a axisValues) hasNewValue(include map[string]string) bool {
+// hasNewValue reports whether an include entry sets a matrix param to a value that is not listed.
+func (a matrixValueSets) hasNewValue(include map[string]string) bool {
 	for name, value := range include {
 		if a[name] != nil && !a[name][variables.Plain(value)] {
 			return true
@@ -93,7 +94,7 @@ func crossProduct(v variables.Set, t *crds.PipelineTask, limit int) ([]map[strin
 			return nil, failure.New(crds.PipelineRunReasonInvalidMatrixParameterTypes, "parameters of type array only are allowed, but param %q has type %q in pipelineTask %q", param.Name, expand.TypeOf(value), t.Name)
 		}
 		values[i] = value.ArrayVal
-		total = min(total, limit+1) * len(value.ArrayVal) // capped against overflow; an empty array still gives 0
+		total = min(total, limit+1) * len(value.ArrayVal) // cap total to avoid overflow; an empty array still makes it 0
 	}
 	if total > limit {
 		return nil, tooManyCombinations(t, limit)
@@ -106,15 +107,15 @@ func crossProduct(v variables.Set, t *crds.PipelineTask, limit int) ([]map[strin
 			product[n][param.Name] = values[i][rest%len(values[i])]
 			rest /= len(values[i])
 		}
-		if !chargeBudget(v, product[n]) {
+		if !chargeSubstitutionBudget(v, product[n]) {
 			return nil, failure.Invalid("%v", v.Overspent())
 		}
 	}
 	return product, nil
 }
 
-// chargeBudget counts a combination against the substitution budget, which bounds memory use.
-func chargeBudget(v variables.Set, params map[string]string) bool {
+// chargeSubstitutionBudget counts a combination against the substitution budget, which bounds memory use.
+func chargeSubstitutionBudget(v variables.Set, params map[string]string) bool {
 	size := 0
 	for name, value := range params {
 		size += len(name) + len(value)
@@ -130,7 +131,7 @@ func includeParams(v variables.Set, include crds.MatrixInclude) map[string]strin
 	return values
 }
 
-func contradicts(combination, include map[string]string) bool {
+func includeContradicts(combination, include map[string]string) bool {
 	for name, value := range include {
 		if existing, ok := combination[name]; ok && variables.Plain(existing) != variables.Plain(value) {
 			return true
@@ -149,8 +150,8 @@ func toParams(product []map[string]string) []crds.Params {
 	return all
 }
 
-// Placeholders returns the params that a matrix sets. Their values differ by child, so each
-// is a reference to itself.
+// Placeholders returns the params that a matrix sets. The values differ for each child, so each
+// param has the placeholder value $(params.NAME).
 func Placeholders(m *crds.Matrix) crds.Params {
 	if m == nil {
 		return nil
@@ -165,7 +166,7 @@ func Placeholders(m *crds.Matrix) crds.Params {
 	return params
 }
 
-// ChildParams returns all params of one child, those of its combination first.
+// ChildParams returns the params of one child: its matrix combination, then the task's params.
 func ChildParams(v variables.Set, t *crds.PipelineTask, combination crds.Params) crds.Params {
 	return slices.Concat(combination, expand.Params(v, t.Params))
 }
@@ -173,7 +174,7 @@ func ChildParams(v variables.Set, t *crds.PipelineTask, combination crds.Params)
 // DisplayName returns the names of the include entries that match a combination, or else the
 // task's display name. The child's params override the pipeline's.
 func DisplayName(v variables.Set, t *crds.PipelineTask, combination crds.Params) string {
-	text := cmp.Or(includeNames(v, t, combination), t.DisplayName)
+	text := cmp.Or(matchingIncludeNames(v, t, combination), t.DisplayName)
 	if !expand.HasVariables(text) {
 		return text
 	}
@@ -182,7 +183,7 @@ func DisplayName(v variables.Set, t *crds.PipelineTask, combination crds.Params)
 	return v.With(overrides.Strings).Text(text)
 }
 
-func includeNames(v variables.Set, t *crds.PipelineTask, combination crds.Params) string {
+func matchingIncludeNames(v variables.Set, t *crds.PipelineTask, combination crds.Params) string {
 	if t.Matrix == nil {
 		return ""
 	}

@@ -20,17 +20,17 @@ type Plan struct {
 	Why     string        // the reason for the plan, for logs and traces
 	Actions []Action      // idempotent writes
 	Tasks   []string      // Tasks to look up
-	Results []string      // children whose results to read
+	Results []string      // child runs whose results must be read
 	Missing []string      // children to get from the API server
 	Kinds   []string      // kinds of children to list from the API server
 	Confirm bool          // get the run from the API server
 	Requeue time.Duration // reconcile again after this delay; zero waits for a watch event
 
 	Pipelines []types.NamespacedName // nested Pipelines to look up
-	Remote    []RemoteRef            // references to resolve
+	Remote    []RemoteRef            // remote Task and Pipeline references to resolve
 }
 
-// A RemoteRef is a pipeline task's reference to a resolver.
+// A RemoteRef is a pipeline task's reference to a Task or Pipeline that a resolver fetches.
 type RemoteRef struct {
 	Task, Kind string
 	Ref        crds.ResolverRef
@@ -52,8 +52,8 @@ func (p Plan) createsChild() bool {
 	})
 }
 
-// completingWrite returns the position of the action that completes the run, or -1.
-func (p Plan) completingWrite() int {
+// completionActionIndex returns the index of the status write that completes the run, or -1.
+func (p Plan) completionActionIndex() int {
 	return slices.IndexFunc(p.Actions, func(a Action) bool {
 		patch, ok := a.(PatchStatus)
 		return ok && patch.Status.CompletionTime != nil
@@ -109,10 +109,10 @@ type PatchStatus struct{ Status crds.PipelineRunStatus }
 // CreateTaskRun creates a child, or adopts an existing one that the run controls.
 type CreateTaskRun struct{ Run *crds.TaskRun }
 
-// CreateCustomRun is CreateTaskRun for a custom task.
+// CreateCustomRun is like CreateTaskRun, but for a custom task.
 type CreateCustomRun struct{ Run *crds.CustomRun }
 
-// CreatePipelineRun is CreateTaskRun for a nested pipeline.
+// CreatePipelineRun is like CreateTaskRun, but for a nested pipeline.
 type CreatePipelineRun struct{ Run *crds.PipelineRun }
 
 // CreateClaim creates the PVC for a volumeClaimTemplate.
@@ -138,7 +138,7 @@ type CancelChild struct {
 	Version string
 	Message string
 
-	As crds.PipelineRunSpecStatus // spec.status for a nested PipelineRun; other kinds are cancelled
+	As crds.PipelineRunSpecStatus // the spec.status to set on a nested PipelineRun; other kinds are always cancelled
 }
 
 // The kinds that DeleteObject accepts.

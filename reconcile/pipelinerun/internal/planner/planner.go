@@ -28,27 +28,27 @@ import (
 
 // An Observation is everything that one reconcile knows about a run.
 type Observation struct {
-	Run        *crds.PipelineRun // only metadata, conditions and child references if Unreadable is set
+	Run        *crds.PipelineRun // if Unreadable is set, Run has only metadata, conditions and child references
 	Unreadable error             // why Run could not be decoded
 	Unstorable error             // why the API server permanently rejected a write of Run
-	// Confirmed means that this process wrote Run or read it from the API server. The cache
-	// alone may lag behind a previous leader, which may have completed the run.
+	// Confirmed is true if this process wrote Run or read it from the API server. A cached copy
+	// alone may be stale: a previous leader may have completed the run.
 	Confirmed bool
 
 	Children       []*dag.Child                    // the runs that Run controls; read-only, in any order
-	ChildrenListed bool                            // Children came from the API server, not only the cache
+	ChildrenListed bool                            // Children was listed from the API server, not only read from the cache
 	Gone           map[string]bool                 // children that the API server no longer has
-	Results        map[string][]crds.TaskRunResult // by child name; empty for a deleted child
-	Rejected       Rejections                      // creates that failed in this reconcile
+	Results        map[string][]crds.TaskRunResult // task results by child name; empty for a deleted child
+	Rejected       Rejections                      // create requests that the API server rejected in this reconcile
 	Index          *dag.Index                      // optional; reusing it avoids matching the children again
 
 	// These fields matter only until the run has started.
-	Pipeline    *crds.Pipeline     // from spec.pipelineRef
-	Lookup      resolution.Outcome // the outcome of resolving spec.pipelineRef
+	Pipeline    *crds.Pipeline     // the Pipeline that spec.pipelineRef refers to
+	Lookup      resolution.Outcome // the result of resolving spec.pipelineRef
 	Definitions check.Definitions
-	Snapshot    *Snapshot // set for a rerun that has not copied its source yet
-	Wait        *Wait     // set while the run has no slot in its concurrency group
-	Arrival     string    // the run's queue position, should it join a concurrency group
+	Snapshot    *Snapshot // set for a rerun that has not yet stored what it reuses from its source run
+	Wait        *Wait     // set while the run is queued in its concurrency group
+	Arrival     string    // the resourceVersion that orders the run in the queue, if it joins a concurrency group
 
 	Takeover map[string]string // status annotations to add to a run that Tekton started
 }
@@ -80,8 +80,8 @@ type planner struct {
 	now    time.Time
 	config *Config
 
-	dag     *dag.DAG
-	builder *children.Builder
+	dag          *dag.DAG
+	childBuilder *children.Builder
 }
 
 // Next returns the next step for a run. It does not modify its arguments.
@@ -93,43 +93,43 @@ func Next(o Observation, now time.Time, config *Config) Plan {
 	case !runinfo.IsManagedBy(run, config.ManagedBy):
 		return Plan{Why: fmt.Sprintf("the run is managed by %q", runinfo.Manager(run))}
 	case run.IsDone():
-		return cancelLeftovers(&o)
+		return cancelLeftoverChildren(&o)
 	case o.Unreadable != nil:
-		return p.fail(failure.Invalid("the PipelineRun cannot be decoded: %v; correct and recreate it", o.Unreadable))
+		return p.failRun(failure.Invalid("the PipelineRun cannot be decoded: %v; correct and recreate it", o.Unreadable))
 	case o.Unstorable != nil:
-		return p.withCleanup(p.fail(tooLarge(run, o.Unstorable)))
+		return p.withCleanup(p.failRun(statusTooLargeFailure(run, o.Unstorable)))
 	case rerun.NeedsRequester(run):
-		return recordRequester(run, o.Snapshot)
-	case run.IsCancelled() && !run.HasStarted(), p.leavesQueue():
-		return p.withMetadata(p.failUnstarted(p.statusBuilder().Cancelled()))
+		return recordReuseRequester(run, o.Snapshot)
+	case run.IsCancelled() && !run.HasStarted(), p.stoppedWhileQueued():
+		return p.withMetadataPatch(p.failUnstartedRun(p.statusBuilder().Cancelled()))
 	case o.Snapshot != nil && !rerun.IsRerun(run):
-		return p.storeSnapshot()
+		return p.storeRerunSnapshot()
 	case run.IsPending() && !run.HasStarted():
 		pending := runstatus.Ongoing(crds.PipelineRunReasonPending, fmt.Sprintf("PipelineRun %q is pending", run.Name))
-		return p.withMetadata(p.writeStatus("spec.status keeps the run from starting", p.statusBuilder().WithCondition(pending)))
+		return p.withMetadataPatch(p.writeStatus("spec.status keeps the run from starting", p.statusBuilder().WithCondition(pending)))
 	case run.Status.PipelineSpec == nil && o.Wait != nil:
 		return p.waitInQueue()
 	case run.Status.PipelineSpec == nil:
-		return p.withMetadata(p.start())
+		return p.withMetadataPatch(p.startRun())
 	case o.Takeover != nil && runinfo.IsLegacy(run):
-		return p.annotate("Tekton started the run", o.Takeover)
+		return p.addStatusAnnotations("Tekton started the run", o.Takeover)
 	default:
-		return p.withCleanup(p.withoutAttestation(p.advance()))
+		return p.withCleanup(p.withSigningDisabled(p.advanceRun()))
 	}
 }
 
-// load builds the DAG and the variables of a pipeline.
-func (p *planner) load(spec *crds.PipelineSpec) *failure.Failure {
-	index, fault := p.Index.For(spec, p.Run.Status.ChildReferences, p.Children)
-	if fault != nil {
-		return failure.New(crds.PipelineRunReasonInvalidGraph, "PipelineRun %s's Pipeline DAG is invalid for finally or tasks: %s: %s: %s", runinfo.Key(p.Run), fault.At, fault.Value, fault.Detail)
+// loadPipeline builds the DAG and the variables of a pipeline.
+func (p *planner) loadPipeline(spec *crds.PipelineSpec) *failure.Failure {
+	index, graphErr := p.Index.For(spec, p.Run.Status.ChildReferences, p.Children)
+	if graphErr != nil {
+		return failure.New(crds.PipelineRunReasonInvalidGraph, "PipelineRun %s's Pipeline DAG is invalid for finally or tasks: %s: %s: %s", runinfo.Key(p.Run), graphErr.At, graphErr.Value, graphErr.Detail)
 	}
 	p.Index, p.dag = index, index.NewDAG()
 	s, err := scope.New(p.Run, spec, index.Graph(), p.config.MaxMatrix)
 	if err != nil {
 		return check.InvalidParams(p.Run, err)
 	}
-	p.builder = children.NewBuilder(s, &p.config.Children)
+	p.childBuilder = children.NewBuilder(s, &p.config.Children)
 	expired := runinfo.TimeoutsOf(p.Run, p.config.DefaultTimeout).Expired(&p.Run.Status, p.now)
 	return p.dag.Load(dag.Input{Scope: s, Expired: expired, Results: p.Results, Gone: p.Gone})
 }
@@ -151,8 +151,8 @@ func (p *planner) writeStatus(why string, status crds.PipelineRunStatus) Plan {
 	return Plan{Why: why, Actions: []Action{PatchStatus{status}}}
 }
 
-// annotate plans to add status annotations. The run continues in the next reconcile.
-func (p *planner) annotate(why string, annotations map[string]string) Plan {
+// addStatusAnnotations plans to write status annotations and then requeue the run.
+func (p *planner) addStatusAnnotations(why string, annotations map[string]string) Plan {
 	status := p.Run.Status
 	status.Annotations = pure.Merged(status.Annotations, annotations)
 	plan := p.writeStatus(why, status)
@@ -160,9 +160,9 @@ func (p *planner) annotate(why string, annotations map[string]string) Plan {
 	return plan
 }
 
-// withMetadata labels a run before the plan's first write, so that tkn also finds
-// pending, cancelled and invalid runs by their Pipeline.
-func (p *planner) withMetadata(plan Plan) Plan {
+// withMetadataPatch adds the inherited labels and annotations before the plan's first write, so
+// that tkn also finds pending, cancelled and invalid runs by their Pipeline.
+func (p *planner) withMetadataPatch(plan Plan) Plan {
 	if len(plan.Actions) == 0 {
 		return plan
 	}
@@ -175,7 +175,8 @@ func (p *planner) withMetadata(plan Plan) Plan {
 	return plan
 }
 
-// inheritedMetadata gives a pending run only the Pipeline's name, because the rest may change.
+// inheritedMetadata returns the labels and annotations that a run inherits from its Pipeline. A
+// pending run gets only the Pipeline's name, because the Pipeline may still change.
 func (p *planner) inheritedMetadata() PatchMetadata {
 	patch := PatchMetadata{Labels: map[string]string{}}
 	if p.Pipeline != nil && !p.Run.IsPending() {
@@ -198,24 +199,25 @@ func pipelineLabel(run *crds.PipelineRun, pipeline *crds.Pipeline) string {
 	}
 }
 
-// Concurrency passes in parts of package concurrency, which uses a client and cannot be imported.
+// Concurrency holds functions from package concurrency. Planning code cannot import that package,
+// because it uses an API client.
 type Concurrency struct {
 	Joined      func(run metav1.Object) bool
 	Join        func(kind string, run metav1.Object, arrival string, vars func() variables.Set, now time.Time) (labels, annotations map[string]string, err error)
 	WithArrival func(statusAnnotations map[string]string, arrival string) map[string]string
 }
 
-// A Wait is a concurrency.Wait: why a run is queued, and when to check again.
+// A Wait says why a run is queued and when to check again. It mirrors concurrency.Wait.
 type Wait struct {
 	Message string
 	Retry   time.Duration
 }
 
-// joinGroup plans to add a valid run to its concurrency group. ok is false if it need not join.
-func (p *planner) joinGroup(started *scope.Scope) (plan Plan, ok bool) {
+// joinConcurrencyGroup plans to add a valid run to its concurrency group. ok is false if it need not join.
+func (p *planner) joinConcurrencyGroup(started *scope.Scope) (plan Plan, ok bool) {
 	labels, annotations, err := p.config.Concurrency.Join(crds.KindPipelineRun, started.Run, p.Arrival, func() variables.Set { return started.Vars }, p.now)
 	if err != nil {
-		return p.failUnstarted(failure.Invalid("PipelineRun %s can't be Run: %v", runinfo.Key(p.Run), err)), true
+		return p.failUnstartedRun(failure.Invalid("PipelineRun %s can't be Run: %v", runinfo.Key(p.Run), err)), true
 	}
 	if labels == nil {
 		return plan, false
@@ -225,8 +227,8 @@ func (p *planner) joinGroup(started *scope.Scope) (plan Plan, ok bool) {
 	return Plan{Why: "the run joins its concurrency group", Actions: []Action{patch}, Requeue: time.Millisecond}, true
 }
 
-// leavesQueue reports whether a queued run was stopped gracefully. It has nothing to clean up.
-func (p *planner) leavesQueue() bool {
+// stoppedWhileQueued reports whether a run was gracefully stopped or cancelled before it started.
+func (p *planner) stoppedWhileQueued() bool {
 	return p.Run.Status.PipelineSpec == nil && runinfo.IsEndingGracefully(p.Run) && p.config.Concurrency.Joined(p.Run)
 }
 

@@ -23,55 +23,55 @@ import (
 	"millrace/reconcile/resolution"
 )
 
-// start validates a run and stores its substituted pipeline before it creates any child. After a
+// startRun validates a run and stores its substituted pipeline before it creates any child. After a
 // crash the run therefore has the same pipeline and start time, even if the Pipeline was edited.
-func (p *planner) start() Plan {
+func (p *planner) startRun() Plan {
 	if p.Lookup.Pending {
 		return p.awaitResolver(crds.PipelineRunReasonResolvingPipelineRef, "pipeline", p.Lookup)
 	}
 	spec, f := pipelineSpec(&p.Observation, p.config)
 	if f != nil {
-		return p.failUnstarted(f)
+		return p.failUnstartedRun(f)
 	}
 	started := &planner{Observation: p.Observation, now: p.now, config: p.config}
-	started.Run = p.startedRun(spec)
-	started.Confirmed = true // the status write comes first, and fails if the run is stale
-	if f := started.substitute(spec); f != nil {
-		return started.failUnstarted(f)
+	started.Run = p.runWithInitialStatus(spec)
+	started.Confirmed = true // no read is needed: the plan's status write fails if the cached run is stale
+	if f := started.validateAndSubstitute(spec); f != nil {
+		return started.failUnstartedRun(f)
 	}
 	s := started.dag.Scope
-	if plan := definitionLookups(s, p.Definitions, p.config.Check.CanResolve); plan.HasLookups() {
+	if plan := planDefinitionLookups(s, p.Definitions, p.config.Check.CanResolve); plan.HasLookups() {
 		return plan
 	}
 	if pending, f := check.Resolved(s, p.Definitions); f != nil {
-		return started.failUnstarted(f)
-	} else if len(pending) > 0 || len(p.Rejected) > 0 { // only a request or a pin can have been rejected
+		return started.failUnstartedRun(f)
+	} else if len(pending) > 0 || len(p.Rejected) > 0 { // before the start, only the create of a ResolutionRequest can have been rejected
 		return p.awaitResolver(crds.PipelineRunReasonResolvingTaskRef, "tasks", pending...)
 	}
 	if f := check.Tasks(s, p.Definitions, p.config.Check); f != nil {
-		return started.failUnstarted(f)
+		return started.failUnstartedRun(f)
 	}
-	if plan, ok := p.joinGroup(s); ok {
+	if plan, ok := p.joinConcurrencyGroup(s); ok {
 		return plan
 	}
 	maps.Copy(started.Run.Status.Annotations, check.MistypedResults(s, p.Definitions))
-	if started.builder.CombinesClaims() {
+	if started.childBuilder.CombinesClaims() {
 		started.Run.Status.Annotations[runinfo.AnnotationOnePVC] = "true"
 	}
-	plan := started.advance()
+	plan := started.advanceRun()
 	plan.Why = "the run has not started"
-	plan.Actions = slices.Concat(started.createPins(), []Action{PatchStatus{started.Run.Status}}, plan.Actions)
+	plan.Actions = slices.Concat(started.pinDefinitionActions(), []Action{PatchStatus{started.Run.Status}}, plan.Actions)
 	return plan
 }
 
-// startedRun returns a copy of the run with its inherited metadata and its first status.
-func (p *planner) startedRun(spec *crds.PipelineSpec) *crds.PipelineRun {
+// runWithInitialStatus returns a copy of the run with its inherited metadata and its first status.
+func (p *planner) runWithInitialStatus(spec *crds.PipelineSpec) *crds.PipelineRun {
 	run, inherited, placement := *p.Run, p.inheritedMetadata(), &p.config.Children.Coschedule
 	run.Labels, run.Annotations = pure.Merged(run.Labels, inherited.Labels), pure.Merged(run.Annotations, inherited.Annotations)
 	run.Status = p.statusBuilder().WithCondition(runstatus.Ongoing(crds.PipelineRunReasonStarted, ""))
 	run.Status.StartTime = pure.StartTime(p.now, run.CreationTimestamp)
 	run.Status.PipelineSpec = spec
-	run.Status.Provenance = provenance(&p.Observation, p.config)
+	run.Status.Provenance = runProvenance(&p.Observation, p.config)
 	run.Status.ObservedGeneration = run.Generation
 	run.Status.Annotations = pure.Merged(run.Status.Annotations, map[string]string{runinfo.AnnotationSubstituted: "true"})
 	delete(run.Status.Annotations, rerun.AnnotationPipeline)
@@ -84,9 +84,9 @@ func (p *planner) startedRun(spec *crds.PipelineSpec) *crds.PipelineRun {
 	return &run
 }
 
-// substitute validates spec, then stores its substituted copy in p.Run and loads that copy.
-func (p *planner) substitute(spec *crds.PipelineSpec) *failure.Failure {
-	if f := p.load(spec); f != nil {
+// validateAndSubstitute validates spec, then stores its substituted copy in p.Run and loads that copy.
+func (p *planner) validateAndSubstitute(spec *crds.PipelineSpec) *failure.Failure {
+	if f := p.loadPipeline(spec); f != nil {
 		return f
 	}
 	if f := check.Run(p.dag.Scope, p.config.Check); f != nil {
@@ -97,7 +97,7 @@ func (p *planner) substitute(spec *crds.PipelineSpec) *failure.Failure {
 		return check.InvalidParams(p.Run, err)
 	}
 	p.Run.Status.PipelineSpec = spec
-	return p.load(spec)
+	return p.loadPipeline(spec)
 }
 
 // pipelineSpec returns the run's pipeline as its author wrote it.
@@ -113,38 +113,38 @@ func pipelineSpec(o *Observation, config *Config) (*crds.PipelineSpec, *failure.
 	case errors.Is(o.Lookup.Err, resolution.ErrInvalid):
 		return nil, failure.Invalid("Failed dryRunValidation for PipelineRun %s: %v", run.Name, o.Lookup.Err)
 	case rerun.IsRerun(run) && o.Lookup.Err != nil:
-		return nil, pipelineUnavailable(run, "%v", o.Lookup.Err)
+		return nil, pipelineUnavailableFailure(run, "%v", o.Lookup.Err)
 	case rerun.IsRerun(run):
 		return &o.Pipeline.Spec, nil
 	case ref == nil && run.Spec.PipelineSpec == nil:
-		return nil, pipelineUnavailable(run, "PipelineRun %s not providing PipelineRef or PipelineSpec", run.Name)
+		return nil, pipelineUnavailableFailure(run, "PipelineRun %s not providing PipelineRef or PipelineSpec", run.Name)
 	case ref == nil:
 		return run.Spec.PipelineSpec, nil
 	case run.Spec.PipelineSpec != nil:
 		return nil, failure.Invalid("spec.pipelineRef and spec.pipelineSpec are both set; remove one of them")
 	case ref.Resolver != "" && !config.Check.CanResolve(ref.Resolver):
-		return nil, pipelineUnavailable(run, "spec.pipelineRef.resolver: %s", check.ResolverDisabled(ref.Resolver, crds.KindPipeline))
+		return nil, pipelineUnavailableFailure(run, "spec.pipelineRef.resolver: %s", check.ResolverDisabled(ref.Resolver, crds.KindPipeline))
 	case refErr != nil:
-		return nil, pipelineUnavailable(run, "error requesting remote resource: %v", refErr)
+		return nil, pipelineUnavailableFailure(run, "error requesting remote resource: %v", refErr)
 	case ref.Resolver == "" && len(ref.Params) > 0:
 		return nil, failure.Invalid("spec.pipelineRef.params requires a resolver; set pipelineRef.resolver, or move pipeline params to spec.params")
 	case ref.Resolver == "" && ref.Name == "":
-		return nil, pipelineUnavailable(run, "PipelineRun %s not providing PipelineRef or PipelineSpec: spec.pipelineRef has no name", run.Name)
+		return nil, pipelineUnavailableFailure(run, "PipelineRun %s not providing PipelineRef or PipelineSpec: spec.pipelineRef has no name", run.Name)
 	case o.Lookup.Err != nil:
-		return nil, pipelineUnavailable(run, "error when listing pipelines for pipelineRun %s: %v", run.Name, o.Lookup.Err)
+		return nil, pipelineUnavailableFailure(run, "error when listing pipelines for pipelineRun %s: %v", run.Name, o.Lookup.Err)
 	case o.Pipeline == nil:
-		return nil, pipelineUnavailable(run, "the Pipeline has not been fetched")
+		return nil, pipelineUnavailableFailure(run, "the Pipeline has not been fetched")
 	default:
 		return &o.Pipeline.Spec, nil
 	}
 }
 
-func pipelineUnavailable(run *crds.PipelineRun, format string, args ...any) *failure.Failure {
+func pipelineUnavailableFailure(run *crds.PipelineRun, format string, args ...any) *failure.Failure {
 	return failure.New(crds.PipelineRunReasonCouldntGetPipeline, "Error retrieving pipeline for pipelinerun %s: %s", runinfo.Key(run), fmt.Sprintf(format, args...))
 }
 
-// provenance returns the controller's settings and, for a resolved Pipeline, its source.
-func provenance(o *Observation, config *Config) *crds.Provenance {
+// runProvenance returns the controller's settings and the source of a remote Pipeline.
+func runProvenance(o *Observation, config *Config) *crds.Provenance {
 	ref := o.Run.Spec.PipelineRef
 	if ref == nil || ref.Resolver == "" || o.Pipeline == nil || config.OmitRefSource || rerun.IsRerun(o.Run) && o.Lookup.Source == nil {
 		return config.Provenance
@@ -152,8 +152,8 @@ func provenance(o *Observation, config *Config) *crds.Provenance {
 	return resolution.Provenance(config.Provenance, o.Lookup.Source, crds.KindPipeline, o.Pipeline, o.Pipeline.Spec)
 }
 
-// definitionLookups plans to read the unread Tasks and Pipelines, for validation and pinning.
-func definitionLookups(s *scope.Scope, known check.Definitions, canResolve func(string) bool) Plan {
+// planDefinitionLookups plans to read the referenced Tasks and Pipelines that are not loaded yet.
+func planDefinitionLookups(s *scope.Scope, known check.Definitions, canResolve func(string) bool) Plan {
 	plan := Plan{Why: "the pipeline refers to Tasks or Pipelines"}
 	tasks, pipelines := map[string]bool{}, map[types.NamespacedName]bool{}
 	for _, t := range s.Graph.Nodes {
@@ -190,15 +190,15 @@ func remoteRefOf(t *crds.PipelineTask, canResolve func(string) bool) (RemoteRef,
 // awaitResolver waits for lookups and creates the ResolutionRequests that they need.
 func (p *planner) awaitResolver(reason crds.PipelineRunReason, subject string, pending ...resolution.Outcome) Plan {
 	if !p.Run.HasStarted() && resolution.Overdue(pending, runinfo.TimeoutsOf(p.Run, p.config.DefaultTimeout).Pipeline, p.now) {
-		return p.failUnstarted(p.statusBuilder().PipelineTimedOut())
+		return p.failUnstartedRun(p.statusBuilder().PipelineTimedOut())
 	}
 	why := "a resolver fetches the " + subject
 	if quiet := resolution.QuietAll(pending, p.now); quiet > 0 {
 		return Plan{Why: why, Requeue: quiet}
 	}
-	blocked, retry, f := p.checkRejections()
+	blocked, retry, f := p.checkRejectedCreates()
 	if f != nil {
-		return p.failUnstarted(f)
+		return p.failUnstartedRun(f)
 	}
 	message := resolution.Awaiting(crds.KindPipelineRun, p.Run, pending)
 	if blocked.Message != "" {
@@ -218,8 +218,8 @@ func (p *planner) awaitResolver(reason crds.PipelineRunReason, subject string, p
 	return plan
 }
 
-// createPins plans one pin for each distinct remote reference that is not pinned yet.
-func (p *planner) createPins() []Action {
+// pinDefinitionActions plans to store each resolved remote definition that is not stored yet.
+func (p *planner) pinDefinitionActions() []Action {
 	if !p.config.CanPin {
 		return nil
 	}
@@ -227,10 +227,10 @@ func (p *planner) createPins() []Action {
 	var planned []*resolution.Document // tasks with the same reference share a Document
 	add := func(ref crds.ResolverRef, outcome resolution.Outcome) {
 		if doc := outcome.Document; doc != nil && !outcome.Pinned && !slices.Contains(planned, doc) {
-			actions, planned = append(actions, newPin(p.Run, ref, *doc, p.now)), append(planned, doc)
+			actions, planned = append(actions, pinDefinitionAction(p.Run, ref, *doc, p.now)), append(planned, doc)
 		}
 	}
-	if ref := runinfo.PipelineRef(p.Run); ref != nil && !runinfo.IsNested(p.Run) { // a nested run cannot be rerun, so it needs no pin of its Pipeline
+	if ref := runinfo.PipelineRef(p.Run); ref != nil && !runinfo.IsNested(p.Run) { // only a rerun reads the stored Pipeline, and a nested run cannot be rerun
 		add(ref.ResolverRef, p.Lookup)
 	}
 	for _, t := range p.dag.Tasks {
@@ -239,6 +239,6 @@ func (p *planner) createPins() []Action {
 	return actions
 }
 
-func newPin(run *crds.PipelineRun, ref crds.ResolverRef, doc resolution.Document, now time.Time) Action {
+func pinDefinitionAction(run *crds.PipelineRun, ref crds.ResolverRef, doc resolution.Document, now time.Time) Action {
 	return CreatePin{resolution.NewPin(runinfo.OwnerReference(run), ref, doc, metav1.NewTime(now))}
 }

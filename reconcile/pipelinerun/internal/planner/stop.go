@@ -14,20 +14,22 @@ import (
 // TimedOutSuffix ends the status message of a child that is cancelled by a timeout.
 const TimedOutSuffix = "as the PipelineRun it belongs to has timed out."
 
-// Tekton's status messages for a cancelled child. endChild replaces the kind.
+// Tekton's status messages for a cancelled child. stopChildActions replaces "TaskRun" with its
+// kind.
 const (
 	messageCancelled = "TaskRun cancelled as the PipelineRun it belongs to has been cancelled."
 	messageTimedOut  = "TaskRun cancelled " + TimedOutSuffix
 )
 
-// endChild skips a child that is done or stopping, unless specStatus would stop it sooner.
-func endChild(c *dag.Child, specStatus crds.PipelineRunSpecStatus, message string) []Action {
+// stopChildActions plans to stop a child, unless it is done or already stopping. A nested run that
+// is stopping gracefully is updated if specStatus would stop it sooner.
+func stopChildActions(c *dag.Child, specStatus crds.PipelineRunSpecStatus, message string) []Action {
 	if c == nil || c.Done() || c.Cancelled || c.Deleting {
 		return nil
 	}
 	a := CancelChild{Kind: c.Kind, Name: c.Name, UID: c.UID, Version: c.Version, Message: c.Kind + strings.TrimPrefix(message, crds.KindTaskRun)}
 	if c.Kind == crds.KindPipelineRun {
-		if urgency(c.SpecStatus) >= urgency(specStatus) {
+		if stopUrgency(c.SpecStatus) >= stopUrgency(specStatus) {
 			return nil
 		}
 		a.As = specStatus
@@ -35,7 +37,7 @@ func endChild(c *dag.Child, specStatus crds.PipelineRunSpecStatus, message strin
 	return []Action{a}
 }
 
-func urgency(specStatus crds.PipelineRunSpecStatus) int {
+func stopUrgency(specStatus crds.PipelineRunSpecStatus) int {
 	switch specStatus {
 	case crds.PipelineRunSpecStatusCancelled:
 		return 3
@@ -48,9 +50,9 @@ func urgency(specStatus crds.PipelineRunSpecStatus) int {
 	}
 }
 
-// cancelAll plans to cancel every child, in name order. A child that was just created has no
-// UID for the precondition yet, so the plan requeues the run for it.
-func cancelAll(all []*dag.Child, message string) (plan Plan) {
+// cancelAllChildren plans to cancel every child, in name order. The UID of a child that was just
+// created is not known yet, so the plan requeues the run to cancel that child later.
+func cancelAllChildren(all []*dag.Child, message string) (plan Plan) {
 	all = slices.Clone(all)
 	slices.SortFunc(all, func(a, b *dag.Child) int { return dag.CompareNames(a.Name, b.Name) })
 	for _, c := range all {
@@ -58,12 +60,12 @@ func cancelAll(all []*dag.Child, message string) (plan Plan) {
 			plan.Requeue = time.Second
 			continue
 		}
-		plan.Actions = append(plan.Actions, endChild(c, crds.PipelineRunSpecStatusCancelled, message)...)
+		plan.Actions = append(plan.Actions, stopChildActions(c, crds.PipelineRunSpecStatusCancelled, message)...)
 	}
 	return plan
 }
 
-// cancelStoppedTasks stops children for a tasks or finally timeout, or a graceful cancel or stop.
+// cancelStoppedTasks plans to stop children after a tasks or finally timeout, or a graceful stop.
 func cancelStoppedTasks(d *dag.DAG) (actions []Action) {
 	run := d.Scope.Run
 	for _, t := range d.Tasks {
@@ -73,21 +75,22 @@ func cancelStoppedTasks(d *dag.DAG) (actions []Action) {
 		for _, r := range t.Runs {
 			switch {
 			case !t.Final && d.Expired.Tasks, t.Final && d.Expired.Finally:
-				actions = append(actions, endChild(r.Child, crds.PipelineRunSpecStatusCancelled, messageTimedOut)...)
+				actions = append(actions, stopChildActions(r.Child, crds.PipelineRunSpecStatusCancelled, messageTimedOut)...)
 			case !t.Final && run.IsGracefullyCancelled():
-				actions = append(actions, endChild(r.Child, run.Spec.Status, messageCancelled)...)
+				actions = append(actions, stopChildActions(r.Child, run.Spec.Status, messageCancelled)...)
 			case !t.Final && run.IsGracefullyStopped() && t.Kind() == crds.KindPipelineRun: // keeps the nested run's remaining tasks from starting
-				actions = append(actions, endChild(r.Child, run.Spec.Status, messageCancelled)...)
+				actions = append(actions, stopChildActions(r.Child, run.Spec.Status, messageCancelled)...)
 			}
 		}
 	}
 	return actions
 }
 
-// interrupt completes a run that is cancelled or has timed out. As in Tekton, it does not wait
-// for the children. They are cancelled first, so a crash in between repeats the plan.
-func (p *planner) interrupt(f *failure.Failure, childMessage string) Plan {
-	if kinds := p.unlistedKinds(); len(kinds) > 0 {
+// cancelAndComplete completes a run that is cancelled or has timed out. As in Tekton, it does not
+// wait for the children. It cancels them before the status write, so that a crash loses no
+// cancellation.
+func (p *planner) cancelAndComplete(f *failure.Failure, childMessage string) Plan {
+	if kinds := p.childKindsToList(); len(kinds) > 0 {
 		return Plan{Why: "the run is stopping and may have uncached children", Kinds: kinds}
 	}
 	p.dag.RecordAll()
@@ -95,15 +98,15 @@ func (p *planner) interrupt(f *failure.Failure, childMessage string) Plan {
 	if needed := p.dag.NeededResults(); len(needed) > 0 {
 		return Plan{Why: "task results are needed for the pipeline results", Results: needed}
 	}
-	plan := cancelAll(p.Children, childMessage)
+	plan := cancelAllChildren(p.Children, childMessage)
 	plan.Why, plan.Actions = "the run is stopping: "+string(f.Reason), append(plan.Actions, p.writeStatus("", status).Actions...)
 	return plan
 }
 
-// unlistedKinds returns the kinds of children to list from the API server before a run ends
+// childKindsToList returns the kinds of children to list from the API server before a run ends
 // early. A previous leader may have created a child that neither the status nor the cache shows.
-func (p *planner) unlistedKinds() (kinds []string) {
-	started := p.Run.HasStarted() || p.Unreadable != nil && len(p.Run.Status.Conditions) > 0 // an unreadable run has no decoded startTime
+func (p *planner) childKindsToList() (kinds []string) {
+	started := p.Run.HasStarted() || p.Unreadable != nil && len(p.Run.Status.Conditions) > 0 // startTime is not decoded for an unreadable run, so check its conditions
 	if p.ChildrenListed || !started {
 		return nil
 	}
@@ -118,9 +121,9 @@ func (p *planner) unlistedKinds() (kinds []string) {
 	return kinds
 }
 
-// fail completes a run that cannot continue.
-func (p *planner) fail(f *failure.Failure) (plan Plan) {
-	if kinds := p.unlistedKinds(); len(kinds) > 0 {
+// failRun completes a run that cannot continue.
+func (p *planner) failRun(f *failure.Failure) (plan Plan) {
+	if kinds := p.childKindsToList(); len(kinds) > 0 {
 		return Plan{Why: "the run is failing and may have uncached children", Kinds: kinds}
 	}
 	refs := p.Run.Status.ChildReferences
@@ -130,14 +133,14 @@ func (p *planner) fail(f *failure.Failure) (plan Plan) {
 		refs = p.dag.AppendReferences(refs)
 	}
 	if !leavesChildrenRunning(&p.Observation, f.Reason) {
-		plan = cancelAll(p.Children, messageCancelled)
+		plan = cancelAllChildren(p.Children, messageCancelled)
 	}
 	plan.Why, plan.Actions = "the run fails: "+string(f.Reason), append(plan.Actions, p.writeStatus("", p.statusBuilder().Failed(f, refs)).Actions...)
 	return plan
 }
 
-// failUnstarted completes a run that has created no child.
-func (p *planner) failUnstarted(f *failure.Failure) Plan {
+// failUnstartedRun completes a run that has created no child.
+func (p *planner) failUnstartedRun(f *failure.Failure) Plan {
 	return p.writeStatus("the run fails: "+string(f.Reason), p.statusBuilder().Failed(f, p.Run.Status.ChildReferences))
 }
 
@@ -151,8 +154,8 @@ func leavesChildrenRunning(o *Observation, reason crds.PipelineRunReason) bool {
 	}
 }
 
-// tooLarge returns the failure of a run whose status the API server will not store.
-func tooLarge(run *crds.PipelineRun, err error) *failure.Failure {
+// statusTooLargeFailure returns the failure of a run whose status the API server will not store.
+func statusTooLargeFailure(run *crds.PipelineRun, err error) *failure.Failure {
 	advice := "reduce the size of the pipeline or its params"
 	if run.Status.PipelineSpec != nil {
 		advice = "use fewer tasks or smaller results"
@@ -160,10 +163,10 @@ func tooLarge(run *crds.PipelineRun, err error) *failure.Failure {
 	return failure.New(crds.PipelineRunReasonFailed, "the run cannot be stored: %v; %s", err, advice)
 }
 
-// cancelLeftovers cancels the running children of a completed run, which a crash can leave.
-func cancelLeftovers(o *Observation) (plan Plan) {
+// cancelLeftoverChildren cancels the children that still run after their parent has completed.
+func cancelLeftoverChildren(o *Observation) (plan Plan) {
 	if !leavesChildrenRunning(o, crds.PipelineRunReason(o.Run.Succeeded().Reason)) {
-		plan = cancelAll(o.Children, messageCancelled)
+		plan = cancelAllChildren(o.Children, messageCancelled)
 	}
 	plan.Why = "the run is done"
 	if len(plan.Actions) > 0 {
@@ -172,10 +175,10 @@ func cancelLeftovers(o *Observation) (plan Plan) {
 	return plan
 }
 
-// withCleanup deletes assistants and PVCs just before the write that completes the run.
-// After a crash the run repeats both, and a completed run never needs an API call.
+// withCleanup deletes affinity assistants and PVCs just before the write that completes the run. In
+// this order, a crash only repeats the deletions, and a completed run needs no API call.
 func (p *planner) withCleanup(plan Plan) Plan {
-	last := plan.completingWrite()
+	last := plan.completionActionIndex()
 	if last < 0 || !p.config.CanManageObjects || p.Run.Status.PipelineSpec == nil {
 		return plan
 	}
@@ -183,7 +186,8 @@ func (p *planner) withCleanup(plan Plan) Plan {
 	for _, name := range runinfo.Assistants(p.Run) {
 		deletions = append(deletions, DeleteObject{Kind: KindStatefulSet, Name: name})
 	}
-	// A stopped run does not wait for its children, and nothing would remove the finalizer later.
+	// Remove the PVC finalizer even if a cancelled or timed-out run still has running children. The
+	// run does not wait for them, and nothing would remove the finalizer later.
 	timedOut := p.dag != nil && (p.dag.Expired.Pipeline || p.dag.Expired.Tasks)
 	unprotect := !p.HasRunningChildren() || p.Run.IsCancelled() || timedOut
 	c := &p.config.Children.Coschedule

@@ -28,17 +28,17 @@ const (
 
 // Annotations that a parent sets on a nested PipelineRun.
 const (
-	AnnotationStatusMessage = "millrace.dev/status-message" // like a TaskRun's spec.statusMessage
-	AnnotationLegacyParams  = "millrace.dev/legacy-params"  // the parent is a legacy run; see HasLegacyParams
+	AnnotationStatusMessage = "millrace.dev/status-message" // why the run was cancelled, like a TaskRun's spec.statusMessage
+	AnnotationLegacyParams  = "millrace.dev/legacy-params"  // set if an older release started the parent; see HasLegacyParams
 )
 
 // Status annotations of a PipelineRun.
 const (
-	AnnotationSubstituted = "millrace.dev/substituted"         // status.pipelineSpec has its params replaced
+	AnnotationSubstituted = "millrace.dev/substituted"         // set if the params in status.pipelineSpec have been substituted
 	AnnotationAssistants  = "millrace.dev/affinity-assistants" // comma-separated StatefulSet names
-	AnnotationOnePVC      = "millrace.dev/one-pvc-per-task"    // tasks must not combine PVCs; runs of older releases may
-	AnnotationRejected    = "millrace.dev/rejected."           // plus a task name: why its children cannot be created
-	AnnotationMistyped    = "millrace.dev/mistyped."           // plus a task name: a result that has the wrong type for a param
+	AnnotationOnePVC      = "millrace.dev/one-pvc-per-task"    // set if each task may mount only one PVC; runs started by older releases lack it
+	AnnotationRejected    = "millrace.dev/rejected."           // key prefix before a task name; the value says why the task's children cannot be created
+	AnnotationMistyped    = "millrace.dev/mistyped."           // key prefix before a task name; the value describes a result whose type does not match a param
 )
 
 // Key returns namespace/name, for messages.
@@ -106,13 +106,13 @@ func ChildName(run *crds.PipelineRun, task string, combination, combinations int
 	if strings.HasSuffix(name, index) || IsLegacy(run) {
 		return name
 	}
-	// Truncation removed the index, so make room for it.
+	// Truncating the name removed the matrix index, so shorten the base name and append the index.
 	room := pure.MaxName - len("-"+strconv.Itoa(combinations))
 	return base[:min(len(base), room)] + index
 }
 
-// ContextVariables returns the $(context.*) variables. A rerun keeps its source's name and
-// UID, because the stored pipeline and the paths in its workspaces contain them.
+// ContextVariables returns the $(context.*) variables. A rerun uses the name and UID of the
+// original run, because the stored pipeline and the paths in its workspaces contain them.
 func ContextVariables(run *crds.PipelineRun, pipeline string) map[string]string {
 	name, uid := rerun.Origin(run)
 	return map[string]string{
@@ -139,7 +139,7 @@ func QualifiedPipelineName(run *crds.PipelineRun) string {
 	return run.Namespace + "/" + PipelineName(run)
 }
 
-// PipelineRef returns spec.pipelineRef with the run's params and context in the resolver's params.
+// PipelineRef returns spec.pipelineRef, with variables substituted in the resolver params.
 func PipelineRef(run *crds.PipelineRun) *crds.PipelineRef {
 	ref := run.Spec.PipelineRef
 	if ref == nil || len(ref.Params) == 0 {
@@ -147,7 +147,7 @@ func PipelineRef(run *crds.PipelineRun) *crds.PipelineRef {
 	}
 	spec, err := variables.Unseal(&run.ObjectMeta, run.Spec)
 	if err != nil {
-		return ref // scope.New reports the error
+		return ref // ignore the error here, because scope.New reports it
 	}
 	v := variables.New()
 	maps.Copy(v.Strings, ContextVariables(run, ""))

@@ -13,7 +13,8 @@ import (
 // Timeouts are the time limits of a run. Zero means no limit.
 type Timeouts struct{ Pipeline, Tasks, Finally time.Duration }
 
-// TimeoutsOf returns a run's timeouts. If only tasks or finally is set, the other gets the rest.
+// TimeoutsOf returns a run's timeouts. If only one of the tasks and finally timeouts is set, the
+// other is the remainder of the pipeline timeout.
 func TimeoutsOf(run *crds.PipelineRun, defaultTimeout time.Duration) Timeouts {
 	t := Timeouts{Pipeline: frozen.Timeout(run.Status.Annotations, run.Status.PipelineSpec != nil, defaultTimeout)}
 	given := run.Spec.Timeouts
@@ -23,12 +24,12 @@ func TimeoutsOf(run *crds.PipelineRun, defaultTimeout time.Duration) Timeouts {
 	if given.Pipeline != nil {
 		t.Pipeline = given.Pipeline.Duration
 	}
-	t.Tasks = orRemainder(given.Tasks, given.Finally, t.Pipeline)
-	t.Finally = orRemainder(given.Finally, given.Tasks, t.Pipeline)
+	t.Tasks = timeoutOrRemainder(given.Tasks, given.Finally, t.Pipeline)
+	t.Finally = timeoutOrRemainder(given.Finally, given.Tasks, t.Pipeline)
 	return t
 }
 
-func orRemainder(explicit, other *metav1.Duration, total time.Duration) time.Duration {
+func timeoutOrRemainder(explicit, other *metav1.Duration, total time.Duration) time.Duration {
 	switch {
 	case explicit != nil:
 		return explicit.Duration

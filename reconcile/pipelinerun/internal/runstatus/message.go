@@ -13,10 +13,10 @@ import (
 	"millrace/reconcile/rerun"
 )
 
-// Blocked describes rejected creates that will be retried.
+// Blocked describes create requests that the API server rejected and that will be retried.
 type Blocked struct {
 	Message    string // appended to the condition's message
-	PVCMessage string // replaces the message, and makes the reason Pending
+	PVCMessage string // replaces the condition's message, and sets its reason to Pending
 }
 
 // Cancelled returns the failure of a cancelled run.
@@ -37,7 +37,7 @@ func (b *Builder) TasksTimedOut() *failure.Failure {
 	return failure.New(crds.PipelineRunReasonTimedOut, "PipelineRun %q failed due to tasks failed to finish within %q", b.Run.Name, runinfo.TimeoutsOf(b.Run, b.DefaultTimeout).Tasks)
 }
 
-// taskCounts holds the number of tasks, not children, in each state.
+// taskCounts holds the number of pipeline tasks in each state. A matrix counts as one task.
 type taskCounts struct {
 	succeeded, failed, ignored, cancelled, skipped, skippedByTimeout, invalid, incomplete int
 }
@@ -58,7 +58,7 @@ func countTasks(d *dag.DAG) taskCounts {
 			n.invalid++
 		case dag.Skipped:
 			n.skipped++
-			if isTimeout(t.SkipReason) {
+			if isTimeoutSkipReason(t.SkipReason) {
 				n.skippedByTimeout++
 			}
 		default:
@@ -68,7 +68,7 @@ func countTasks(d *dag.DAG) taskCounts {
 	return n
 }
 
-func isTimeout(reason crds.SkippingReason) bool {
+func isTimeoutSkipReason(reason crds.SkippingReason) bool {
 	return reason == crds.SkippingReasonPipelineTimedOut || reason == crds.SkippingReasonTasksTimedOut || reason == crds.SkippingReasonFinallyTimedOut
 }
 
@@ -111,30 +111,30 @@ func (b *Builder) finalCondition(n taskCounts) crds.Condition {
 	if n.invalid > 0 {
 		message += fmt.Sprintf(", Failed Validation: %d", n.invalid)
 	}
-	if f := b.firstRejection(dag.Ignored); f != nil {
+	if f := b.firstCreateRejection(dag.Ignored); f != nil {
 		message += "; " + f.Message
 	}
-	switch rejected := b.firstRejection(dag.Failed); {
+	switch rejected := b.firstCreateRejection(dag.Failed); {
 	case rejected != nil:
-		return conditionOf(rejected)
+		return conditionForFailure(rejected)
 	case n.invalid > 0:
-		return newFailed(crds.PipelineRunReasonFailedValidation, message+b.describeInvalid())
+		return failedCondition(crds.PipelineRunReasonFailedValidation, message+b.describeInvalidTasks())
 	case b.DAG.TasksTimedOut():
-		return conditionOf(b.TasksTimedOut())
+		return conditionForFailure(b.TasksTimedOut())
 	case n.failed > 0 || n.skippedByTimeout > 0:
-		return newFailed(crds.PipelineRunReasonFailed, message+b.describeDeleted())
+		return failedCondition(crds.PipelineRunReasonFailed, message+b.describeDeletedChildren())
 	case runinfo.IsEndingGracefully(b.Run):
-		return conditionOf(b.Cancelled())
+		return conditionForFailure(b.Cancelled())
 	case n.cancelled > 0:
-		return newFailed(crds.PipelineRunReasonCancelled, message)
+		return failedCondition(crds.PipelineRunReasonCancelled, message)
 	case n.skipped > 0:
-		return newSucceeded(crds.PipelineRunReasonCompleted, message)
+		return succeededCondition(crds.PipelineRunReasonCompleted, message)
 	default:
-		return newSucceeded(crds.PipelineRunReasonSuccessful, message)
+		return succeededCondition(crds.PipelineRunReasonSuccessful, message)
 	}
 }
 
-func (b *Builder) firstRejection(s dag.State) *failure.Failure {
+func (b *Builder) firstCreateRejection(s dag.State) *failure.Failure {
 	for _, t := range b.DAG.Tasks {
 		if t.Rejection != nil && t.State == s {
 			return t.Rejection
@@ -143,7 +143,7 @@ func (b *Builder) firstRejection(s dag.State) *failure.Failure {
 	return nil
 }
 
-func (b *Builder) describeInvalid() string {
+func (b *Builder) describeInvalidTasks() string {
 	var out strings.Builder
 	for _, t := range b.DAG.Tasks {
 		if t.State == dag.Invalid && out.Len() < 500 {
@@ -153,7 +153,7 @@ func (b *Builder) describeInvalid() string {
 	return " (" + strings.TrimPrefix(out.String(), "; ") + ")"
 }
 
-func (b *Builder) describeDeleted() string {
+func (b *Builder) describeDeletedChildren() string {
 	var out strings.Builder
 	for _, t := range b.DAG.Tasks {
 		for _, r := range t.Runs {
@@ -165,8 +165,8 @@ func (b *Builder) describeDeleted() string {
 	return out.String()
 }
 
-// withReuse adds a rerun's reused tasks, repeated tasks and withheld results to the message.
-func (b *Builder) withReuse(c crds.Condition, withheld []crds.PipelineRunResult) crds.Condition {
+// withRerunDetails adds a rerun's reused tasks, repeated tasks and withheld results to the message.
+func (b *Builder) withRerunDetails(c crds.Condition, withheld []crds.PipelineRunResult) crds.Condition {
 	if names := slices.Sorted(maps.Keys(b.DAG.Rerun.Reused)); len(names) > 0 {
 		for i, name := range names {
 			reused := b.DAG.Rerun.Reused[name]
@@ -186,12 +186,12 @@ func (b *Builder) withReuse(c crds.Condition, withheld []crds.PipelineRunResult)
 		c.Message += "; repeated after success: " + rerun.List(repeats)
 	}
 	if len(withheld) > 0 {
-		c.Message += withheldNote(withheld)
+		c.Message += withheldResultsMessage(withheld)
 	}
 	return c
 }
 
-func withheldNote(results []crds.PipelineRunResult) string {
+func withheldResultsMessage(results []crds.PipelineRunResult) string {
 	names := make([]string, len(results))
 	for i, r := range results {
 		names[i] = r.Name

@@ -26,13 +26,13 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// A Builder derives new statuses from that of Run, which it does not modify.
+// A Builder computes a new status from the current status of Run. It does not modify Run.
 type Builder struct {
 	Run            *crds.PipelineRun
 	DAG            *dag.DAG // nil if the pipeline has not been loaded
 	Now            time.Time
 	DefaultTimeout time.Duration
-	Verification   *crds.Condition // the outcome of signature verification, if any
+	Verification   *crds.Condition // the condition that reports signature verification, if any
 	CancelNote     string          // why the run's concurrency group cancelled it, if it did
 }
 
@@ -47,19 +47,19 @@ func Ongoing(reason crds.PipelineRunReason, message string) crds.Condition {
 	return crds.Condition{Type: crds.ConditionSucceeded, Status: corev1.ConditionUnknown, Reason: string(reason), Message: message}
 }
 
-func newFailed(reason crds.PipelineRunReason, message string) crds.Condition {
+func failedCondition(reason crds.PipelineRunReason, message string) crds.Condition {
 	return crds.Condition{Type: crds.ConditionSucceeded, Status: corev1.ConditionFalse, Reason: string(reason), Message: message}
 }
 
-func newSucceeded(reason crds.PipelineRunReason, message string) crds.Condition {
+func succeededCondition(reason crds.PipelineRunReason, message string) crds.Condition {
 	return crds.Condition{Type: crds.ConditionSucceeded, Status: corev1.ConditionTrue, Reason: string(reason), Message: message}
 }
 
-func conditionOf(f *failure.Failure) crds.Condition {
+func conditionForFailure(f *failure.Failure) crds.Condition {
 	if f.IsUserError() {
-		return newFailed(f.Reason, describe.UserError(f.Message))
+		return failedCondition(f.Reason, describe.UserError(f.Message))
 	}
-	return newFailed(f.Reason, f.Message)
+	return failedCondition(f.Reason, f.Message)
 }
 
 // WithCondition returns the run's status with a new Succeeded condition.
@@ -70,14 +70,14 @@ func (b *Builder) WithCondition(condition crds.Condition) crds.PipelineRunStatus
 func (b *Builder) setCondition(status crds.PipelineRunStatus, condition crds.Condition) crds.PipelineRunStatus {
 	status.Conditions = slices.Clone(status.Conditions)
 	status.Conditions.Set(condition, b.Now)
-	if verified := b.Verification; verified != nil { // set second, because tkn reads only the first condition
+	if verified := b.Verification; verified != nil { // add it after Succeeded, because tkn reads only the first condition
 		status.Conditions.Set(*verified, b.Now)
 	}
 	return status
 }
 
-// Progress returns the status for the current task states, which is final if all tasks are
-// done. It is incomplete if DAG.NeededResults is not empty afterwards.
+// Progress returns the run's status for the current task states. If DAG.NeededResults is not empty
+// afterwards, the caller must read those results and call Progress again.
 func (b *Builder) Progress(blocked Blocked) crds.PipelineRunStatus {
 	status := b.Run.Status
 	if status.FinallyStartTime == nil && b.DAG.FinallyStarted() {
@@ -87,48 +87,48 @@ func (b *Builder) Progress(blocked Blocked) crds.PipelineRunStatus {
 	status.SkippedTasks = b.skippedTasks()
 	n := countTasks(b.DAG)
 	if n.incomplete > 0 {
-		return b.setCondition(status, b.withReuse(b.runningCondition(n, blocked), nil))
+		return b.setCondition(status, b.withRerunDetails(b.runningCondition(n, blocked), nil))
 	}
-	// Tekton reports a stopped run's reason for every skipped task. The original reasons
-	// were needed until now, because they decide which tasks can run.
+	// In a stopped run, Tekton gives every skipped task the run's stop reason. Replace the original
+	// skip reasons only now, because they decide which tasks can run.
 	for i, skip := range status.SkippedTasks {
 		status.SkippedTasks[i].Reason = cmp.Or(b.DAG.StopReason(b.DAG.Task(skip.Name)), skip.Reason)
 	}
-	results, withheld, f := b.results()
+	results, withheld, f := b.pipelineResults()
 	if len(results) > 0 {
 		status.Results = results
 	}
 	if f != nil {
-		return b.complete(status, conditionOf(f), withheld)
+		return b.completedStatus(status, conditionForFailure(f), withheld)
 	}
-	return b.complete(status, b.withReuse(b.finalCondition(n), withheld), withheld)
+	return b.completedStatus(status, b.withRerunDetails(b.finalCondition(n), withheld), withheld)
 }
 
-// Interrupted returns the final status of a run that is cancelled or has timed out. It is
-// incomplete if DAG.NeededResults is not empty afterwards.
+// Interrupted returns the final status of a run that is cancelled or has timed out. If
+// DAG.NeededResults is not empty afterwards, the caller must read those results and try again.
 func (b *Builder) Interrupted(f *failure.Failure, children []*dag.Child) crds.PipelineRunStatus {
 	status := b.Run.Status
 	status.ChildReferences = b.DAG.AppendReferences(status.ChildReferences)
-	// Tekton completes the run at the deadline, so it lists no task skipped after that.
+	// Tekton completes the run at the deadline, so omit the tasks that were skipped after it.
 	if !slices.ContainsFunc(children, func(c *dag.Child) bool { return c.TimedOut && c.Done() }) {
 		status.SkippedTasks = b.skippedTasks()
 	}
 	var withheld []crds.PipelineRunResult
 	if f.Reason == crds.PipelineRunReasonTimedOut {
-		status.Results, withheld, _ = b.results() // the timeout is the failure to report
+		status.Results, withheld, _ = b.pipelineResults() // ignore missing results, because the timeout is the failure to report
 	}
-	return b.complete(status, conditionOf(f), withheld)
+	return b.completedStatus(status, conditionForFailure(f), withheld)
 }
 
 // Failed returns the final status of a run that cannot continue and has the given children.
 func (b *Builder) Failed(f *failure.Failure, refs []crds.ChildStatusReference) crds.PipelineRunStatus {
 	status := b.Run.Status
 	status.ChildReferences = refs
-	return b.complete(status, conditionOf(f), nil)
+	return b.completedStatus(status, conditionForFailure(f), nil)
 }
 
-// complete sets the final condition and removes the annotations that only a running run needs.
-func (b *Builder) complete(status crds.PipelineRunStatus, condition crds.Condition, withheld []crds.PipelineRunResult) crds.PipelineRunStatus {
+// completedStatus sets the final condition and removes the annotations that only a running run needs.
+func (b *Builder) completedStatus(status crds.PipelineRunStatus, condition crds.Condition, withheld []crds.PipelineRunResult) crds.PipelineRunStatus {
 	status = b.setCondition(status, condition)
 	if status.StartTime == nil {
 		status.StartTime = pure.StartTime(b.Now, b.Run.CreationTimestamp)
@@ -140,14 +140,14 @@ func (b *Builder) complete(status crds.PipelineRunStatus, condition crds.Conditi
 	if len(withheld) > 0 {
 		raw, err := json.Marshal(withheld)
 		if err != nil {
-			panic(err) // strings always encode
+			panic(err) // encoding strings as JSON cannot fail
 		}
 		status.Annotations[rerun.AnnotationWithheld] = string(raw)
 	}
 	maps.DeleteFunc(status.Annotations, func(key, _ string) bool {
 		return strings.HasPrefix(key, runinfo.AnnotationRejected) || strings.HasPrefix(key, runinfo.AnnotationMistyped)
 	})
-	if b.DAG != nil { // sort only at the end, because appending keeps patches small
+	if b.DAG != nil { // sort only on completion; until then, appending keeps the status patches small
 		status.ChildReferences = b.DAG.SortReferences(status.ChildReferences)
 	}
 	return status
@@ -163,9 +163,10 @@ func (b *Builder) skippedTasks() []crds.SkippedTask {
 	return all
 }
 
-// results returns the pipeline results, and separately those that a rerun withholds. A result
-// is omitted if its task did not succeed. It is a failure if a succeeded task did not emit it.
-func (b *Builder) results() (results, withheld []crds.PipelineRunResult, _ *failure.Failure) {
+// pipelineResults returns the pipeline's results, and separately those that a rerun hides from
+// Tekton Chains. It omits a result whose task did not succeed. It fails if a task succeeded without
+// emitting a referenced result.
+func (b *Builder) pipelineResults() (results, withheld []crds.PipelineRunResult, _ *failure.Failure) {
 	var missing []string
 	vars := b.DAG.Scope.Vars
 	for _, declared := range b.DAG.Scope.Spec.Results {
@@ -174,17 +175,17 @@ func (b *Builder) results() (results, withheld []crds.PipelineRunResult, _ *fail
 			continue
 		}
 		if unresolved := slices.DeleteFunc(slices.Clone(refs), func(r reference.Task) bool { return vars.Known(r.Name) }); len(unresolved) > 0 {
-			if slices.ContainsFunc(unresolved, b.shouldExist) {
+			if slices.ContainsFunc(unresolved, b.resultShouldExist) {
 				missing = append(missing, declared.Name)
 			}
 			continue
 		}
 		result := crds.PipelineRunResult{Name: declared.Name, Value: vars.Param(written)}
 		name, _ := reference.Whole(written.StringVal)
-		if text, isString := vars.Strings[name]; isString { // a string stays a string, even if a CustomRun wrote a JSON array
+		if text, isString := vars.Strings[name]; isString { // keep a string result as a string, even if a CustomRun wrote a JSON array into it
 			result.Value = crds.NewString(variables.Plain(text))
 		}
-		if b.withholds(declared.Name, refs) {
+		if b.shouldWithholdResult(declared.Name, refs) {
 			withheld = append(withheld, result)
 		} else {
 			results = append(results, result)
@@ -197,14 +198,15 @@ func (b *Builder) results() (results, withheld []crds.PipelineRunResult, _ *fail
 	return results, withheld, nil
 }
 
-// shouldExist is false for a result that is missing because its task did not succeed.
-func (b *Builder) shouldExist(r reference.Task) bool {
+// resultShouldExist reports whether an unresolved r is an error, rather than due to a failed or
+// skipped task.
+func (b *Builder) resultShouldExist(r reference.Task) bool {
 	from := b.DAG.Task(r.Task)
 	return from == nil || from.State == dag.Succeeded || !b.DAG.IsResultMissing(r)
 }
 
-// withholds reports whether a result names an artifact that reused work contributed to.
-func (b *Builder) withholds(result string, refs []reference.Task) bool {
+// shouldWithholdResult reports whether a result names an artifact that depends on reused tasks.
+func (b *Builder) shouldWithholdResult(result string, refs []reference.Task) bool {
 	if len(b.DAG.Rerun.Reused) == 0 || !rerun.IsSubject(result) {
 		return false
 	}

@@ -19,29 +19,29 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// A Scope is a run, its pipeline and their variables. It lasts for one plan.
+// A Scope holds a run, its pipeline and their variables. Each plan creates a new Scope.
 type Scope struct {
 	Run     *crds.PipelineRun
-	RunSpec crds.PipelineRunSpec // Run.Spec, with text from a parent's results marked as literal
+	RunSpec crds.PipelineRunSpec // a copy of Run.Spec in which text from the parent pipeline's results is escaped
 	Spec    *crds.PipelineSpec
 	Graph   *graph.Graph
-	Vars    variables.Set // package dag adds results when a task needs them
+	Vars    variables.Set // package dag adds result variables to Vars when a task needs them
 
-	params      map[string]crds.ParamValue
-	maxMatrix   int
-	bindings    map[string]crds.WorkspaceBinding // computed on first use
-	bindingRefs []reference.Task                 // computed on first use
+	params                map[string]crds.ParamValue
+	maxMatrixCombinations int
+	workspaceBindings     map[string]crds.WorkspaceBinding // computed on first use
+	workspaceResultRefs   []reference.Task                 // computed on first use
 }
 
 // New resolves the params and context of a run. g is the graph of spec.
 func New(run *crds.PipelineRun, spec *crds.PipelineSpec, g *graph.Graph, maxMatrix int) (_ *Scope, err error) {
-	s := &Scope{Run: run, Spec: spec, Graph: g, maxMatrix: maxMatrix}
+	s := &Scope{Run: run, Spec: spec, Graph: g, maxMatrixCombinations: maxMatrix}
 	if s.RunSpec, err = variables.Unseal(&run.ObjectMeta, run.Spec); err != nil {
 		return nil, err
 	}
 	s.Vars = s.contextVariables()
 	if runinfo.HasLegacyParams(run) {
-		s.params = legacyValues(spec.Params, run.Spec.Params)
+		s.params = legacyParamValues(spec.Params, run.Spec.Params)
 	} else if s.params, err = variables.Resolve(spec.Params, s.RunSpec.Params, s.Vars.Budget); err != nil {
 		return nil, err
 	}
@@ -50,8 +50,8 @@ func New(run *crds.PipelineRun, spec *crds.PipelineSpec, g *graph.Graph, maxMatr
 	return s, s.Vars.Overspent()
 }
 
-// legacyValues returns the params of a legacy run, whose values are never expanded.
-func legacyValues(specs crds.ParamSpecs, given crds.Params) map[string]crds.ParamValue {
+// legacyParamValues returns the params of a run that an older release started. It expands none.
+func legacyParamValues(specs crds.ParamSpecs, given crds.Params) map[string]crds.ParamValue {
 	values := variables.Values(specs, given)
 	for name, value := range values {
 		if expand.AnyString(value, expand.HasVariables) {
@@ -96,29 +96,29 @@ func (s *Scope) OnError(t *graph.Node) crds.PipelineTaskOnErrorType {
 
 // Binding returns the run's binding for a pipeline workspace.
 func (s *Scope) Binding(workspace string) (crds.WorkspaceBinding, bool) {
-	if s.bindings == nil {
-		s.bindings = runinfo.ByName(s.RunSpec.Workspaces, func(b crds.WorkspaceBinding) string { return b.Name })
+	if s.workspaceBindings == nil {
+		s.workspaceBindings = runinfo.ByName(s.RunSpec.Workspaces, func(b crds.WorkspaceBinding) string { return b.Name })
 	}
-	b, ok := s.bindings[workspace]
+	b, ok := s.workspaceBindings[workspace]
 	return b, ok
 }
 
 // BindingRefs returns the results that the run's workspace bindings refer to.
 func (s *Scope) BindingRefs() []reference.Task {
-	if s.bindingRefs == nil {
-		s.bindingRefs = []reference.Task{}
+	if s.workspaceResultRefs == nil {
+		s.workspaceResultRefs = []reference.Task{}
 		for _, name := range expand.References(s.RunSpec.Workspaces) {
 			if r, ok := reference.OfTask(name); ok {
-				s.bindingRefs = append(s.bindingRefs, r)
+				s.workspaceResultRefs = append(s.workspaceResultRefs, r)
 			}
 		}
 	}
-	return s.bindingRefs
+	return s.workspaceResultRefs
 }
 
 // Combinations returns the matrix params of each child of t.
 func (s *Scope) Combinations(t *graph.Node) ([]crds.Params, *failure.Failure) {
-	return matrix.Combinations(s.ForTask(t), t.PipelineTask, s.maxMatrix, runinfo.HasLegacyParams(s.Run))
+	return matrix.Combinations(s.ForTask(t), t.PipelineTask, s.maxMatrixCombinations, runinfo.HasLegacyParams(s.Run))
 }
 
 // MaxChildren returns how many children t can have. For a matrix that depends on results,
@@ -129,12 +129,12 @@ func (s *Scope) MaxChildren(t *graph.Node) int {
 	}
 	if !t.DynamicMatrix {
 		v := s.ForTask(t)
-		v.Budget = variables.NewBudget() // counting must not spend the plan's budget
-		if all, f := matrix.Combinations(v, t.PipelineTask, s.maxMatrix, runinfo.HasLegacyParams(s.Run)); f == nil {
+		v.Budget = variables.NewBudget() // use a separate substitution budget, so that counting does not spend the plan's
+		if all, f := matrix.Combinations(v, t.PipelineTask, s.maxMatrixCombinations, runinfo.HasLegacyParams(s.Run)); f == nil {
 			return len(all)
 		}
 	}
-	return s.maxMatrix
+	return s.maxMatrixCombinations
 }
 
 // HasEmptyMatrix reports whether a matrix param of t is an empty array.

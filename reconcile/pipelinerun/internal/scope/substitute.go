@@ -15,8 +15,8 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// An environment is a set of variables and the pipeline params among them.
-type environment struct {
+// A variableEnv holds the variables to substitute, and the pipeline params that they include.
+type variableEnv struct {
 	vars   variables.Set
 	params map[string]crds.ParamValue
 }
@@ -24,16 +24,16 @@ type environment struct {
 // Substitute returns a copy of the pipeline with params, context and workspaces.NAME.bound replaced.
 func (s *Scope) Substitute() (*crds.PipelineSpec, error) {
 	if rerun.IsRerun(s.Run) {
-		return s.Spec, nil // already substituted by the source run
+		return s.Spec, nil // the source run has already substituted the pipeline
 	}
-	first := s.storableEnvironment(s.params)
+	first := s.firstPassEnv(s.params)
 	later := first
 	if s.Run.Spec.PipelineRef != nil {
-		// Tekton substitutes a referenced Pipeline's stored spec again on every reconcile, so
-		// a run's value that refers to another param is expanded for all but the first tasks.
-		later = s.storableEnvironment(expand.Values(s.Vars, s.params))
+		// Tekton substitutes a referenced Pipeline again on every reconcile. To match it, tasks
+		// that start later get a second expansion of param values that refer to other params.
+		later = s.firstPassEnv(expand.Values(s.Vars, s.params))
 	}
-	contextOnly := s.storableEnvironment(nil)
+	contextOnly := s.firstPassEnv(nil)
 	spec := *s.Spec
 	spec.Tasks, spec.Finally = nil, nil
 	for _, t := range s.Graph.Nodes {
@@ -46,9 +46,9 @@ func (s *Scope) Substitute() (*crds.PipelineSpec, error) {
 			return nil, fmt.Errorf("pipeline task %q: %w", t.Name, err)
 		}
 		if runinfo.HasLegacyParams(s.Run) {
-			out.TaskSpec = t.TaskSpec // the second pass applies the legacy precedence
+			out.TaskSpec = t.TaskSpec // leave the embedded task to the second pass, which applies the legacy param precedence
 		}
-		if t.Matrix != nil { // the display name uses each combination's params
+		if t.Matrix != nil { // keep param references in the display name, because each combination has its own values
 			env = contextOnly
 		}
 		out.DisplayName = env.vars.Text(t.DisplayName)
@@ -61,10 +61,10 @@ func (s *Scope) Substitute() (*crds.PipelineSpec, error) {
 	return &spec, s.Vars.Overspent()
 }
 
-// storableEnvironment omits the params that the second pass would wrongly expand if their values were
-// stored. References to them stay in the spec until then.
-func (s *Scope) storableEnvironment(values map[string]crds.ParamValue) environment {
-	env := environment{s.contextVariables(), maps.Clone(values)}
+// firstPassEnv returns the variables to substitute into status.pipelineSpec. It omits params whose
+// values the second pass would wrongly expand again. The second pass substitutes those params.
+func (s *Scope) firstPassEnv(values map[string]crds.ParamValue) variableEnv {
+	env := variableEnv{s.contextVariables(), maps.Clone(values)}
 	maps.DeleteFunc(env.params, func(_ string, value crds.ParamValue) bool {
 		return expand.AnyString(value, expand.HasResultText) || expand.AnyString(value, expand.HasParamReference)
 	})
@@ -74,7 +74,7 @@ func (s *Scope) storableEnvironment(values map[string]crds.ParamValue) environme
 }
 
 // substituteTask returns a copy of t with variables replaced everywhere but in its display name.
-func (env environment) substituteTask(t crds.PipelineTask) (_ crds.PipelineTask, err error) {
+func (env variableEnv) substituteTask(t crds.PipelineTask) (_ crds.PipelineTask, err error) {
 	v := env.vars
 	t.Params = expand.Params(v, t.Params)
 	t.OnError = crds.PipelineTaskOnErrorType(v.Text(string(t.OnError)))
@@ -83,7 +83,7 @@ func (env environment) substituteTask(t crds.PipelineTask) (_ crds.PipelineTask,
 	for i, w := range t.Workspaces {
 		t.Workspaces[i].SubPath = expand.SubPath(v, w.SubPath)
 	}
-	if when, err := expand.When(v, t.When); err == nil { // on error, evaluating the expression reports it later
+	if when, err := expand.When(v, t.When); err == nil { // an error is reported later, when the expression is evaluated
 		t.When = when
 	}
 	if t.Matrix != nil {
@@ -94,7 +94,7 @@ func (env environment) substituteTask(t crds.PipelineTask) (_ crds.PipelineTask,
 	}
 	if t.TaskSpec != nil && !runinfo.IsCustomTask(&t) {
 		embedded := *t.TaskSpec
-		embedded.TaskSpec, err = env.propagate(embedded.TaskSpec, slices.Concat(t.Params, matrix.Placeholders(t.Matrix)))
+		embedded.TaskSpec, err = env.substituteEmbeddedTask(embedded.TaskSpec, slices.Concat(t.Params, matrix.Placeholders(t.Matrix)))
 		t.TaskSpec = &embedded
 	}
 	return t, err
@@ -103,15 +103,15 @@ func (env environment) substituteTask(t crds.PipelineTask) (_ crds.PipelineTask,
 // Propagate returns a copy of an embedded task with the variables of v replaced.
 // taskParams override the pipeline's params, which override the embedded task's defaults.
 func (s *Scope) Propagate(v variables.Set, spec crds.TaskSpec, taskParams crds.Params) (crds.TaskSpec, error) {
-	return environment{v, s.params}.propagate(spec, taskParams)
+	return variableEnv{v, s.params}.substituteEmbeddedTask(spec, taskParams)
 }
 
-func (env environment) propagate(spec crds.TaskSpec, taskParams crds.Params) (crds.TaskSpec, error) {
+func (env variableEnv) substituteEmbeddedTask(spec crds.TaskSpec, taskParams crds.Params) (crds.TaskSpec, error) {
 	names := expand.References(Substitutable(spec))
 	if len(names) == 0 {
 		return spec, nil
 	}
-	v := env.subset(names, taskParams)
+	v := env.selectVariables(names, taskParams)
 	out, err := variables.Apply(v, Substitutable(spec))
 	if err != nil {
 		return out, err
@@ -126,25 +126,25 @@ func (env environment) propagate(spec crds.TaskSpec, taskParams crds.Params) (cr
 	return out, nil
 }
 
-// Substitutable returns the parts of an embedded task that see the pipeline's variables.
+// Substitutable returns the parts of an embedded task in which pipeline variables are substituted.
 func Substitutable(spec crds.TaskSpec) crds.TaskSpec {
 	spec.Description, spec.Params, spec.Results = "", nil, nil
 	return spec
 }
 
-// subset returns only the named variables, so that the cost for one task does not grow with
+// selectVariables returns only the named variables, so that the cost for one task does not grow with
 // the number of pipeline params. Object params are merged key by key.
-func (env environment) subset(names []string, taskParams crds.Params) variables.Set {
+func (env variableEnv) selectVariables(names []string, taskParams crds.Params) variables.Set {
 	v := variables.New().Marked()
 	v.Budget = env.vars.Budget
 	params := map[string]crds.ParamValue{}
 	for _, name := range names {
-		if param, value, known := paramOf(env.params, name); known {
+		if param, value, known := findReferencedParam(env.params, name); known {
 			params[param] = value
 		} else if text, known := env.vars.Strings[name]; known {
 			v.Strings[name] = text
 		} else if r, ok := reference.OfTask(name); ok && env.vars.Known(expand.ResultName(r)) {
-			expand.SetResult(v, r.Task, r.Result, valueOf(env.vars, expand.ResultName(r)))
+			expand.SetResult(v, r.Task, r.Result, variableValue(env.vars, expand.ResultName(r)))
 		}
 	}
 	for _, param := range taskParams {
@@ -152,7 +152,7 @@ func (env environment) subset(names []string, taskParams crds.Params) variables.
 			maps.Copy(params, variables.Values(crds.ParamSpecs{{Name: param.Name, Default: &outer}}, crds.Params{param}))
 		}
 	}
-	// A reference to a param would change its meaning inside the task.
+	// Drop values that refer to a param, because inside the task that would mean the task's param.
 	maps.DeleteFunc(params, func(_ string, value crds.ParamValue) bool { return expand.AnyString(value, expand.HasParamReference) })
 	v.SetParams(params)
 	return v
@@ -166,7 +166,7 @@ func (s *Scope) Inherited(references []string, declared crds.ParamSpecs, taskPar
 		needed[param.Name] = param.Default == nil
 	}
 	for _, written := range references {
-		if name, _, known := paramOf(s.params, written); known {
+		if name, _, known := findReferencedParam(s.params, written); known {
 			needed[name] = true
 		}
 	}
@@ -181,8 +181,9 @@ func (s *Scope) Inherited(references []string, declared crds.ParamSpecs, taskPar
 	return params
 }
 
-// paramOf returns the param that a reference points to or into. Param names can contain dots.
-func paramOf(values map[string]crds.ParamValue, written string) (name string, value crds.ParamValue, known bool) {
+// findReferencedParam returns the param that a reference names, ignoring any index or key. Param
+// names can contain dots.
+func findReferencedParam(values map[string]crds.ParamValue, written string) (name string, value crds.ParamValue, known bool) {
 	written = strings.TrimPrefix(written, "inputs.")
 	rest, ok := strings.CutPrefix(written, "params.")
 	for end := len(rest); ok && end > 0; end = max(strings.LastIndexByte(rest[:end], '['), strings.LastIndexByte(rest[:end], '.')) {
@@ -195,7 +196,7 @@ func paramOf(values map[string]crds.ParamValue, written string) (name string, va
 	return v.Name, value, known
 }
 
-func valueOf(v variables.Set, name string) crds.ParamValue {
+func variableValue(v variables.Set, name string) crds.ParamValue {
 	if array, ok := v.Arrays[name]; ok {
 		return crds.NewArray(array...)
 	}

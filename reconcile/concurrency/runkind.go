@@ -17,39 +17,39 @@ import (
 	"millrace/wire"
 )
 
-// A groupKey identifies a group. Without a label it stands for the newcomers of a
-// namespace. The zero value stands for all queued runs.
-type groupKey struct{ namespace, label string }
+// A groupKey identifies a group in the cache index. A key with only a namespace indexes that
+// namespace's unjoined runs. The zero key indexes all queued runs.
+type groupKey struct{ namespace, nameHash string }
 
-// A resource is the cache and the API client of one kind of object.
-type resource struct {
-	cache *indexer.Indexer // named after the resource
+// A resourceClient is the cache and the API client for one kind of object.
+type resourceClient struct {
+	cache *indexer.Indexer // the cache's name is also the API resource name
 	api   rest.Interface
 }
 
-// A source is the resource of one kind of run.
-type source struct {
-	resource
+// A runKind holds the cache, indexes and callbacks for either TaskRuns or PipelineRuns.
+type runKind struct {
+	resourceClient
 
-	index          *indexer.Index[groupKey]
-	descendants    *occupants
-	status, reason wire.Facet
-	enqueue        func(types.NamespacedName)
-	observeWait    func(time.Duration)
+	byGroup                  *indexer.Index[groupKey]
+	descendants              *descendantIndex
+	statusField, reasonField wire.Facet
+	enqueueRun               func(types.NamespacedName)
+	observeWaitTime          func(time.Duration)
 }
 
-func (s *source) completed(run *wire.Object) bool {
-	status, _ := run.Facet(s.status)
+func (s *runKind) completed(run *wire.Object) bool {
+	status, _ := run.Facet(s.statusField)
 	return status == "True" || status == "False"
 }
 
-func (s *source) succeeded(run *wire.Object) bool {
-	status, _ := run.Facet(s.status)
+func (s *runKind) succeeded(run *wire.Object) bool {
+	status, _ := run.Facet(s.statusField)
 	return status == "True"
 }
 
 // groupOf returns the group of an unfinished run.
-func (s *source) groupOf(run *wire.Object) (key groupKey, ok bool) {
+func (s *runKind) groupOf(run *wire.Object) (key groupKey, ok bool) {
 	if run == nil {
 		return key, false
 	}
@@ -60,28 +60,28 @@ func (s *source) groupOf(run *wire.Object) (key groupKey, ok bool) {
 	return groupKey{strings.Clone(run.Key().Namespace), strings.Clone(label)}, true
 }
 
-func (s *source) indexKeys(run *wire.Object, add func(groupKey)) {
+func (s *runKind) indexKeys(run *wire.Object, add func(groupKey)) {
 	key, grouped := s.groupOf(run)
 	if grouped {
 		add(key)
 	}
-	if reason, _ := run.Facet(s.reason); grouped && reason == crds.ReasonQueued {
+	if reason, _ := run.Facet(s.reasonField); grouped && reason == crds.ReasonQueued {
 		add(groupKey{})
 	}
-	if s.mayBeNewcomer(run) {
+	if s.mayBeUnjoined(run) {
 		add(groupKey{namespace: strings.Clone(run.Key().Namespace)})
 	}
 }
 
-// describe returns the kind and name of a run, for messages.
-func (s *source) describe(name string) string {
+// describeRun returns the kind and name of a run, for messages.
+func (s *runKind) describeRun(name string) string {
 	if s.cache.Name() == crds.ResourcePipelineRuns {
 		return fmt.Sprintf("%s %q", crds.KindPipelineRun, name)
 	}
 	return fmt.Sprintf("%s %q", crds.KindTaskRun, name)
 }
 
-// runFields are the fields that members and newcomers need, of both kinds of run.
+// runFields are the fields of a TaskRun or PipelineRun that this package decodes.
 type runFields struct {
 	metav1.ObjectMeta `json:"metadata"`
 
@@ -100,38 +100,38 @@ type runFields struct {
 	} `json:"status"`
 }
 
-// started does not use startTime, which a TaskRun clears between attempts.
+// started reports whether the run has started. It ignores startTime, which a TaskRun retry clears.
 func (run *runFields) started() bool {
 	return run.Status.TaskSpec != nil || run.Status.PipelineSpec != nil
 }
 
-func (run *runFields) succeeded() crds.Condition {
+func (run *runFields) succeededCondition() crds.Condition {
 	c, _ := run.Status.Conditions.Get(crds.ConditionSucceeded)
 	return c
 }
 
-// refresh updates m from the cache. It reports whether the run has a valid ticket.
-func (s *source) refresh(m *member, cached indexer.Glance) bool {
+// refreshMember updates m from the cache. It reports whether the run still counts as a member.
+func (s *runKind) refreshMember(m *member, cached indexer.Glance) bool {
 	run, ok, err := indexer.Read[runFields](s.cache).Get(cached.Key())
 	if !ok || err != nil || run.UID != cached.UID() {
 		return m.holdsSlot()
 	}
-	t, ok := ticketOf(&run)
+	t, ok := membershipOf(&run)
 	if !ok {
 		return m.holdsSlot()
 	}
-	m.ticket, m.source, m.version, m.created = t, s, run.ResourceVersion, run.CreationTimestamp.Time
+	m.membership, m.kind, m.resourceVersion, m.created = t, s, run.ResourceVersion, run.CreationTimestamp.Time
 	m.key = types.NamespacedName{Namespace: run.Namespace, Name: run.Name}
-	m.message = run.succeeded().Message
+	m.conditionMessage = run.succeededCondition().Message
 	m.started = run.started() && run.DeletionTimestamp == nil
-	m.withdrawn = run.Spec.Status != "" || run.DeletionTimestamp != nil
+	m.willNotStart = run.Spec.Status != "" || run.DeletionTimestamp != nil
 	m.cancelled = strings.Contains(run.Spec.Status, "Cancelled") || run.DeletionTimestamp != nil
-	m.admitted = m.admitted && !m.withdrawn // a start that is still in flight will conflict
+	m.admitted = m.admitted && !m.willNotStart // the run's spec changed, so a status write that would start it fails with a conflict
 	return true
 }
 
-// catchUp waits until the cache has every selected object that the API server has.
-func (s *resource) catchUp(ctx context.Context, namespace, selector string) error {
+// waitForCache lists the selected objects from the API server, and waits until all are cached.
+func (s *resourceClient) waitForCache(ctx context.Context, namespace, selector string) error {
 	raw, err := call.Body(s.api.Get().MaxRetries(0).Namespace(namespace).Resource(s.cache.Name()).Param("labelSelector", selector).
 		SetHeader("Accept", "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json").Do(ctx))
 	if err != nil {
@@ -145,7 +145,7 @@ func (s *resource) catchUp(ctx context.Context, namespace, selector string) erro
 	defer cancel()
 	for _, run := range list.Items {
 		err := s.cache.WaitFor(ctx, run.ResourceVersion)
-		// WaitFor does not wait for a quarantined object.
+		// Check the cached version too, because WaitFor returns at once for a quarantined object.
 		_, version, ok := s.cache.Known(types.NamespacedName{Namespace: namespace, Name: run.Name})
 		if err != nil || !ok || compareVersions(version, run.ResourceVersion) < 0 {
 			return errCacheBehind
@@ -154,10 +154,10 @@ func (s *resource) catchUp(ctx context.Context, namespace, selector string) erro
 	return nil
 }
 
-// cancel cancels m, unless it has changed since it was cached.
-func (s *source) cancel(ctx context.Context, m member, supersededBy string) error {
+// cancelRun cancels the run m. It fails with a conflict if the run has changed since it was cached.
+func (s *runKind) cancelRun(ctx context.Context, m member, supersededBy string) error {
 	message := fmt.Sprintf("Superseded by %q in concurrency group %q.", supersededBy, m.Group)
-	metadata := map[string]any{"uid": m.UID, "resourceVersion": m.version}
+	metadata := map[string]any{"uid": m.UID, "resourceVersion": m.resourceVersion}
 	spec := map[string]any{"status": crds.TaskRunSpecStatusCancelled, "statusMessage": message}
 	if s.cache.Name() == crds.ResourcePipelineRuns {
 		metadata["annotations"] = map[string]string{"millrace.dev/status-message": message}

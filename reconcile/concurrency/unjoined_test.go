@@ -22,14 +22,14 @@ func TestOlderRunStartsFirstHoweverLongItResolves(t *testing.T) {
 			}
 			r.set("z", corev1.ConditionUnknown, "ResolvingTaskRef")
 			if restart {
-				clear(r.newcomers.byUID)
+				clear(r.unjoinedRuns.byUID)
 			}
 			r.admit("a", "")
 			time.Sleep(time.Hour)
 			r.admit("a", "")
 			r.wantMessage("a", `Waiting in concurrency group "g" for the older TaskRun "z"`)
 			r.admit("za", "z")
-			if n := len(r.newcomers.byUID); n > 0 {
+			if n := len(r.unjoinedRuns.byUID); n > 0 {
 				r.t.Errorf("%d newcomers are left", n)
 			}
 		})

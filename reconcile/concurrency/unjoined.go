@@ -1,0 +1,176 @@
+package concurrency
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+	"millrace/indexer"
+	"millrace/reconcile/variables"
+	"millrace/wire"
+)
+
+// AnnotationArrival is a status annotation that stores [Groups.Arrival] while a run waits
+// for a resolver, so that the run keeps its place after a restart.
+const AnnotationArrival = "millrace.dev/arrival"
+
+// An unjoinedRun has neither joined a group nor started. A Task or Pipeline that it has not
+// resolved yet may name its group, so newer runs of that group must wait for it.
+type unjoinedRun struct {
+	firstResourceVersion string     // the earliest resourceVersion at which this run was seen
+	waitingGroups        []groupKey // groups whose next run waits for this run
+
+	decodedVersion   string // the fields below were decoded from this resourceVersion
+	name             string
+	created          time.Time
+	groupNamePattern []string // the known parts of the group's name; see groupPattern
+}
+
+// unjoinedRuns tracks every unjoinedRun. It has a separate lock, because every new run updates it.
+type unjoinedRuns struct {
+	mu    sync.Mutex // if both locks are needed, lock Groups.mu first
+	byUID map[types.UID]*unjoinedRun
+}
+
+func (n *unjoinedRuns) getOrAddLocked(uid types.UID, version string) *unjoinedRun {
+	run := n.byUID[uid]
+	if run == nil {
+		run = &unjoinedRun{firstResourceVersion: strings.Clone(version)}
+		n.byUID[types.UID(strings.Clone(string(uid)))] = run
+	}
+	return run
+}
+
+// mayBeUnjoined reports whether a run may still join a group. It does not decode the run, so it
+// also returns true for some runs that have started.
+func (s *runKind) mayBeUnjoined(run *wire.Object) bool {
+	if run == nil || s.completed(run) {
+		return false
+	}
+	label, _ := run.Label(Label)
+	if holder, _ := run.Label(slotLabelPrefix + label); label != "" && holder == string(run.UID()) {
+		return false // the run has joined; comparing the UID rules out a copy with the same labels
+	}
+	reason, _ := run.Facet(s.reasonField)
+	return reason == "" || reason == crds.ReasonQueued || strings.HasPrefix(reason, "Resolving") || strings.HasSuffix(reason, "Pending")
+}
+
+// handleUnjoinedChange tracks a run that has not joined a group yet. When that run changes, it
+// enqueues the newer runs that wait for it.
+func (g *Groups) handleUnjoinedChange(s *runKind, c indexer.Change) {
+	wasUnjoined, isUnjoined := s.mayBeUnjoined(c.Old), s.mayBeUnjoined(c.New)
+	if !wasUnjoined && !isUnjoined {
+		return
+	}
+	var delayed []groupKey
+	g.unjoinedRuns.mu.Lock()
+	if wasUnjoined {
+		run := g.unjoinedRuns.getOrAddLocked(c.Old.UID(), c.Old.ResourceVersion())
+		delayed, run.waitingGroups = run.waitingGroups, nil
+		if !isUnjoined || c.New.UID() != c.Old.UID() {
+			delete(g.unjoinedRuns.byUID, c.Old.UID())
+		}
+	}
+	if isUnjoined {
+		g.unjoinedRuns.getOrAddLocked(c.New.UID(), c.New.ResourceVersion())
+	}
+	g.unjoinedRuns.mu.Unlock()
+
+	for _, group := range delayed {
+		g.mu.Lock()
+		enqueueNextRun(g.readQueueLocked(group))
+		g.mu.Unlock()
+	}
+}
+
+// Arrival returns the earliest known resourceVersion of a run that has not joined a group. That
+// version orders runs created in the same second. status holds the run's status annotations.
+func (g *Groups) Arrival(run metav1.Object, status map[string]string) string {
+	g.unjoinedRuns.mu.Lock()
+	defer g.unjoinedRuns.mu.Unlock()
+	version := run.GetResourceVersion()
+	if seen := g.unjoinedRuns.byUID[run.GetUID()]; seen != nil {
+		version = earlierVersion(version, seen.firstResourceVersion)
+	}
+	return earlierVersion(version, status[AnnotationArrival])
+}
+
+func earlierVersion(version, other string) string {
+	if other != "" && compareVersions(other, version) < 0 {
+		return other
+	}
+	return version
+}
+
+// olderUnjoinedRun returns the kind and name of a run that is older than m and may still join m's
+// group, or "". When that run changes, the group's next run is enqueued.
+func (g *Groups) olderUnjoinedRun(group groupKey, m *member) string {
+	g.unjoinedRuns.mu.Lock()
+	defer g.unjoinedRuns.mu.Unlock()
+	for _, s := range g.runKinds {
+		for _, cached := range s.byGroup.Glances(groupKey{namespace: group.namespace}) {
+			run := g.unjoinedRuns.getOrAddLocked(cached.UID(), cached.ResourceVersion())
+			if run.decodedVersion != cached.ResourceVersion() {
+				g.decodeUnjoinedRun(s, run, cached)
+			}
+			if cmp.Or(run.created.Compare(m.created), compareVersions(run.firstResourceVersion, m.Version)) >= 0 || !matchesPattern(run.groupNamePattern, m.Group) {
+				continue
+			}
+			if !slices.Contains(run.waitingGroups, group) {
+				run.waitingGroups = append(run.waitingGroups, group)
+			}
+			return run.name
+		}
+	}
+	return ""
+}
+
+func (g *Groups) decodeUnjoinedRun(s *runKind, n *unjoinedRun, cached indexer.Glance) {
+	run, ok, err := indexer.Read[runFields](s.cache).Get(cached.Key())
+	if n.groupNamePattern = nil; !ok || err != nil || run.UID != cached.UID() {
+		return
+	}
+	n.decodedVersion, n.name, n.created = run.ResourceVersion, s.describeRun(run.Name), run.CreationTimestamp.Time
+	n.firstResourceVersion = earlierVersion(n.firstResourceVersion, run.Status.Annotations[AnnotationArrival])
+	manager := cmp.Or(run.Spec.ManagedBy, crds.ManagedBy)
+	managed := slices.Contains(g.ManagedBy, manager) || len(g.ManagedBy) == 0 && manager == crds.ManagedBy
+	// A run with a spec.status is pending or cancelled, so no group waits for it.
+	if managed && !run.started() && !Joined(&run) && run.Spec.Status == "" && run.DeletionTimestamp == nil {
+		n.groupNamePattern = groupPattern(&run)
+	}
+}
+
+// groupPattern splits a run's group name at its unresolved variables, each of which may match any
+// text. It returns nil for a run that cannot have a group.
+func groupPattern(run *runFields) []string {
+	groupTemplate := run.Annotations[crds.AnnotationConcurrencyGroup]
+	if groupTemplate == "" {
+		// In ResolvingTaskRef, a PipelineRun has already inherited its Pipeline's annotations.
+		inherited := run.Spec.PipelineRef != nil && run.succeededCondition().Reason == string(crds.PipelineRunReasonResolvingTaskRef)
+		if inherited || run.Spec.TaskRef == nil && run.Spec.PipelineRef == nil {
+			return nil
+		}
+		return []string{"", ""}
+	}
+	given := variables.New()
+	given.SetParams(variables.Values(nil, run.Spec.Params))
+	parts := strings.Split(strings.TrimSpace(given.Text(groupTemplate)), "$(")
+	for i := 1; i < len(parts); i++ {
+		_, parts[i], _ = strings.Cut(parts[i], ")")
+	}
+	return parts
+}
+
+// matchesPattern reports whether a group name has the prefix and suffix of a groupPattern.
+func matchesPattern(pattern []string, group string) bool {
+	if len(pattern) < 2 {
+		return slices.Contains(pattern, group)
+	}
+	return strings.HasPrefix(group, strings.TrimSpace(pattern[0])) && strings.HasSuffix(group, strings.TrimSpace(pattern[len(pattern)-1]))
+}
