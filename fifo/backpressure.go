@@ -2,12 +2,13 @@ package fifo
 
 import "context"
 
-// Room applies backpressure to the initial list. It blocks while Config.Crowd entries of that list
-// are queued, until ctx is done or the FIFO is closed. The producer calls it before each Item.
+// Room applies backpressure to the initial list. It blocks while at least Config.Crowd entries of
+// that list are queued. It returns early if ctx is done or the FIFO is closed. The producer calls
+// it before each Item.
 //
-// Without it, startup could queue every object uncompressed, at ten times its cached size. A list
-// can safely wait: if the server drops it, the retry skips the objects already received. A watch
-// must not wait, because the server closes slow watches, which forces a relist.
+// Without backpressure, startup could queue every object uncompressed, at ten times its cached
+// size. A list can safely wait: if the server drops it, the retry skips the objects already
+// received. A watch must not wait, because the server closes slow watches, which forces a relist.
 func (f *FIFO) Room(ctx context.Context) {
 	for f.initialBacklogFull() {
 		select {
@@ -21,5 +22,5 @@ func (f *FIFO) Room(ctx context.Context) {
 func (f *FIFO) initialBacklogFull() bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.initialListPending && f.unlisted != nil && !f.closed && len(f.items) >= f.cfg.Crowd
+	return f.initialListPending && f.notYetListed != nil && !f.closed && len(f.entriesByKey) >= f.cfg.Crowd
 }

@@ -50,14 +50,14 @@ type Delta struct {
 	// for Sync and Bookmark, and for a tombstone if no version was queued.
 	Object *wire.Object
 
-	// UID identifies the object. For Deleted, it is the last known UID under the key.
+	// UID is the object's UID. For Deleted, it is the UID of the object that was removed.
 	UID types.UID
 
 	// FinalStateUnknown marks a tombstone: a deletion inferred from a missing key or a changed UID.
 	// Object is then an older version, or nil.
 	FinalStateUnknown bool
 
-	// Initial marks an Added or Updated from the initial list. It is never set for Deleted.
+	// Initial is true for an Added or Updated delta from the initial list, and never for Deleted.
 	Initial bool
 
 	// Merged counts the additional changes that were merged into this delta.
@@ -80,16 +80,16 @@ type Entry struct {
 
 // incomingChange is a change that has not been merged into an entry yet.
 type incomingChange struct {
-	object   *wire.Object // nil if the deletion was inferred
-	initial  bool         // part of the initial list
-	received time.Time
+	object          *wire.Object // nil for a deletion that was inferred, not observed
+	fromInitialList bool         // true if the object came from the initial list
+	receivedAt      time.Time
 }
 
 func (f *FIFO) newChangeLocked(o *wire.Object) incomingChange {
-	return incomingChange{object: o, initial: f.initialListPending && f.unlisted != nil, received: time.Now()}
+	return incomingChange{object: o, fromInitialList: f.initialListPending && f.notYetListed != nil, receivedAt: time.Now()}
 }
 
-func earlier(a, b time.Time) time.Time {
+func earlierTime(a, b time.Time) time.Time {
 	if b.Before(a) {
 		return b
 	}

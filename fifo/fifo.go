@@ -30,36 +30,36 @@ type Known interface {
 
 // FIFO is a queue of deltas, merged by key, for one producer and one consumer. Create it with New.
 type FIFO struct {
-	known Known
-	cfg   Config
+	consumerCache Known
+	cfg           Config
 
-	// wakeConsumer is signaled by a new entry and by Close. It is a channel rather than a sync.Cond
-	// so that Pop can also select on its context.
+	// wakeConsumer wakes a blocked Pop when an entry is queued or the FIFO is closed. It is a
+	// channel rather than a sync.Cond so that Pop can also select on its context.
 	wakeConsumer chan struct{}
-	// wakeProducer is signaled by Pop and by Close. It wakes Room.
+	// wakeProducer wakes a producer blocked in Room when an entry is popped or the FIFO is closed.
 	wakeProducer chan struct{}
 
 	mu sync.Mutex
 
-	// items indexes the queued entries by key. Bookmarks have no key and are not included.
-	items     map[types.NamespacedName]*entry
-	peakItems int
+	// entriesByKey holds the queued entries, except for bookmarks, which have no key.
+	entriesByKey   map[types.NamespacedName]*queueNode
+	peakEntryCount int
 	// head and tail are the oldest and newest entries of the queue, or nil if it is empty.
-	head, tail *entry
-	// processing is the entry that the consumer is applying. It has left the queue but may not be
+	head, tail *queueNode
+	// inFlightEntry is the entry that the consumer is applying. It has left the queue but may not be
 	// in the cache yet, so lookups must check it too.
-	processing *entry
+	inFlightEntry *queueNode
 
-	// unlisted holds the keys that were known at Begin and that the current list has not returned
-	// yet. It is nil between lists. Tracking these keys, rather than the listed ones, costs no
-	// memory during the initial list.
-	unlisted    map[types.NamespacedName]struct{}
-	listedCount int // objects in the current or last list; a size hint for unlisted
+	// notYetListed holds the keys that were known at Begin and that the current list has not
+	// returned yet. It is nil between lists. Tracking these keys, rather than the listed ones,
+	// costs no memory during the initial list.
+	notYetListed map[types.NamespacedName]struct{}
+	listedCount  int // number of objects in the latest list, used to presize notYetListed
 
 	// receivedRV is the resourceVersion of the latest event, bookmark or committed list.
-	receivedRV  string
-	publishedRV string // ResourceVersion of the last popped entry
-	lastSeq     uint64 // sequence number of the last queued entry
+	receivedRV   string
+	lastPoppedRV string // ResourceVersion of the last popped entry
+	lastSeq      uint64 // sequence number of the last queued entry
 
 	initialListPending bool          // true until the initial list is committed
 	initialListEndSeq  uint64        // sequence number of the last entry of the initial list
@@ -73,9 +73,9 @@ func New(known Known, cfg Config) *FIFO {
 		cfg.Crowd = 512
 	}
 	return &FIFO{
-		known:              known,
+		consumerCache:      known,
 		cfg:                cfg,
-		items:              map[types.NamespacedName]*entry{},
+		entriesByKey:       map[types.NamespacedName]*queueNode{},
 		initialListPending: true,
 		synced:             make(chan struct{}),
 		wakeConsumer:       make(chan struct{}, 1),
@@ -89,14 +89,14 @@ func New(known Known, cfg Config) *FIFO {
 //
 // Add returns ErrClosed or the transform's error. After a transform error, the consumer keeps its
 // previous version, and a list in progress does not delete the object.
-func (f *FIFO) Add(o *wire.Object) error { return f.put(o, o.ResourceVersion()) }
+func (f *FIFO) Add(o *wire.Object) error { return f.upsert(o, o.ResourceVersion()) }
 
 // Update queues the object of a MODIFIED event. See Add.
-func (f *FIFO) Update(o *wire.Object) error { return f.put(o, o.ResourceVersion()) }
+func (f *FIFO) Update(o *wire.Object) error { return f.upsert(o, o.ResourceVersion()) }
 
-// put transforms an object and merges it into the entry for its key. streamRV is the
+// upsert transforms an object and merges it into the entry for its key. streamRV is the
 // resourceVersion that the stream has reached with this object, or empty.
-func (f *FIFO) put(o *wire.Object, streamRV string) error {
+func (f *FIFO) upsert(o *wire.Object, streamRV string) error {
 	if f.skipIfUnchanged(o, streamRV) {
 		return nil
 	}
@@ -107,15 +107,15 @@ func (f *FIFO) put(o *wire.Object, streamRV string) error {
 		return ErrClosed
 	}
 	if err == nil {
-		e := f.entryForLocked(o.Key())
+		e := f.getOrEnqueueEntryLocked(o.Key())
 		e.Deltas = mergeUpsert(e.Deltas, f.latestStateLocked(o.Key()), f.newChangeLocked(transformed))
 	}
-	f.advanceUnlessListingLocked(streamRV)
+	f.advanceVersionUnlessListingLocked(streamRV)
 	return err
 }
 
-// skipIfUnchanged reports whether this version of o is already known, as most of a relist is. Such
-// an object is not transformed, copied or queued.
+// skipIfUnchanged reports whether this version of o is already known. If so, the object is not
+// transformed, copied or queued. Most objects of a relist are skipped this way.
 func (f *FIFO) skipIfUnchanged(o *wire.Object, streamRV string) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -123,7 +123,7 @@ func (f *FIFO) skipIfUnchanged(o *wire.Object, streamRV string) bool {
 	if f.closed || !f.latestStateLocked(o.Key()).matches(o) {
 		return false
 	}
-	f.advanceUnlessListingLocked(streamRV)
+	f.advanceVersionUnlessListingLocked(streamRV)
 	return true
 }
 
@@ -140,7 +140,7 @@ func (f *FIFO) Delete(o *wire.Object) error {
 		return ErrClosed
 	}
 	f.queueDeletionLocked(o.Key(), transformed)
-	f.advanceUnlessListingLocked(o.ResourceVersion())
+	f.advanceVersionUnlessListingLocked(o.ResourceVersion())
 	return nil
 }
 
@@ -150,16 +150,16 @@ func (f *FIFO) queueDeletionLocked(key types.NamespacedName, o *wire.Object) {
 	if !prev.exists {
 		return
 	}
-	e := f.entryForLocked(key)
+	e := f.getOrEnqueueEntryLocked(key)
 	e.Deltas = mergeDelete(e.Deltas, prev, f.newChangeLocked(o))
 }
 
 // mergeUpsert merges a new version of an object into its pending deltas. prev is the object's state
 // after those deltas. A changed UID becomes a Deleted followed by an Added.
 func mergeUpsert(deltas []Delta, prev objectState, change incomingChange) []Delta {
-	d := Delta{Object: change.object, UID: change.object.UID(), Initial: change.initial, Received: change.received}
+	d := Delta{Object: change.object, UID: change.object.UID(), Initial: change.fromInitialList, Received: change.receivedAt}
 	if prev.exists && prev.uid != d.UID {
-		deltas, prev = mergeDelete(deltas, prev, incomingChange{received: change.received}), objectState{}
+		deltas, prev = mergeDelete(deltas, prev, incomingChange{receivedAt: change.receivedAt}), objectState{}
 	}
 	if !prev.exists {
 		d.Type = Added
@@ -191,9 +191,9 @@ func mergeUpdate(deltas []Delta, d Delta) []Delta {
 // already start with a Deleted, that delta is kept, because it names the UID that the consumer
 // knows.
 func mergeDelete(deltas []Delta, prev objectState, change incomingChange) []Delta {
-	d := Delta{Type: Deleted, Object: change.object, UID: prev.uid, Received: change.received}
+	d := Delta{Type: Deleted, Object: change.object, UID: prev.uid, Received: change.receivedAt}
 	if change.object == nil || change.object.UID() != prev.uid {
-		d.FinalStateUnknown = true // This UID's deletion was not observed.
+		d.FinalStateUnknown = true // No DELETED event arrived for prev.uid.
 		d.Object = newestObject(deltas)
 	}
 	priorDelete, superseded := deltas[:0], deltas
@@ -203,7 +203,7 @@ func mergeDelete(deltas []Delta, prev objectState, change incomingChange) []Delt
 	for _, r := range superseded {
 		if r.Type != Sync {
 			d.Merged += 1 + r.Merged
-			d.Received = earlier(d.Received, r.Received)
+			d.Received = earlierTime(d.Received, r.Received)
 		}
 	}
 	clear(superseded)
@@ -229,7 +229,7 @@ func (f *FIFO) Pop(ctx context.Context, process func(Entry) error) error {
 	return process(e.Entry)
 }
 
-func (f *FIFO) waitForEntry(ctx context.Context) (*entry, error) {
+func (f *FIFO) waitForEntry(ctx context.Context) (*queueNode, error) {
 	for {
 		e, err := f.tryDequeue(ctx)
 		if e != nil || err != nil {
@@ -243,13 +243,13 @@ func (f *FIFO) waitForEntry(ctx context.Context) (*entry, error) {
 }
 
 // tryDequeue removes and returns the oldest entry, or returns nil if the caller must wait.
-func (f *FIFO) tryDequeue(ctx context.Context) (*entry, error) {
+func (f *FIFO) tryDequeue(ctx context.Context) (*queueNode, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	switch {
 	case ctx.Err() != nil:
 		return nil, fmt.Errorf("pop: %w", context.Cause(ctx))
-	case f.head != nil && f.processing != nil:
+	case f.head != nil && f.inFlightEntry != nil:
 		panic("fifo: Pop while another Pop is processing")
 	case f.head != nil:
 		return f.dequeueLocked(), nil
@@ -259,17 +259,17 @@ func (f *FIFO) tryDequeue(ctx context.Context) (*entry, error) {
 	return nil, nil //nolint:nilnil // The queue is empty, which is not an error.
 }
 
-func (f *FIFO) finishEntry(e *entry) {
-	f.clearProcessing(e)
+func (f *FIFO) finishEntry(e *queueNode) {
+	f.clearInFlightEntry(e)
 	if f.cfg.Trace.Done != nil {
 		f.cfg.Trace.Done(e.Entry)
 	}
 }
 
-func (f *FIFO) clearProcessing(e *entry) {
+func (f *FIFO) clearInFlightEntry(e *queueNode) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.processing = nil
+	f.inFlightEntry = nil
 	f.signalSyncedLocked(e)
 }
 
@@ -280,33 +280,33 @@ func (f *FIFO) Close() {
 	defer f.mu.Unlock()
 	f.closed = true
 	f.notifyConsumer()
-	signal(f.wakeProducer)
+	signalNonBlocking(f.wakeProducer)
 }
 
-// Begin starts a list. Begin, Item and Commit together are client-go's Replace, but the list is
-// never held in memory.
+// Begin starts a list. Begin, Item and Commit together correspond to client-go's Replace, but they
+// never hold the whole list in memory.
 func (f *FIFO) Begin() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.unlisted = make(map[types.NamespacedName]struct{}, f.listedCount)
+	f.notYetListed = make(map[types.NamespacedName]struct{}, f.listedCount)
 	f.listedCount = 0
-	for key := range f.known.Keys() {
-		f.unlisted[key] = struct{}{}
+	for key := range f.consumerCache.Keys() {
+		f.notYetListed[key] = struct{}{}
 	}
-	for key := range f.items {
-		f.unlisted[key] = struct{}{}
+	for key := range f.entriesByKey {
+		f.notYetListed[key] = struct{}{}
 	}
-	if f.processing != nil {
-		f.unlisted[f.processing.Key] = struct{}{}
+	if f.inFlightEntry != nil {
+		f.notYetListed[f.inFlightEntry.Key] = struct{}{}
 	}
 }
 
 // Item queues one object of a list. See Add.
-func (f *FIFO) Item(o *wire.Object) error { return f.put(o, o.ResourceVersion()) }
+func (f *FIFO) Item(o *wire.Object) error { return f.upsert(o, o.ResourceVersion()) }
 
 func (f *FIFO) markListedLocked(key types.NamespacedName) {
-	if f.unlisted != nil {
-		delete(f.unlisted, key)
+	if f.notYetListed != nil {
+		delete(f.notYetListed, key)
 		f.listedCount++
 	}
 }
@@ -319,11 +319,11 @@ func (f *FIFO) Commit(resourceVersion string) {
 	if f.closed {
 		return
 	}
-	for _, key := range sortedKeys(maps.Keys(f.unlisted)) {
+	for _, key := range sortedKeys(maps.Keys(f.notYetListed)) {
 		f.queueDeletionLocked(key, nil)
 	}
-	f.unlisted = nil
-	f.advanceLocked(resourceVersion)
+	f.notYetListed = nil
+	f.advanceVersionLocked(resourceVersion)
 	if f.initialListPending {
 		f.endInitialListLocked()
 	}
@@ -333,7 +333,7 @@ func (f *FIFO) Commit(resourceVersion string) {
 func (f *FIFO) Abort() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.unlisted = nil
+	f.notYetListed = nil
 }
 
 func sortedKeys(keys iter.Seq[types.NamespacedName]) []types.NamespacedName {

@@ -9,7 +9,7 @@ import (
 func (f *FIFO) Len() int {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return len(f.items)
+	return len(f.entriesByKey)
 }
 
 // Oldest returns when the first delta of the next entry arrived, or false if the queue is empty.

@@ -2,28 +2,28 @@ package fifo
 
 import "k8s.io/apimachinery/pkg/types"
 
-// entry is a node of the queue's linked list.
-type entry struct {
+// queueNode is an Entry in the queue's linked list.
+type queueNode struct {
 	Entry
-	precedingRV  string // FIFO.receivedRV just before this entry was queued
+	rvWhenQueued string // FIFO.receivedRV just before this entry was queued
 	seq          uint64
-	next         *entry
-	inlineDeltas [1]Delta // backs Deltas, which saves an allocation if there is only one delta
+	next         *queueNode
+	inlineDeltas [1]Delta // initial storage for Deltas, so that one delta needs no allocation
 }
 
-// entryForLocked returns the queued entry for a key, and appends one if there is none.
-func (f *FIFO) entryForLocked(key types.NamespacedName) *entry {
-	e := f.items[key]
+// getOrEnqueueEntryLocked returns the queued entry for a key, and appends one if there is none.
+func (f *FIFO) getOrEnqueueEntryLocked(key types.NamespacedName) *queueNode {
+	e := f.entriesByKey[key]
 	if e == nil {
 		e = f.enqueueLocked(key)
-		f.items[key] = e
+		f.entriesByKey[key] = e
 	}
 	return e
 }
 
-func (f *FIFO) enqueueLocked(key types.NamespacedName) *entry {
+func (f *FIFO) enqueueLocked(key types.NamespacedName) *queueNode {
 	f.lastSeq++
-	e := &entry{precedingRV: f.receivedRV, seq: f.lastSeq}
+	e := &queueNode{rvWhenQueued: f.receivedRV, seq: f.lastSeq}
 	e.Key = key
 	e.Deltas = e.inlineDeltas[:0]
 	if f.tail == nil {
@@ -36,33 +36,33 @@ func (f *FIFO) enqueueLocked(key types.NamespacedName) *entry {
 	return e
 }
 
-func (f *FIFO) dequeueLocked() *entry {
+func (f *FIFO) dequeueLocked() *queueNode {
 	e := f.head
 	if f.head = e.next; f.head == nil {
 		f.tail = nil
 	}
-	e.next, f.processing = nil, e
+	e.next, f.inFlightEntry = nil, e
 	e.ResourceVersion = f.publishVersionLocked()
-	f.deleteItemLocked(e.Key)
-	signal(f.wakeProducer)
+	f.deleteFromKeyMapLocked(e.Key)
+	signalNonBlocking(f.wakeProducer)
 	return e
 }
 
-// shrinkThreshold is the peak size above which the items map is reallocated once it is empty. Go
+// mapShrinkThreshold is the peak size above which entriesByKey is reallocated once it is empty. Go
 // maps never shrink, and the initial list can be large.
-const shrinkThreshold = 1024
+const mapShrinkThreshold = 1024
 
-func (f *FIFO) deleteItemLocked(key types.NamespacedName) {
-	f.peakItems = max(f.peakItems, len(f.items))
-	delete(f.items, key)
-	if len(f.items) == 0 && f.peakItems > shrinkThreshold {
-		f.items, f.peakItems = map[types.NamespacedName]*entry{}, 0
+func (f *FIFO) deleteFromKeyMapLocked(key types.NamespacedName) {
+	f.peakEntryCount = max(f.peakEntryCount, len(f.entriesByKey))
+	delete(f.entriesByKey, key)
+	if len(f.entriesByKey) == 0 && f.peakEntryCount > mapShrinkThreshold {
+		f.entriesByKey, f.peakEntryCount = map[types.NamespacedName]*queueNode{}, 0
 	}
 }
 
-func (f *FIFO) notifyConsumer() { signal(f.wakeConsumer) }
+func (f *FIFO) notifyConsumer() { signalNonBlocking(f.wakeConsumer) }
 
-func signal(ch chan struct{}) {
+func signalNonBlocking(ch chan struct{}) {
 	select {
 	case ch <- struct{}{}:
 	default: // A signal is already pending.

@@ -8,7 +8,7 @@ import (
 
 // Found queues an object that the reflector refetched by key. The object's resourceVersion may be
 // old, so it does not advance the stream's version. Do not call Found during a list. See Add.
-func (f *FIFO) Found(o *wire.Object) error { return f.put(o, "") }
+func (f *FIFO) Found(o *wire.Object) error { return f.upsert(o, "") }
 
 // Gone queues a tombstone for a key that the reflector refetched and did not find.
 func (f *FIFO) Gone(key types.NamespacedName) {
@@ -19,8 +19,8 @@ func (f *FIFO) Gone(key types.NamespacedName) {
 	}
 }
 
-// Keep marks a key as listed although its object could not be parsed, so that Commit does not
-// delete the cached version. Keep has no effect between lists.
+// Keep records that the current list contains key, although its object could not be parsed. Commit
+// then does not delete the cached version. Keep has no effect between lists.
 func (f *FIFO) Keep(key types.NamespacedName) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

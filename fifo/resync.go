@@ -14,19 +14,19 @@ func (f *FIFO) Resync() {
 	if f.closed {
 		return
 	}
-	for _, key := range sortedKeys(f.known.Keys()) {
+	for _, key := range sortedKeys(f.consumerCache.Keys()) {
 		f.queueSyncLocked(key)
 	}
 }
 
 func (f *FIFO) queueSyncLocked(key types.NamespacedName) {
-	if f.items[key] != nil || f.processing != nil && f.processing.Key == key {
+	if f.entriesByKey[key] != nil || f.inFlightEntry != nil && f.inFlightEntry.Key == key {
 		return
 	}
-	uid, _, ok := f.known.Known(key)
+	uid, _, ok := f.consumerCache.Known(key)
 	if !ok {
 		return
 	}
-	e := f.entryForLocked(key)
+	e := f.getOrEnqueueEntryLocked(key)
 	e.Deltas = append(e.Deltas, Delta{Type: Sync, UID: uid, Received: time.Now()})
 }

@@ -26,22 +26,22 @@ func (s objectState) matches(o *wire.Object) bool {
 // latestStateLocked returns the newest known state of a key. It checks the queue, then the entry
 // being processed, then the consumer's cache.
 func (f *FIFO) latestStateLocked(key types.NamespacedName) objectState {
-	if e := f.items[key]; e != nil {
-		if s, ok := stateAfter(e.Deltas); ok {
+	if e := f.entriesByKey[key]; e != nil {
+		if s, ok := stateAfterDeltas(e.Deltas); ok {
 			return s
 		}
 	}
-	if f.processing != nil && f.processing.Key == key {
-		if s, ok := stateAfter(f.processing.Deltas); ok {
+	if f.inFlightEntry != nil && f.inFlightEntry.Key == key {
+		if s, ok := stateAfterDeltas(f.inFlightEntry.Deltas); ok {
 			return s
 		}
 	}
-	uid, version, ok := f.known.Known(key)
+	uid, version, ok := f.consumerCache.Known(key)
 	return objectState{exists: ok, uid: uid, resourceVersion: version}
 }
 
-// stateAfter returns the state that deltas leave an object in, or false if they do not change it.
-func stateAfter(deltas []Delta) (s objectState, ok bool) {
+// stateAfterDeltas returns the state that deltas leave an object in, or false if they do not change it.
+func stateAfterDeltas(deltas []Delta) (s objectState, ok bool) {
 	if len(deltas) == 0 {
 		return objectState{}, false
 	}

@@ -5,7 +5,7 @@ package fifo
 func (f *FIFO) Synced() <-chan struct{} { return f.synced }
 
 // endInitialListLocked records the last entry that must be processed before Synced is closed. If
-// the queue is empty, it queues a Bookmark for that purpose.
+// the queue is empty, it queues a Bookmark to serve as that entry.
 func (f *FIFO) endInitialListLocked() {
 	if f.head == nil {
 		f.queueBookmarkLocked()
@@ -14,7 +14,7 @@ func (f *FIFO) endInitialListLocked() {
 }
 
 // signalSyncedLocked closes synced if the processed entry e completes the initial list.
-func (f *FIFO) signalSyncedLocked(e *entry) {
+func (f *FIFO) signalSyncedLocked(e *queueNode) {
 	if !f.initialListPending && e.seq >= f.initialListEndSeq {
 		select {
 		case <-f.synced:

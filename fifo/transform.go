@@ -9,7 +9,8 @@ import (
 
 var errIdentityChanged = errors.New("the transform changed key, UID or resourceVersion")
 
-// transform returns the transformed object in memory that the FIFO owns, since o is borrowed.
+// transform applies Config.Transform to the borrowed object o, and returns a copy that is safe to
+// keep.
 func (f *FIFO) transform(o *wire.Object) (*wire.Object, error) {
 	if f.cfg.Transform == nil {
 		return o.Own(), nil

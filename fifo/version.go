@@ -11,25 +11,25 @@ func (f *FIFO) Bookmark(resourceVersion string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if !f.closed {
-		f.advanceLocked(resourceVersion)
+		f.advanceVersionLocked(resourceVersion)
 	}
 }
 
-// advanceUnlessListingLocked calls advanceLocked unless a list is in progress. List items are not
-// ordered by resourceVersion, so a list advances the version only on Commit.
-func (f *FIFO) advanceUnlessListingLocked(resourceVersion string) {
-	if f.unlisted == nil {
-		f.advanceLocked(resourceVersion)
+// advanceVersionUnlessListingLocked records the stream's resourceVersion, except during a list.
+// List items are not ordered by resourceVersion, so a list advances the version only on Commit.
+func (f *FIFO) advanceVersionUnlessListingLocked(resourceVersion string) {
+	if f.notYetListed == nil {
+		f.advanceVersionLocked(resourceVersion)
 	}
 }
 
-// advanceLocked records the stream's latest resourceVersion. The consumer normally gets it with the
-// last queued entry. If the queue is empty, a Bookmark is queued to carry it.
-func (f *FIFO) advanceLocked(resourceVersion string) {
+// advanceVersionLocked records the stream's latest resourceVersion. The consumer normally receives
+// that version with the last queued entry. If the queue is empty, a Bookmark is queued to carry it.
+func (f *FIFO) advanceVersionLocked(resourceVersion string) {
 	if resourceVersion != "" {
 		f.receivedRV = resourceVersion
 	}
-	if f.head == nil && f.receivedRV != f.publishedRV {
+	if f.head == nil && f.receivedRV != f.lastPoppedRV {
 		f.queueBookmarkLocked()
 	}
 }
@@ -39,13 +39,13 @@ func (f *FIFO) queueBookmarkLocked() {
 	e.Deltas = append(e.Deltas, Delta{Type: Bookmark, Received: time.Now()})
 }
 
-// publishVersionLocked returns the resourceVersion for the entry that was just dequeued:
-// the last version received before the new head was queued, or the latest version
-// if the queue is empty. No change up to that version is still queued.
+// publishVersionLocked returns the resourceVersion for the entry that was just dequeued. It is the
+// newest version for which no change is still queued: the last one received before the new head was
+// queued, or the latest one if the queue is empty.
 func (f *FIFO) publishVersionLocked() string {
-	f.publishedRV = f.receivedRV
+	f.lastPoppedRV = f.receivedRV
 	if f.head != nil {
-		f.publishedRV = f.head.precedingRV
+		f.lastPoppedRV = f.head.rvWhenQueued
 	}
-	return f.publishedRV
+	return f.lastPoppedRV
 }

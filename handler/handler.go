@@ -10,21 +10,22 @@ import (
 
 // Queue is the part of workqueue.Queue that handlers use.
 type Queue interface {
-	// Add enqueues a key, which waits for any backoff to end.
+	// Add enqueues a key. If the key is backing off, it is processed when the backoff ends.
 	Add(types.NamespacedName, workqueue.Cause)
 	// AddUrgent enqueues a key at high priority and ends its backoff.
 	AddUrgent(types.NamespacedName, workqueue.Cause)
 	// AddLow enqueues a key at low priority.
 	AddLow(types.NamespacedName, workqueue.Cause)
-	// Reset clears a key's failures, including any from the reconcile now in flight.
+	// Reset clears a key's failure count, including a failure of the reconcile now in flight.
 	Reset(types.NamespacedName)
 }
 
 // Enqueue returns a handler that enqueues the changed object's key. source names the resource in
-// each Cause. A change is urgent if it invalidates earlier failures or passes an urgent predicate.
-// A creation is not urgent by default, because a new object has no backoff or running work.
+// each Cause. A change is urgent (it ends the key's backoff) if it is a deletion, sets the
+// deletionTimestamp, changes the generation or passes one of the urgent predicates. A creation is
+// not urgent by default, because a new object has no backoff or running work.
 func Enqueue(source string, q Queue, urgent ...predicate.Func) func(indexer.Change) {
-	e := enqueuer{source, q, predicate.Or(append(urgent, invalidatesFailures)...)}
+	e := enqueuer{source, q, predicate.Or(append(urgent, mayFixFailingKey)...)}
 	return func(c indexer.Change) {
 		if c.Type == indexer.Created && !c.Initial {
 			q.Reset(c.Key)
@@ -53,8 +54,8 @@ func When(p predicate.Func, handle func(indexer.Change)) func(indexer.Change) {
 	}
 }
 
-// WhenElse calls handle for the changes that pass p, and otherwise for the rest. To record which
-// keys p filtered out, pass the same handler with a recording Queue as otherwise.
+// WhenElse calls handle for the changes that pass p, and calls otherwise for all other changes. To
+// record which keys p filtered out, let otherwise be the same handler with a recording Queue.
 func WhenElse(p predicate.Func, handle, otherwise func(indexer.Change)) func(indexer.Change) {
 	return func(c indexer.Change) {
 		if p(c) {
@@ -65,9 +66,9 @@ func WhenElse(p predicate.Func, handle, otherwise func(indexer.Change)) func(ind
 	}
 }
 
-// invalidatesFailures passes changes that may fix a failing key and that its own reconcile cannot
-// have caused, since reconcilers do not write the spec.
-func invalidatesFailures(c indexer.Change) bool {
+// mayFixFailingKey reports whether a change may make a failing reconcile succeed. The key's own
+// reconcile cannot have caused such a change, because reconcilers do not write the spec.
+func mayFixFailingKey(c indexer.Change) bool {
 	switch c.Type {
 	case indexer.Deleted:
 		return true
@@ -79,15 +80,16 @@ func invalidatesFailures(c indexer.Change) bool {
 }
 
 type enqueuer struct {
-	source   string
-	queue    Queue
-	isUrgent predicate.Func
+	sourceResource string
+	queue          Queue
+	isUrgent       predicate.Func
 }
 
-// enqueue adds key at the change's priority. child names the changed object if it is not key.
+// enqueue adds key to the queue at the priority of change c. child is the name of the changed
+// object, or empty if key itself changed.
 func (t enqueuer) enqueue(key types.NamespacedName, child string, c indexer.Change) {
 	cause := causeOf(c)
-	cause.Source, cause.Name = t.source, child
+	cause.Source, cause.Name = t.sourceResource, child
 	switch {
 	case c.Initial, c.Resync:
 		t.queue.AddLow(key, cause)

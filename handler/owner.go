@@ -42,7 +42,8 @@ func ownersOf(o *wire.Object) []wire.Owner {
 	return o.Owners()
 }
 
-// containsOwner ignores the UID, because owners with the same name have the same key.
+// containsOwner reports whether owners has an entry with this kind and name. It ignores the UID,
+// because owners with the same name have the same key.
 func containsOwner(owners []wire.Owner, kind schema.GroupKind, name string) bool {
 	for _, o := range owners {
 		if o.Name == name && hasGroupKind(o, kind) {
@@ -52,7 +53,8 @@ func containsOwner(owners []wire.Owner, kind schema.GroupKind, name string) bool
 	return false
 }
 
-// hasGroupKind ignores the version, which depends on the client that wrote the reference.
+// hasGroupKind reports whether the owner has this API group and kind. It ignores the version, which
+// depends on the client that wrote the reference.
 func hasGroupKind(o wire.Owner, kind schema.GroupKind) bool {
 	group, _, found := strings.Cut(o.APIVersion, "/")
 	if !found {

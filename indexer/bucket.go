@@ -1,40 +1,40 @@
 package indexer
 
-// bucket holds the objects under one index value, in key order, and is never empty. A single
-// member, which is common, is stored inline and needs no allocation.
+// bucket holds the IDs of the objects under one index value, in key order. It is never empty. Many
+// buckets have only one ID, which is stored inline to avoid an allocation.
 type bucket struct {
-	single cellID
-	set    *sortedSet // nil if there is only one member
+	onlyID objectID
+	ids    *sortedSet // nil if the bucket holds only onlyID
 }
 
-func (b bucket) with(id cellID, cells *cellStore) bucket {
-	if b.set == nil {
-		if b.single == id {
+func (b bucket) withID(id objectID, table *objectTable) bucket {
+	if b.ids == nil {
+		if b.onlyID == id {
 			return b
 		}
-		b.set = &sortedSet{}
-		b.set.add(b.single, cells)
+		b.ids = &sortedSet{}
+		b.ids.add(b.onlyID, table)
 	}
-	b.set.add(id, cells)
+	b.ids.add(id, table)
 	return b
 }
 
-// without returns the bucket without id, and whether any member is left.
-func (b bucket) without(id cellID, cells *cellStore) (bucket, bool) {
-	if b.set == nil {
-		return b, b.single != id
+// withoutID returns the bucket with id removed, and whether any ID is left.
+func (b bucket) withoutID(id objectID, table *objectTable) (bucket, bool) {
+	if b.ids == nil {
+		return b, b.onlyID != id
 	}
-	b.set.remove(id, cells)
-	if b.set.count == 1 {
-		return bucket{single: b.set.segments[0].ids[0]}, true
+	b.ids.remove(id, table)
+	if b.ids.count == 1 {
+		return bucket{onlyID: b.ids.segments[0].ids[0]}, true
 	}
 	return b, true
 }
 
-func (b bucket) renumber(newIDs []cellID, snapshotCount uint64) bucket {
-	if b.set == nil {
-		return bucket{single: newIDs[b.single]}
+func (b bucket) remapIDs(newIDs []objectID, snapshotCount uint64) bucket {
+	if b.ids == nil {
+		return bucket{onlyID: newIDs[b.onlyID]}
 	}
-	b.set.renumber(newIDs, snapshotCount)
+	b.ids.remapIDs(newIDs, snapshotCount)
 	return b
 }

@@ -44,13 +44,14 @@ type Change struct {
 	Type ChangeType
 	Key  types.NamespacedName
 
-	// Old is nil for Created, and New is nil for Deleted. They are equal in a resync. For Deleted,
-	// Old comes from the DELETED event if there was one, and otherwise from the cache.
+	// Old and New are the object before and after the change. Old is nil for Created, and New is
+	// nil for Deleted. They are equal in a resync. For Deleted, Old comes from the DELETED event if
+	// there was one, and otherwise from the cache.
 	Old, New *wire.Object
 
-	// Initial marks an object of the initial list.
+	// Initial is true if the object came from the initial list.
 	Initial bool
-	// Resync marks a replay of a cached object that has not changed.
+	// Resync is true if a resync replayed a cached object that has not changed.
 	Resync bool
 	// FinalStateUnknown marks a tombstone: the deletion was inferred, so Old may be stale.
 	FinalStateUnknown bool

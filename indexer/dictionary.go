@@ -8,13 +8,14 @@ import (
 	"millrace/wire"
 )
 
-// maxSamples is the most objects used to train a dictionary, and the most used to test it.
-const maxSamples = 256
+// maxDictionarySamples limits the size of a dictionary's training set, and of its test set.
+const maxDictionarySamples = 256
 
-// ensureDictionary trains a dictionary if there is none and enough objects are idle. It measures
-// the baseline on other objects, because the dictionary contains its training data verbatim.
-func (p *Packer) ensureDictionary(idle []cellRef, s *Sweep) error {
-	if p.dictionary != nil || len(idle) < minSamples {
+// ensureDictionary trains a compression dictionary if there is none and enough objects are idle. It
+// measures baselineRatio on a separate test set, because the dictionary contains its training
+// objects verbatim.
+func (p *Packer) ensureDictionary(idle []objectRef, s *Sweep) error {
+	if p.dictionary != nil || len(idle) < minDictionarySamples {
 		return nil
 	}
 	training, test := splitSamples(idle)
@@ -22,22 +23,22 @@ func (p *Packer) ensureDictionary(idle []cellRef, s *Sweep) error {
 	if err != nil {
 		return fmt.Errorf("make a dictionary: %w", err)
 	}
-	if p.baselineRatio, err = measureRatio(d, test); err != nil {
+	if p.baselineRatio, err = measureCompressionRatio(d, test); err != nil {
 		return err
 	}
-	p.dictionary, p.lostBytes, s.Dictionary = d, 0, true
+	p.dictionary, p.wastedBytes, s.Dictionary = d, 0, true
 	return nil
 }
 
 // splitSamples picks a training set and a test set, each spread evenly over the object sizes.
 // Objects of similar size usually come from the same Task.
-func splitSamples(idle []cellRef) (training, test []*wire.Object) {
+func splitSamples(idle []objectRef) (training, test []*wire.Object) {
 	bySize := make([]*wire.Object, len(idle))
 	for i, ref := range idle {
-		bySize[i] = ref.cell.plain
+		bySize[i] = ref.stored.uncompressed
 	}
 	slices.SortStableFunc(bySize, func(a, b *wire.Object) int { return cmp.Compare(len(a.Bytes()), len(b.Bytes())) })
-	n := min(len(bySize)/2, maxSamples)
+	n := min(len(bySize)/2, maxDictionarySamples)
 	for i := range n {
 		test = append(test, bySize[2*i*len(bySize)/(2*n)])
 		training = append(training, bySize[(2*i+1)*len(bySize)/(2*n)])
@@ -45,8 +46,8 @@ func splitSamples(idle []cellRef) (training, test []*wire.Object) {
 	return training, test
 }
 
-// measureRatio returns the packed size of objects divided by their plain size.
-func measureRatio(d *wire.Dictionary, objects []*wire.Object) (float64, error) {
+// measureCompressionRatio returns the compressed size of objects divided by their original size.
+func measureCompressionRatio(d *wire.Dictionary, objects []*wire.Object) (float64, error) {
 	packer, err := d.Packer()
 	if err != nil {
 		return 0, err
@@ -57,35 +58,35 @@ func measureRatio(d *wire.Dictionary, objects []*wire.Object) (float64, error) {
 			totals.add(o, packed)
 		}
 	}
-	return totals.ratio(), nil
+	return totals.compressionRatio(), nil
 }
 
-// sizeTotals sums the sizes of objects before and after packing.
-type sizeTotals struct{ plainBytes, packedBytes float64 }
+// sizeTotals sums the sizes of objects before and after compression.
+type sizeTotals struct{ uncompressedBytes, compressedBytes float64 }
 
 func (s *sizeTotals) add(o *wire.Object, packed *wire.Packed) {
-	s.plainBytes += float64(o.Size())
-	s.packedBytes += float64(packed.Size())
+	s.uncompressedBytes += float64(o.Size())
+	s.compressedBytes += float64(packed.Size())
 }
 
 func (s *sizeTotals) merge(other sizeTotals) {
-	s.plainBytes += other.plainBytes
-	s.packedBytes += other.packedBytes
+	s.uncompressedBytes += other.uncompressedBytes
+	s.compressedBytes += other.compressedBytes
 }
 
-func (s *sizeTotals) ratio() float64 {
-	if s.plainBytes == 0 {
+func (s *sizeTotals) compressionRatio() float64 {
+	if s.uncompressedBytes == 0 {
 		return 0
 	}
-	return s.packedBytes / s.plainBytes
+	return s.compressedBytes / s.uncompressedBytes
 }
 
-// dropDictionaryIfStale adds up the bytes lost by compressing worse than the baseline. Once the
-// loss exceeds the cost of a dictionary, it drops the dictionary, and a later sweep trains a new
-// one. So replacing dictionaries never costs more memory than it saves.
+// dropDictionaryIfStale drops a dictionary that no longer compresses well, so that a later sweep
+// trains a new one. It waits until the poor compression has wasted more memory than a dictionary
+// takes. A replacement therefore never costs more memory than it saves.
 func (p *Packer) dropDictionaryIfStale(s sizeTotals) {
-	p.lostBytes = max(0, p.lostBytes+s.packedBytes-ratioTolerance*p.baselineRatio*s.plainBytes)
-	if p.lostBytes > float64(dictionaryCostFactor*p.dictionary.Size()) {
+	p.wastedBytes = max(0, p.wastedBytes+s.compressedBytes-ratioTolerance*p.baselineRatio*s.uncompressedBytes)
+	if p.wastedBytes > float64(dictionaryCostFactor*p.dictionary.Size()) {
 		p.dictionary = nil
 	}
 }

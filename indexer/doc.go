@@ -12,7 +12,7 @@
 //	               │ 2. update the indexes            │◀── WaitFor(resourceVersion)
 //	               │ 3. call the handlers ────────────┼──▶ keys for a work queue
 //	               └──────────────────────────────────┘
-//	                      plain ⇄ packed (Packer)
+//	               uncompressed ⇄ compressed (Packer)
 //
 // Start reading at indexer.go, which has these three steps and the reads.
 //
@@ -21,7 +21,7 @@
 // and rarely read, so an optional [Packer] compresses ("packs") the idle ones to less
 // than a tenth of their decoded size.
 //
-// Each object occupies a numbered cell. A hash table maps keys to cell IDs, and the key
+// Each object has a numeric ID in one table. A hash table maps keys to IDs, and the key
 // order and the indexes are sorted sets of IDs. A list reads a copy-on-write snapshot.
 //
 // # Guarantees
@@ -37,22 +37,22 @@
 //  8. After WaitFor returns nil, every change up to that resourceVersion is readable.
 //  9. An object that cannot be decoded causes an error for that object only.
 //  10. Stats are exact, and their cost does not depend on the number of objects.
-//  11. Packing affects only speed and memory. A relist unpacks no unchanged object.
+//  11. Compression affects only speed and memory. A relist decompresses no unchanged object.
 //  12. If an index function panics, only that index omits only that object.
 //  13. An update that keeps its index values does not allocate.
 //  14. Readers that iterate over a list do not block the writer.
 //
 // The cache is not guaranteed to be current. It lags the server by milliseconds, or by
-// minutes during an outage. A list or a resync decompresses every packed object, so use
+// minutes during an outage. A list or a resync must decompress every object, so use
 // keys or a [Glance] if metadata is enough.
 //
 // # Concurrency
 //
 // The package starts no goroutines. Indexer.Run is the only writer. The Packer and
-// readers may pack or unpack an object, but never change its content.
+// readers may compress or decompress an object, but never change its content.
 //
 // One mutex guards the cache. It is held while index functions run, but not while
-// handlers run or while a reader decodes, unpacks or iterates. Handlers may therefore
+// handlers run or while a reader decodes, decompresses or iterates. Handlers may therefore
 // read the cache. They have no buffers: a slow handler delays the indexer, and the FIFO
 // merges the events that arrive in the meantime.
 //

@@ -15,13 +15,13 @@ func (p *Packer) Learn(objects ...*wire.Object) error {
 }
 
 // Cells is how many cells there are, free ones too.
-func (x *Indexer) Cells() int { return x.cells.size() }
+func (x *Indexer) Cells() int { return x.table.capacity() }
 
 // Moment is all objects as of now, to be gone through later.
 func (x *Indexer) Moment() iter.Seq[*wire.Object] {
-	m := x.snapshot("")
+	m := x.snapshotNamespace("")
 	return func(yield func(*wire.Object) bool) {
-		for f := range m.all {
+		for f := range m.iterate {
 			if !yield(x.readObject(f)) {
 				return
 			}
@@ -31,9 +31,9 @@ func (x *Indexer) Moment() iter.Seq[*wire.Object] {
 
 // Moment is all objects with a value, as of now.
 func (i *Index[V]) Moment(v V) iter.Seq[*wire.Object] {
-	m := i.snapshot(v)
+	m := i.snapshotBucket(v)
 	return func(yield func(*wire.Object) bool) {
-		for f := range m.all {
+		for f := range m.iterate {
 			if !yield(i.indexer.readObject(f)) {
 				return
 			}
@@ -45,32 +45,32 @@ func (i *Index[V]) Moment(v V) iter.Seq[*wire.Object] {
 func (x *Indexer) Waiters() int {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	return len(x.waiters)
+	return len(x.versionWaiters)
 }
 
 // Check finds what is wrong with the store's inside.
 func (x *Indexer) Check() error {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	var t tierTotals
-	if err := checkOrder(&x.sorted, &x.cells); err != nil {
+	var t cacheSizeStats
+	if err := checkOrder(&x.sortedIDs, &x.table); err != nil {
 		return err
 	}
-	for _, r := range x.sorted.segments {
+	for _, r := range x.sortedIDs.segments {
 		for _, p := range r.ids {
-			c := x.cells.cellAt(p)
-			if got, ok := x.keys.get(c.key(), &x.cells); !ok || got != p {
+			c := x.table.objectAt(p)
+			if got, ok := x.idsByKey.get(c.key(), &x.table); !ok || got != p {
 				return fmt.Errorf("%s is in cell %d, and its key leads to %d, %v", c.key(), p, got, ok)
 			}
-			if c.plain != nil {
-				t.plain.Objects, t.plain.Bytes = t.plain.Objects+1, t.plain.Bytes+int64(c.plain.Size())
+			if c.uncompressed != nil {
+				t.uncompressed.Objects, t.uncompressed.Bytes = t.uncompressed.Objects+1, t.uncompressed.Bytes+int64(c.uncompressed.Size())
 			} else {
-				t.packed.Objects, t.packed.Bytes = t.packed.Objects+1, t.packed.Bytes+int64(c.packed.Size())
+				t.compressed.Objects, t.compressed.Bytes = t.compressed.Objects+1, t.compressed.Bytes+int64(c.compressed.Size())
 			}
 		}
 	}
-	if t != x.tiers || x.keys.count != x.sorted.count || x.sorted.count+len(x.cells.freeIDs) != x.cells.size() {
-		return fmt.Errorf("tiers %+v, counted %+v; %d keys of %d objects, %d unused of %d", x.tiers, t, x.keys.count, x.sorted.count, len(x.cells.freeIDs), x.cells.size())
+	if t != x.sizeStats || x.idsByKey.count != x.sortedIDs.count || x.sortedIDs.count+len(x.table.unusedIDs) != x.table.capacity() {
+		return fmt.Errorf("tiers %+v, counted %+v; %d keys of %d objects, %d unused of %d", x.sizeStats, t, x.idsByKey.count, x.sortedIDs.count, len(x.table.unusedIDs), x.table.capacity())
 	}
 	for _, i := range x.indexes {
 		if err := i.(interface{ check() error }).check(); err != nil {
@@ -82,28 +82,28 @@ func (x *Indexer) Check() error {
 
 func (i *Index[V]) check() error {
 	for v, set := range i.buckets {
-		o := set.set
+		o := set.ids
 		if o == nil {
-			o = &sortedSet{segments: []segment{{ids: []cellID{set.single}}}, count: 1}
+			o = &sortedSet{segments: []segment{{ids: []objectID{set.onlyID}}}, count: 1}
 		} else if o.count < 2 {
 			return fmt.Errorf("%s: %v has a set of %d", i.name, v, o.count)
 		}
-		if err := checkOrder(o, &i.indexer.cells); err != nil {
+		if err := checkOrder(o, &i.indexer.table); err != nil {
 			return fmt.Errorf("%s: %v: %w", i.name, v, err)
 		}
 	}
 	return nil
 }
 
-func checkOrder(o *sortedSet, s *cellStore) error {
+func checkOrder(o *sortedSet, s *objectTable) error {
 	n := 0
-	var last cellID
+	var last objectID
 	for _, r := range o.segments {
 		if len(r.ids) == 0 || len(r.ids) > segmentSize {
 			return fmt.Errorf("a run of %d", len(r.ids))
 		}
 		for _, p := range r.ids {
-			if s.cellAt(p).isFree() {
+			if s.objectAt(p).isEmpty() {
 				return fmt.Errorf("cell %d is free", p)
 			}
 			if n > 0 && compareKeys(s.keyAt(last), s.keyAt(p)) >= 0 {

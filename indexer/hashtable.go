@@ -6,9 +6,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// keyTable is a hash table with linear probing that maps keys to cell IDs. It compares keys in the
-// cells, whereas a Go map would store each key again, at 50 bytes or more. An entry holds the key's
-// hash in its upper 32 bits and the cell ID plus one in its lower 32. Zero means empty.
+// keyTable is a hash table with linear probing that maps keys to object IDs. It reads keys from the
+// objectTable, whereas a Go map would store each key again, at 50 bytes or more. An entry holds the
+// key's hash in its upper 32 bits and the object ID plus one in its lower 32. Zero means empty.
 type keyTable struct {
 	seed    maphash.Seed
 	entries []uint64 // length is a power of two; at most 3/4 full
@@ -29,32 +29,32 @@ func (t *keyTable) hash(key types.NamespacedName) uint32 {
 	return uint32(maphash.String(t.seed, key.Name) + 31*maphash.String(t.seed, key.Namespace))
 }
 
-func (t *keyTable) homeIndex(hash uint32) int { return int(hash) & (len(t.entries) - 1) }
+func (t *keyTable) firstProbeIndex(hash uint32) int { return int(hash) & (len(t.entries) - 1) }
 
-func (t *keyTable) nextIndex(i int) int { return (i + 1) & (len(t.entries) - 1) }
+func (t *keyTable) nextProbeIndex(i int) int { return (i + 1) & (len(t.entries) - 1) }
 
 // find returns the index of a key's entry, or of the empty entry that ends the search.
-func (t *keyTable) find(key types.NamespacedName, hash uint32, cells *cellStore) (i int, found bool) {
-	for i = t.homeIndex(hash); t.entries[i] != 0; i = t.nextIndex(i) {
-		if uint32(t.entries[i]>>32) == hash && cells.keyAt(cellIDOf(t.entries[i])) == key {
+func (t *keyTable) find(key types.NamespacedName, hash uint32, table *objectTable) (i int, found bool) {
+	for i = t.firstProbeIndex(hash); t.entries[i] != 0; i = t.nextProbeIndex(i) {
+		if uint32(t.entries[i]>>32) == hash && table.keyAt(objectIDOf(t.entries[i])) == key {
 			return i, true
 		}
 	}
 	return i, false
 }
 
-func cellIDOf(entry uint64) cellID { return cellID(uint32(entry) - 1) }
+func objectIDOf(entry uint64) objectID { return objectID(uint32(entry) - 1) }
 
-func (t *keyTable) get(key types.NamespacedName, cells *cellStore) (cellID, bool) {
-	i, found := t.find(key, t.hash(key), cells)
+func (t *keyTable) get(key types.NamespacedName, table *objectTable) (objectID, bool) {
+	i, found := t.find(key, t.hash(key), table)
 	if !found {
 		return 0, false
 	}
-	return cellIDOf(t.entries[i]), true
+	return objectIDOf(t.entries[i]), true
 }
 
 // add inserts a key that must not be in the table yet.
-func (t *keyTable) add(key types.NamespacedName, id cellID) {
+func (t *keyTable) add(key types.NamespacedName, id objectID) {
 	if t.count++; t.count > len(t.entries)*3/4 {
 		t.resize(2 * len(t.entries))
 	}
@@ -62,9 +62,9 @@ func (t *keyTable) add(key types.NamespacedName, id cellID) {
 }
 
 func (t *keyTable) insertEntry(entry uint64) {
-	i := t.homeIndex(uint32(entry >> 32))
+	i := t.firstProbeIndex(uint32(entry >> 32))
 	for t.entries[i] != 0 {
-		i = t.nextIndex(i)
+		i = t.nextProbeIndex(i)
 	}
 	t.entries[i] = entry
 }
@@ -79,16 +79,16 @@ func (t *keyTable) resize(size int) {
 	}
 }
 
-// remove deletes a key whose cell still holds the object. It shifts later entries back, so that no
-// search stops early at the hole.
-func (t *keyTable) remove(key types.NamespacedName, cells *cellStore) {
-	hole, found := t.find(key, t.hash(key), cells)
+// remove deletes a key. The object must still be in the objectTable. Later entries shift back, so
+// that no search stops early at the emptied entry.
+func (t *keyTable) remove(key types.NamespacedName, table *objectTable) {
+	hole, found := t.find(key, t.hash(key), table)
 	if !found {
 		return
 	}
 	t.count--
-	for i := t.nextIndex(hole); t.entries[i] != 0; i = t.nextIndex(i) {
-		home := t.homeIndex(uint32(t.entries[i] >> 32))
+	for i := t.nextProbeIndex(hole); t.entries[i] != 0; i = t.nextProbeIndex(i) {
+		home := t.firstProbeIndex(uint32(t.entries[i] >> 32))
 		if probeDistance(home, i, len(t.entries)) >= probeDistance(hole, i, len(t.entries)) {
 			t.entries[hole] = t.entries[i]
 			hole = i

@@ -17,39 +17,39 @@ type Index[V comparable] struct {
 	name      string
 	indexFunc func(o *wire.Object, add func(V))
 
-	buckets     map[V]bucket
-	peakBuckets int
+	buckets         map[V]bucket
+	peakBucketCount int
 
-	// failed holds the objects on which indexFunc panicked. They are in no bucket.
-	failed map[cellID]error
+	// errorsByID holds the objects on which indexFunc panicked. They are in no bucket.
+	errorsByID map[objectID]error
 
 	// oldValues and newValues are reusable buffers, so that an update with unchanged values does
-	// not allocate. collect is the add callback of indexFunc, and appends to target.
+	// not allocate. appendValue is the callback passed to indexFunc. It appends to activeBuffer.
 	oldValues, newValues []V
-	target               *[]V
-	collect              func(V)
+	activeBuffer         *[]V
+	appendValue          func(V)
 }
 
 // AddIndex adds an index to x, and panics if the name is taken. It may be called while x runs, but
-// it locks the cache until every object has been unpacked and indexed.
+// it locks the cache until every object has been decompressed and indexed.
 //
 // values calls add for each value to index an object under; duplicates count once. It must be a
 // pure function of the object, because it is called again to remove the object. It runs with x
 // locked, so it must be fast and must not call x. The index retains the values, so clone a string
 // that is part of a large buffer. If values panics, see IndexFailure.
 func AddIndex[V comparable](x *Indexer, name string, values func(o *wire.Object, add func(V))) *Index[V] {
-	i := &Index[V]{indexer: x, name: name, indexFunc: values, buckets: map[V]bucket{}, failed: map[cellID]error{}}
-	i.collect = func(v V) { *i.target = append(*i.target, v) }
+	i := &Index[V]{indexer: x, name: name, indexFunc: values, buckets: map[V]bucket{}, errorsByID: map[objectID]error{}}
+	i.appendValue = func(v V) { *i.activeBuffer = append(*i.activeBuffer, v) }
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if x.indexStates[name] != nil {
+	if x.failureStateByIndex[name] != nil {
 		panic("indexer " + x.name + ": index " + name + " exists already")
 	}
-	x.indexStates[name] = &indexState{}
+	x.failureStateByIndex[name] = &indexFailureState{}
 	x.indexes = append(x.indexes, i)
-	for _, seg := range x.sorted.segments {
+	for _, seg := range x.sortedIDs.segments {
 		for _, id := range seg.ids {
-			i.add(id, unpack(x.cells.cellAt(id)))
+			i.add(id, decompress(x.table.objectAt(id)))
 		}
 	}
 	return i
@@ -57,33 +57,33 @@ func AddIndex[V comparable](x *Indexer, name string, values func(o *wire.Object,
 
 // Keys returns the sorted keys of the objects indexed under v.
 func (i *Index[V]) Keys(v V) []types.NamespacedName {
-	snap := i.snapshot(v)
+	snap := i.snapshotBucket(v)
 	keys := make([]types.NamespacedName, 0, snap.size())
-	for ref := range snap.all {
-		keys = append(keys, ref.cell.key())
+	for ref := range snap.iterate {
+		keys = append(keys, ref.stored.key())
 	}
 	return keys
 }
 
 // Objects returns a snapshot of the objects indexed under v, in key order.
 func (i *Index[V]) Objects(v V) []*wire.Object {
-	snap := i.snapshot(v)
-	return snap.objects(i.indexer)
+	snap := i.snapshotBucket(v)
+	return snap.readAll(i.indexer)
 }
 
-func (i *Index[V]) snapshot(v V) snapshot {
+func (i *Index[V]) snapshotBucket(v V) snapshot {
 	i.indexer.mu.Lock()
 	defer i.indexer.mu.Unlock()
 	b, ok := i.buckets[v]
 	switch {
 	case !ok:
 		return snapshot{}
-	case b.set == nil:
+	case b.ids == nil:
 		var snap snapshot
-		snap.addInline(&i.indexer.cells, b.single)
+		snap.addInlineRef(&i.indexer.table, b.onlyID)
 		return snap
 	}
-	return i.indexer.cells.snapshotLocked(b.set)
+	return i.indexer.table.snapshotLocked(b.ids)
 }
 
 // Len returns the number of objects indexed under v.
@@ -94,10 +94,10 @@ func (i *Index[V]) Len(v V) int {
 	switch {
 	case !ok:
 		return 0
-	case b.set == nil:
+	case b.ids == nil:
 		return 1
 	}
-	return b.set.count
+	return b.ids.count
 }
 
 // Values returns the number of distinct values in the index.
@@ -108,19 +108,19 @@ func (i *Index[V]) Values() int {
 }
 
 // anyIndex is an Index of any value type. Its methods are called with Indexer.mu held. The object
-// must be in its cell during add and remove, because buckets read keys from the cells.
+// must be in the objectTable during add and remove, because buckets read their keys from there.
 type anyIndex interface {
-	add(id cellID, o *wire.Object)
-	remove(id cellID, o *wire.Object)
-	update(id cellID, old, updated *wire.Object)
-	renumber(newIDs []cellID)
+	add(id objectID, o *wire.Object)
+	remove(id objectID, o *wire.Object)
+	update(id objectID, old, updated *wire.Object)
+	remapIDs(newIDs []objectID)
 	failures() []IndexFailure
 }
 
-func (i *Index[V]) add(id cellID, o *wire.Object) {
+func (i *Index[V]) add(id objectID, o *wire.Object) {
 	values, err := i.computeValues(o, &i.newValues)
 	if err != nil {
-		i.markFailed(id, o, err)
+		i.recordFailure(id, o, err)
 		return
 	}
 	for _, v := range values {
@@ -128,25 +128,25 @@ func (i *Index[V]) add(id cellID, o *wire.Object) {
 	}
 }
 
-func (i *Index[V]) remove(id cellID, o *wire.Object) {
+func (i *Index[V]) remove(id objectID, o *wire.Object) {
 	for _, v := range i.indexedValues(id, o) {
 		i.removeFromBucket(v, id)
 	}
-	delete(i.failed, id)
+	delete(i.errorsByID, id)
 }
 
-func (i *Index[V]) update(id cellID, old, updated *wire.Object) {
+func (i *Index[V]) update(id objectID, old, updated *wire.Object) {
 	before := i.indexedValues(id, old)
 	after, err := i.computeValues(updated, &i.newValues)
-	if err == nil && i.failed[id] == nil && slices.Equal(before, after) {
+	if err == nil && i.errorsByID[id] == nil && slices.Equal(before, after) {
 		return
 	}
 	for _, v := range before {
 		i.removeFromBucket(v, id)
 	}
-	delete(i.failed, id)
+	delete(i.errorsByID, id)
 	if err != nil {
-		i.markFailed(id, updated, err)
+		i.recordFailure(id, updated, err)
 		return
 	}
 	for _, v := range after {
@@ -163,20 +163,20 @@ func (i *Index[V]) computeValues(o *wire.Object, buf *[]V) (values []V, err erro
 			values, err = nil, fmt.Errorf("panic: %v", r)
 		}
 	}()
-	i.target = buf
-	i.indexFunc(o, i.collect)
+	i.activeBuffer = buf
+	i.indexFunc(o, i.appendValue)
 	return *buf, nil
 }
 
-// indexedValues recomputes the values that o was indexed under. If the index function panics now
-// but did not before, it is not pure, so the object is removed from every bucket.
-func (i *Index[V]) indexedValues(id cellID, o *wire.Object) []V {
-	if i.failed[id] != nil {
+// indexedValues recomputes the values that o was indexed under. An impure index function may panic
+// now although it did not before. The values are then unknown, so o is removed from every bucket.
+func (i *Index[V]) indexedValues(id objectID, o *wire.Object) []V {
+	if i.errorsByID[id] != nil {
 		return nil
 	}
 	values, err := i.computeValues(o, &i.oldValues)
 	if err != nil {
-		i.indexer.recordFailureLocked(IndexFailure{Index: i.name, Key: o.Key(), Err: err})
+		i.indexer.recordIndexFailureLocked(IndexFailure{Index: i.name, Key: o.Key(), Err: err})
 		for v := range i.buckets {
 			i.removeFromBucket(v, id)
 		}
@@ -184,29 +184,29 @@ func (i *Index[V]) indexedValues(id cellID, o *wire.Object) []V {
 	return values
 }
 
-func (i *Index[V]) markFailed(id cellID, o *wire.Object, err error) {
-	i.failed[id] = err
-	i.indexer.recordFailureLocked(IndexFailure{Index: i.name, Key: o.Key(), Err: err})
+func (i *Index[V]) recordFailure(id objectID, o *wire.Object, err error) {
+	i.errorsByID[id] = err
+	i.indexer.recordIndexFailureLocked(IndexFailure{Index: i.name, Key: o.Key(), Err: err})
 }
 
-func (i *Index[V]) addToBucket(v V, id cellID) {
+func (i *Index[V]) addToBucket(v V, id objectID) {
 	b, ok := i.buckets[v]
 	if !ok {
-		i.buckets[v] = bucket{single: id}
-		i.peakBuckets = max(i.peakBuckets, len(i.buckets))
+		i.buckets[v] = bucket{onlyID: id}
+		i.peakBucketCount = max(i.peakBucketCount, len(i.buckets))
 		return
 	}
-	if grown := b.with(id, &i.indexer.cells); grown != b {
+	if grown := b.withID(id, &i.indexer.table); grown != b {
 		i.buckets[v] = grown
 	}
 }
 
-func (i *Index[V]) removeFromBucket(v V, id cellID) {
+func (i *Index[V]) removeFromBucket(v V, id objectID) {
 	b, ok := i.buckets[v]
 	if !ok {
 		return
 	}
-	remaining, nonEmpty := b.without(id, &i.indexer.cells)
+	remaining, nonEmpty := b.withoutID(id, &i.indexer.table)
 	if nonEmpty && remaining != b {
 		i.buckets[v] = remaining
 	}
@@ -214,26 +214,26 @@ func (i *Index[V]) removeFromBucket(v V, id cellID) {
 		return
 	}
 	delete(i.buckets, v)
-	if shouldShrink(len(i.buckets), i.peakBuckets) {
-		i.buckets, i.peakBuckets = maps.Collect(maps.All(i.buckets)), len(i.buckets)
+	if shouldShrink(len(i.buckets), i.peakBucketCount) {
+		i.buckets, i.peakBucketCount = maps.Collect(maps.All(i.buckets)), len(i.buckets)
 	}
 }
 
-func (i *Index[V]) renumber(newIDs []cellID) {
+func (i *Index[V]) remapIDs(newIDs []objectID) {
 	for v, b := range i.buckets {
-		i.buckets[v] = b.renumber(newIDs, i.indexer.cells.snapshotCount)
+		i.buckets[v] = b.remapIDs(newIDs, i.indexer.table.snapshotCount)
 	}
-	failed := make(map[cellID]error, len(i.failed))
-	for id, err := range i.failed {
+	failed := make(map[objectID]error, len(i.errorsByID))
+	for id, err := range i.errorsByID {
 		failed[newIDs[id]] = err
 	}
-	i.failed = failed
+	i.errorsByID = failed
 }
 
 func (i *Index[V]) failures() []IndexFailure {
-	all := make([]IndexFailure, 0, len(i.failed))
-	for id, err := range i.failed {
-		all = append(all, IndexFailure{Index: i.name, Key: i.indexer.cells.keyAt(id), Err: err})
+	all := make([]IndexFailure, 0, len(i.errorsByID))
+	for id, err := range i.errorsByID {
+		all = append(all, IndexFailure{Index: i.name, Key: i.indexer.table.keyAt(id), Err: err})
 	}
 	slices.SortFunc(all, func(a, b IndexFailure) int { return compareKeys(a.Key, b.Key) })
 	return all
@@ -255,8 +255,8 @@ func Label(key string) func(o *wire.Object, add func(string)) {
 	}
 }
 
-// Annotation indexes objects by the value of one annotation, in either format.
-// Objects without the annotation are left out.
+// Annotation indexes JSON or protobuf objects by the value of one annotation. Objects without the
+// annotation are left out.
 func Annotation(key string) func(o *wire.Object, add func(string)) {
 	return func(o *wire.Object, add func(string)) {
 		if value, ok := o.Annotation(key); ok {

@@ -15,7 +15,8 @@ type IndexFailure struct {
 	Err   error // the recovered panic
 }
 
-// Failures returns the current failures, ordered by when their index was added and then by key.
+// Failures returns the objects on which an index function currently panics. They are sorted by
+// index, in order of creation, and then by key.
 func (x *Indexer) Failures() []IndexFailure {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -26,20 +27,20 @@ func (x *Indexer) Failures() []IndexFailure {
 	return all
 }
 
-// recordFailureLocked counts a failure. Only the first failure of each index is logged, because
+// recordIndexFailureLocked counts a failure. Only the first failure of each index is logged, because
 // thousands of objects may fail for the same reason.
-func (x *Indexer) recordFailureLocked(f IndexFailure) {
-	x.indexFailures.Add(1)
-	if state := x.indexStates[f.Index]; !state.hasFailed {
+func (x *Indexer) recordIndexFailureLocked(f IndexFailure) {
+	x.indexFailureCount.Add(1)
+	if state := x.failureStateByIndex[f.Index]; !state.hasFailed {
 		state.hasFailed = true
 		x.unloggedFailures = append(x.unloggedFailures, f)
 	}
 }
 
-// logFailures logs the pending failures if the failure count differs from lastCount, and returns
-// the current count. Only Run calls it.
-func (x *Indexer) logFailures(ctx context.Context, lastCount int64) int64 {
-	count := x.indexFailures.Load()
+// logIndexFailures logs any index failures that are waiting to be logged, and returns the total
+// failure count. It skips the lock if that count still equals lastCount. Only Run calls it.
+func (x *Indexer) logIndexFailures(ctx context.Context, lastCount int64) int64 {
+	count := x.indexFailureCount.Load()
 	if count == lastCount {
 		return count
 	}
@@ -54,4 +55,4 @@ func (x *Indexer) logFailures(ctx context.Context, lastCount int64) int64 {
 	return count
 }
 
-type indexState struct{ hasFailed bool }
+type indexFailureState struct{ hasFailed bool }

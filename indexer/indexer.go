@@ -20,31 +20,31 @@ type Indexer struct {
 
 	// mu guards the fields down to strippedBytes, and is held only briefly. It is not an RWMutex,
 	// because the writer would then wait for each of many readers to be scheduled.
-	mu     sync.Mutex
-	cells  cellStore // the objects
-	keys   keyTable  // finds an object's cell by key
-	sorted sortedSet // all objects in key order, so each namespace is a contiguous range
+	mu        sync.Mutex
+	table     objectTable
+	idsByKey  keyTable
+	sortedIDs sortedSet // all objects in key order, so each namespace is a contiguous range
 
-	indexes          []anyIndex
-	indexStates      map[string]*indexState
-	unloggedFailures []IndexFailure // the first failure of each index, until it is logged
+	indexes             []anyIndex
+	failureStateByIndex map[string]*indexFailureState
+	unloggedFailures    []IndexFailure // the first failure of each index, until it is logged
 
 	// resourceVersion is the version that the cache is up to date with.
-	resourceVersion string
-	rewinds         int // times that resourceVersion went backward
-	waiters         waiters
+	resourceVersion      string
+	versionRollbackCount int // number of times that resourceVersion went backward
+	versionWaiters       versionWaiters
 
-	tiers          tierTotals
-	dictionaryRefs map[*wire.Dictionary]int
-	strippedBytes  int64 // total stripped from objects by the transform
+	sizeStats           cacheSizeStats
+	dictionaryRefCounts map[*wire.Dictionary]int
+	strippedBytes       int64 // total bytes that the transform stripped from objects
 
-	clock         accessClock
-	packs         atomic.Int64
-	unpacks       atomic.Int64
-	decodes       atomic.Int64
-	indexFailures atomic.Int64
-	running       atomic.Bool
-	synced        chan struct{}
+	clock             accessClock
+	compressCount     atomic.Int64
+	decompressCount   atomic.Int64
+	decodeCount       atomic.Int64
+	indexFailureCount atomic.Int64
+	running           atomic.Bool
+	synced            chan struct{}
 }
 
 var _ fifo.Known = (*Indexer)(nil)
@@ -53,11 +53,11 @@ var _ fifo.Known = (*Indexer)(nil)
 // is usually the plural resource name.
 func New(name string) *Indexer {
 	return &Indexer{
-		name:           name,
-		keys:           newKeyTable(0),
-		indexStates:    map[string]*indexState{},
-		dictionaryRefs: map[*wire.Dictionary]int{},
-		synced:         make(chan struct{}),
+		name:                name,
+		idsByKey:            newKeyTable(0),
+		failureStateByIndex: map[string]*indexFailureState{},
+		dictionaryRefCounts: map[*wire.Dictionary]int{},
+		synced:              make(chan struct{}),
 	}
 }
 
@@ -79,7 +79,7 @@ func (x *Indexer) Run(ctx context.Context, f *fifo.FIFO, handlers ...func(Change
 	var failureCount int64
 	process := func(e fifo.Entry) error {
 		changes = x.apply(changes[:0], e)
-		failureCount = x.logFailures(ctx, failureCount)
+		failureCount = x.logIndexFailures(ctx, failureCount)
 		callHandlers(changes, handlers)
 		clear(changes)
 		return nil
@@ -119,18 +119,18 @@ func (x *Indexer) apply(changes []Change, e fifo.Entry) []Change {
 	return changes
 }
 
-// currentObject returns the cached object for a key, or nil. It unpacks outside the lock. The
-// result stays current, because other goroutines can only pack or unpack an object, not replace it.
+// currentObject returns the cached object for a key, or nil. It decompresses without the lock. The
+// result cannot become stale, because only the calling goroutine changes an object's content.
 func (x *Indexer) currentObject(key types.NamespacedName) *wire.Object {
 	ref, ok := x.lookup(key)
 	if !ok {
 		return nil
 	}
-	return x.unpackCounted(ref.cell)
+	return x.decompressAndCount(ref.stored)
 }
 
-// applyDeltaLocked applies one delta to a key that holds current. It returns the extended list of
-// changes and the object that the key holds afterward.
+// applyDeltaLocked applies one delta to key, whose cached object is current. It returns changes
+// with the resulting changes appended, and the key's new cached object.
 func (x *Indexer) applyDeltaLocked(changes []Change, key types.NamespacedName, current *wire.Object, d fifo.Delta) ([]Change, *wire.Object) {
 	c := Change{Key: key, Initial: d.Initial, Merged: d.Merged, Received: d.Received}
 	switch d.Type {
@@ -172,7 +172,7 @@ func (x *Indexer) applyDeltaLocked(changes []Change, key types.NamespacedName, c
 
 // putLocked stores an object and updates every index. old is the version it replaces, or nil.
 func (x *Indexer) putLocked(key types.NamespacedName, old, o *wire.Object, initial bool) {
-	if id, ok := x.keys.get(key, &x.cells); ok {
+	if id, ok := x.idsByKey.get(key, &x.table); ok {
 		for _, index := range x.indexes {
 			index.update(id, old, o)
 		}
@@ -187,7 +187,7 @@ func (x *Indexer) putLocked(key types.NamespacedName, old, o *wire.Object, initi
 
 // deleteLocked removes an object from every index and from the cache.
 func (x *Indexer) deleteLocked(key types.NamespacedName, old *wire.Object) {
-	id, ok := x.keys.get(key, &x.cells)
+	id, ok := x.idsByKey.get(key, &x.table)
 	if !ok {
 		return
 	}
@@ -209,27 +209,28 @@ func (x *Indexer) Object(key types.NamespacedName) (*wire.Object, bool) {
 // Objects returns a snapshot of the objects in a namespace, in key order. An empty namespace
 // selects all objects.
 func (x *Indexer) Objects(namespace string) []*wire.Object {
-	snap := x.snapshot(namespace)
-	return snap.objects(x)
+	snap := x.snapshotNamespace(namespace)
+	return snap.readAll(x)
 }
 
-// Known implements fifo.Known. It does not unpack the object.
+// Known returns the UID and resourceVersion of a cached object without decompressing it. It
+// implements fifo.Known.
 func (x *Indexer) Known(key types.NamespacedName) (uid types.UID, resourceVersion string, ok bool) {
 	ref, ok := x.lookup(key)
 	if !ok {
 		return "", "", false
 	}
-	uid, resourceVersion = ref.cell.identity()
+	uid, resourceVersion = ref.stored.uidAndVersion()
 	return uid, resourceVersion, true
 }
 
-// Keys implements fifo.Known. It iterates over a snapshot in key order, without locking or
-// unpacking. Keys may share memory with their objects, so clone any that you keep.
+// Keys iterates over a snapshot of all keys in order, without locking or decompressing. It
+// implements fifo.Known. Keys may share memory with their objects, so clone any that you keep.
 func (x *Indexer) Keys() iter.Seq[types.NamespacedName] {
-	snap := x.snapshot("")
+	snap := x.snapshotNamespace("")
 	return func(yield func(types.NamespacedName) bool) {
-		for ref := range snap.all {
-			if !yield(ref.cell.key()) {
+		for ref := range snap.iterate {
+			if !yield(ref.stored.key()) {
 				return
 			}
 		}

@@ -12,22 +12,23 @@ import (
 
 // PackConfig configures which objects are compressed, and when. The zero value is valid.
 type PackConfig struct {
-	// After is how long an object must go without reads or writes before it is packed. Two reads
-	// within After unpack it. The default is 10 minutes; active objects are read every few seconds.
-	// Objects from the initial list are idle from the start.
+	// After is how long an object must go without reads or writes before it is compressed. An
+	// object that is read twice within After is stored uncompressed again. The default is 10
+	// minutes; active objects are read every few seconds. Objects from the initial list are idle
+	// from the start.
 	After time.Duration
 
-	// Every is the interval between sweeps. The default is one minute, or After if that is shorter.
-	// An idle object is packed at most two sweeps late.
+	// Every is the interval between sweeps, which compress idle objects. The default is one minute,
+	// or After if that is shorter. An idle object is compressed at most two sweeps late.
 	Every time.Duration
 
 	// Live, if set, reports whether an object is in use, for example by a running owner. Such an
-	// object is not packed. Live is called without any cache lock, so it may read any cache.
+	// object is not compressed. Live is called without any cache lock, so it may read any cache.
 	Live func(*wire.Object) bool
 
-	// Crowd is how many objects of the initial list Handle collects before it starts packing. The
-	// default is 1024 and the minimum is 64. A higher value lets a small list sync without packing,
-	// and gives the first dictionary more samples.
+	// Crowd is how many objects of the initial list Packer.Handle collects before it compresses
+	// any. The default is 1024 and the minimum is 64. A higher value lets a small list sync without
+	// compression, and gives the first dictionary more samples.
 	Crowd int
 
 	Trace PackTrace
@@ -35,53 +36,55 @@ type PackConfig struct {
 
 // PackTrace holds optional hooks. Run and Sweep call them without holding a lock.
 type PackTrace struct {
-	// Swept is called after each sweep.
+	// Swept is called after each pass over the cache.
 	Swept func(Sweep)
 }
 
-// Sweep describes one pass over the cache, including what Handle packed since the previous pass.
+// Sweep holds the statistics of one compression pass over the cache. They include the objects that
+// Packer.Handle compressed since the previous pass.
 type Sweep struct {
-	Idle   int // objects that were eligible for packing
-	Packed int // objects that were packed
+	Idle   int // number of objects eligible for compression
+	Packed int // number of objects compressed
 	// Dictionary is true if a new dictionary was trained.
 	Dictionary bool
-	// Ratio is the packed size divided by the plain size, or 0 if nothing was packed. Freed is the
-	// difference in bytes.
+	// Ratio is the compressed size divided by the original size, or 0 if nothing was compressed.
+	// Freed is the number of bytes saved.
 	Ratio float64
 	Freed int64
 	Took  time.Duration
 }
 
 // Packer compresses ("packs") the idle objects of an Indexer. Readers, handlers and the FIFO see no
-// difference, except that reading a packed object takes about 30 µs longer.
+// difference, except that reading a compressed object takes about 30 µs longer.
 type Packer struct {
 	indexer *Indexer
 	cfg     PackConfig
 	running atomic.Bool
 
-	mu          sync.Mutex // held while a sweep or Handle is packing
+	mu          sync.Mutex // held while a sweep or Handle compresses objects
 	initialList initialListState
 
 	// dictionary is the current compression dictionary, or nil until enough objects are idle.
 	dictionary *wire.Dictionary
-	// baselineRatio is the dictionary's compression ratio when it was trained. lostBytes is the
-	// memory lost since then by compressing worse than that.
-	baselineRatio, lostBytes float64
+	// baselineRatio is the dictionary's compression ratio when it was trained. wastedBytes is the
+	// extra memory used since then by objects that compressed worse than baselineRatio.
+	baselineRatio, wastedBytes float64
 }
 
 const (
-	// minSamples is the fewest idle objects that are representative enough to train a dictionary.
-	minSamples = 64
-	// ratioTolerance allows for normal variation between sweeps before lostBytes grows.
+	// minDictionarySamples is the number of idle objects needed to train a dictionary.
+	minDictionarySamples = 64
+	// ratioTolerance is the factor by which a sweep's compression ratio may exceed baselineRatio
+	// before the excess counts toward wastedBytes.
 	ratioTolerance = 1.25
-	// dictionaryCostFactor estimates a dictionary's memory from its size: the decoder and the
-	// shared strings double it.
+	// dictionaryCostFactor converts a dictionary's size to its total memory use, which includes its
+	// decoder and interned strings.
 	dictionaryCostFactor = 2
-	// swapBatchSize is how many packed objects are stored per acquisition of the cache's lock.
-	swapBatchSize = 32
+	// storeBatchSize is how many compressed objects are stored each time the cache is locked.
+	storeBatchSize = 32
 )
 
-// NewPacker returns a Packer for x, which must have only one. It starts no goroutines.
+// NewPacker returns a Packer for x. Create at most one per Indexer. It starts no goroutines.
 func NewPacker(x *Indexer, cfg PackConfig) *Packer {
 	if cfg.After <= 0 {
 		cfg.After = 10 * time.Minute
@@ -92,17 +95,17 @@ func NewPacker(x *Indexer, cfg PackConfig) *Packer {
 	if cfg.Crowd <= 0 {
 		cfg.Crowd = 1024
 	}
-	cfg.Crowd = max(cfg.Crowd, minSamples)
+	cfg.Crowd = max(cfg.Crowd, minDictionarySamples)
 	if cfg.Live == nil {
 		cfg.Live = func(*wire.Object) bool { return false }
 	}
 	ticks := (cfg.After + cfg.Every - 1) / cfg.Every
-	x.clock.idleTicks.Store(uint32(min(ticks, 1<<30)))
+	x.clock.idleThresholdTicks.Store(uint32(min(ticks, 1<<30)))
 	return &Packer{indexer: x, cfg: cfg}
 }
 
-// Run sweeps periodically until ctx is done, and then returns nil. It returns an error if it is
-// already running, or if a compressor cannot be created.
+// Run compresses idle objects periodically until ctx is done, and then returns nil. It returns an
+// error if it is already running, or if a compressor cannot be created.
 func (p *Packer) Run(ctx context.Context) error {
 	if !p.running.CompareAndSwap(false, true) {
 		return fmt.Errorf("packer of %s runs already", p.indexer.name)
@@ -122,17 +125,17 @@ func (p *Packer) Run(ctx context.Context) error {
 	}
 }
 
-// Sweep advances the access clock and packs idle objects until ctx is done. Use either Sweep or
-// Run, not both.
+// Sweep makes one pass over the cache: it advances the access clock and compresses the idle
+// objects. It stops early if ctx is done. Use either Sweep or Run, not both.
 func (p *Packer) Sweep(ctx context.Context) error {
-	s, err := p.sweep(ctx)
+	s, err := p.compressionPass(ctx)
 	if err == nil && p.cfg.Trace.Swept != nil {
 		p.cfg.Trace.Swept(s)
 	}
 	return err
 }
 
-func (p *Packer) sweep(ctx context.Context) (Sweep, error) {
+func (p *Packer) compressionPass(ctx context.Context) (Sweep, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	start := time.Now()
@@ -147,55 +150,55 @@ func (p *Packer) sweep(ctx context.Context) (Sweep, error) {
 		return s, err
 	}
 	if p.dictionary != nil && len(idle) > 0 {
-		packed, err := p.pack(ctx, idle, &s)
+		packed, err := p.compressIdle(ctx, idle, &s)
 		if err != nil {
 			return s, err
 		}
 		totals.merge(packed)
 	}
-	s.Ratio, s.Freed = totals.ratio(), int64(totals.plainBytes-totals.packedBytes)
+	s.Ratio, s.Freed = totals.compressionRatio(), int64(totals.uncompressedBytes-totals.compressedBytes)
 	s.Took = time.Since(start)
 	return s, nil
 }
 
-func (p *Packer) idleObjects() []cellRef {
-	snap := p.indexer.snapshot("")
-	var idle []cellRef
-	for ref := range snap.all {
-		if p.isPackable(ref) {
+func (p *Packer) idleObjects() []objectRef {
+	snap := p.indexer.snapshotNamespace("")
+	var idle []objectRef
+	for ref := range snap.iterate {
+		if p.shouldCompress(ref) {
 			idle = append(idle, ref)
 		}
 	}
 	return idle
 }
 
-func (p *Packer) isPackable(ref cellRef) bool {
-	return ref.cell.plain != nil && p.indexer.clock.isIdle(ref.lastAccess.Load()) && !p.cfg.Live(ref.cell.plain)
+func (p *Packer) shouldCompress(ref objectRef) bool {
+	return ref.stored.uncompressed != nil && p.indexer.clock.isIdle(ref.lastAccess.Load()) && !p.cfg.Live(ref.stored.uncompressed)
 }
 
-// pack compresses the idle objects. Objects from the initial list use the fast compressor, because
-// there may be many and startup needs the CPU. The rest use the stronger compressor.
-func (p *Packer) pack(ctx context.Context, idle []cellRef, s *Sweep) (totals sizeTotals, err error) {
-	i := partition(idle, func(ref cellRef) bool { return ref.lastAccess.Load() < firstTick })
+// compressIdle compresses the idle objects. Objects from the initial list use the fast compressor,
+// because there may be many and startup needs the CPU. The rest use the stronger compressor.
+func (p *Packer) compressIdle(ctx context.Context, idle []objectRef, s *Sweep) (totals sizeTotals, err error) {
+	i := moveMatchesToFront(idle, func(ref objectRef) bool { return ref.lastAccess.Load() < firstTick })
 	for _, part := range []struct {
 		packer func() (*wire.Packer, error)
-		refs   []cellRef
+		refs   []objectRef
 	}{{p.dictionary.QuickPacker, idle[:i]}, {p.dictionary.Packer, idle[i:]}} {
 		if len(part.refs) == 0 {
 			continue
 		}
-		codec, err := part.packer() // takes several megabytes, so it is not kept between sweeps
+		codec, err := part.packer() // A compressor takes several megabytes, so each sweep creates a new one.
 		if err != nil {
 			return totals, err
 		}
-		s.Packed += p.packWith(ctx, codec, part.refs, &totals)
+		s.Packed += p.compressAndStore(ctx, codec, part.refs, &totals)
 	}
 	p.dropDictionaryIfStale(totals)
 	return totals, nil
 }
 
-// partition moves the matching refs to the front and returns their count.
-func partition(refs []cellRef, matches func(cellRef) bool) (n int) {
+// moveMatchesToFront moves the matching refs to the front and returns their count.
+func moveMatchesToFront(refs []objectRef, matches func(objectRef) bool) (n int) {
 	for i, ref := range refs {
 		if matches(ref) {
 			refs[n], refs[i] = refs[i], refs[n]
@@ -205,41 +208,41 @@ func partition(refs []cellRef, matches func(cellRef) bool) (n int) {
 	return n
 }
 
-// packWith compresses objects outside the cache's lock, and returns how many it stored.
-func (p *Packer) packWith(ctx context.Context, codec *wire.Packer, idle []cellRef, totals *sizeTotals) (n int) {
-	batch := make([]packedCell, 0, swapBatchSize)
+// compressAndStore compresses objects outside the cache's lock, and returns how many it stored.
+func (p *Packer) compressAndStore(ctx context.Context, codec *wire.Packer, idle []objectRef, totals *sizeTotals) (n int) {
+	batch := make([]compressedReplacement, 0, storeBatchSize)
 	for i := 0; i < len(idle) && ctx.Err() == nil; i++ {
 		ref := idle[i]
-		packed := codec.Pack(ref.cell.plain)
+		packed := codec.Pack(ref.stored.uncompressed)
 		if packed == nil {
-			p.indexer.clock.recordWrite(ref.lastAccess, false) // Otherwise every sweep would retry this object.
+			p.indexer.clock.recordWrite(ref.lastAccess, false) // Reset the idle time, so that the next sweep does not retry.
 			continue
 		}
-		if batch = append(batch, packedCell{ref, packed}); len(batch) == swapBatchSize {
-			n += p.indexer.storePacked(batch, totals)
+		if batch = append(batch, compressedReplacement{ref, packed}); len(batch) == storeBatchSize {
+			n += p.indexer.storeCompressed(batch, totals)
 			batch = batch[:0]
 		}
 	}
-	return n + p.indexer.storePacked(batch, totals)
+	return n + p.indexer.storeCompressed(batch, totals)
 }
 
-// packedCell pairs a packed object with the cell that it was packed from.
-type packedCell struct {
-	cellRef
-	packed *wire.Packed
+// compressedReplacement pairs a cached object with the compressed copy that will replace it.
+type compressedReplacement struct {
+	objectRef
+	compressed *wire.Packed
 }
 
-// storePacked stores packed objects, except those that were read or written in the meantime. It
-// returns how many it stored, and adds their sizes to totals.
-func (x *Indexer) storePacked(batch []packedCell, totals *sizeTotals) (n int) {
+// storeCompressed replaces objects with their compressed copies, unless they were read or written
+// in the meantime. It returns how many it stored, and adds their sizes to totals.
+func (x *Indexer) storeCompressed(batch []compressedReplacement, totals *sizeTotals) (n int) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	for _, d := range batch {
-		if x.clock.isIdle(d.lastAccess.Load()) && x.swapLocked(d.cellRef, cell{packed: d.packed}) {
-			totals.add(d.cell.plain, d.packed)
+		if x.clock.isIdle(d.lastAccess.Load()) && x.replaceIfUnchangedLocked(d.objectRef, storedObject{compressed: d.compressed}) {
+			totals.add(d.stored.uncompressed, d.compressed)
 			n++
 		}
 	}
-	x.packs.Add(int64(n))
+	x.compressCount.Add(int64(n))
 	return n
 }

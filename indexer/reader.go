@@ -56,6 +56,6 @@ func decodeAll[T any](x *Indexer, objects []*wire.Object) ([]T, error) {
 }
 
 func decode[T any](x *Indexer, o *wire.Object) (T, error) {
-	x.decodes.Add(1)
+	x.decodeCount.Add(1)
 	return wire.Decode[T](o)
 }

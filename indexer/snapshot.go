@@ -9,67 +9,67 @@ import (
 	"millrace/wire"
 )
 
-// maxInlineRefs is the largest set that a snapshot copies outright, which spares the writer a
-// copy-on-write. Most owners have fewer children than this.
+// maxInlineRefs is the size up to which a snapshot copies a set instead of sharing it. The writer
+// then needs no copy-on-write. Most owners have fewer children than this.
 const maxInlineRefs = 16
 
 // snapshot is an immutable, sorted view of a set of objects, and is read without a lock. Taking a
-// snapshot copies only two slice headers; the writer then copies any chunk or segment before
-// modifying it. Copying a large set under the lock would block the writer whenever a reader was
-// descheduled, which is nearly always if there are many readers.
+// snapshot copies only two slice headers. The writer then copies any chunk or segment before
+// modifying it. Copying a large set under the lock would instead block the writer whenever a reader
+// was descheduled while holding the lock, which is common if there are many readers.
 type snapshot struct {
-	cellView
-	segments  []segment
-	from, to  setPosition
-	inline    [maxInlineRefs]cellRef // used instead of the fields above for a small set
-	inlineLen int
+	tableView
+	segments   []segment
+	from, to   segmentPosition
+	inlineRefs [maxInlineRefs]objectRef // used instead of the fields above for a small set
+	inlineLen  int
 }
 
-// cellRef is a copy of a cell, with its ID and a pointer to its access time.
-type cellRef struct {
-	id         cellID
-	cell       cell
+// objectRef is a storedObject together with its ID and a pointer to its access time.
+type objectRef struct {
+	id         objectID
+	stored     storedObject
 	lastAccess *atomic.Uint32
 }
 
-func (s *cellStore) snapshotLocked(set *sortedSet) snapshot {
+func (s *objectTable) snapshotLocked(set *sortedSet) snapshot {
 	if set.count <= maxInlineRefs {
 		var snap snapshot
 		for _, seg := range set.segments {
 			for _, id := range seg.ids {
-				snap.addInline(s, id)
+				snap.addInlineRef(s, id)
 			}
 		}
 		return snap
 	}
 	s.snapshotCount++
-	return snapshot{cellView: s.cellView, segments: set.segments, to: setPosition{segment: len(set.segments)}}
+	return snapshot{tableView: s.tableView, segments: set.segments, to: segmentPosition{segment: len(set.segments)}}
 }
 
-func (snap *snapshot) addInline(s *cellStore, id cellID) {
-	snap.inline[snap.inlineLen] = cellRef{id, s.cellAt(id), s.lastAccess(id)}
+func (snap *snapshot) addInlineRef(s *objectTable, id objectID) {
+	snap.inlineRefs[snap.inlineLen] = objectRef{id, s.objectAt(id), s.lastAccess(id)}
 	snap.inlineLen++
 }
 
-// narrow restricts the snapshot to the keys in [from, to).
-func (snap *snapshot) narrow(from, to types.NamespacedName) {
-	remaining := slices.DeleteFunc(snap.inline[:snap.inlineLen], func(ref cellRef) bool {
-		return compareKeys(ref.cell.key(), from) < 0 || compareKeys(ref.cell.key(), to) >= 0
+// restrictToRange restricts the snapshot to the keys in [from, to).
+func (snap *snapshot) restrictToRange(from, to types.NamespacedName) {
+	remaining := slices.DeleteFunc(snap.inlineRefs[:snap.inlineLen], func(ref objectRef) bool {
+		return compareKeys(ref.stored.key(), from) < 0 || compareKeys(ref.stored.key(), to) >= 0
 	})
 	snap.inlineLen = len(remaining)
-	snap.from, _ = search(snap.segments, from, &snap.cellView)
-	snap.to, _ = search(snap.segments, to, &snap.cellView)
+	snap.from, _ = searchSegments(snap.segments, from, &snap.tableView)
+	snap.to, _ = searchSegments(snap.segments, to, &snap.tableView)
 }
 
-func (snap *snapshot) all(yield func(cellRef) bool) {
-	for _, ref := range snap.inline[:snap.inlineLen] {
+func (snap *snapshot) iterate(yield func(objectRef) bool) {
+	for _, ref := range snap.inlineRefs[:snap.inlineLen] {
 		if !yield(ref) {
 			return
 		}
 	}
 	for i := snap.from.segment; i <= snap.to.segment && i < len(snap.segments); i++ {
 		for _, id := range snap.idsInRange(i) {
-			if !yield(cellRef{id, snap.cellAt(id), snap.lastAccess(id)}) {
+			if !yield(objectRef{id, snap.objectAt(id), snap.lastAccess(id)}) {
 				return
 			}
 		}
@@ -77,7 +77,7 @@ func (snap *snapshot) all(yield func(cellRef) bool) {
 }
 
 // idsInRange returns the part of a segment that is inside the snapshot's range.
-func (snap *snapshot) idsInRange(seg int) []cellID {
+func (snap *snapshot) idsInRange(seg int) []objectID {
 	ids := snap.segments[seg].ids
 	if seg == snap.to.segment {
 		ids = ids[:snap.to.offset]
@@ -96,24 +96,24 @@ func (snap *snapshot) size() int {
 	return n
 }
 
-// objects returns all objects, unpacked. This counts as a read of each.
-func (snap *snapshot) objects(x *Indexer) []*wire.Object {
+// readAll returns all objects of the snapshot, decompressed. This counts as a read of each.
+func (snap *snapshot) readAll(x *Indexer) []*wire.Object {
 	n := snap.size()
 	if n == 0 {
 		return nil
 	}
 	objects := make([]*wire.Object, 0, n)
-	for ref := range snap.all {
+	for ref := range snap.iterate {
 		objects = append(objects, x.readObject(ref))
 	}
 	return objects
 }
 
-func (x *Indexer) snapshot(namespace string) snapshot {
+func (x *Indexer) snapshotNamespace(namespace string) snapshot {
 	snap := x.snapshotAll()
 	if namespace != "" {
 		from := types.NamespacedName{Namespace: namespace}
-		snap.narrow(from, types.NamespacedName{Namespace: namespace + "\x00"}) // the smallest key after the namespace
+		snap.restrictToRange(from, types.NamespacedName{Namespace: namespace + "\x00"}) // the smallest key after the namespace
 	}
 	return snap
 }
@@ -121,5 +121,5 @@ func (x *Indexer) snapshot(namespace string) snapshot {
 func (x *Indexer) snapshotAll() snapshot {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	return x.cells.snapshotLocked(&x.sorted)
+	return x.table.snapshotLocked(&x.sortedIDs)
 }

@@ -1,30 +1,31 @@
 package indexer
 
-// TierStats is the size of the plain or the packed part of the cache.
+// TierStats is the size of either the uncompressed or the compressed part of the cache.
 type TierStats struct {
 	Objects int
 	// Bytes is the sum of the object sizes, without the overhead of tables and indexes.
 	Bytes int64
 }
 
-type tierTotals struct{ plain, packed TierStats }
+type cacheSizeStats struct{ uncompressed, compressed TierStats }
 
 // Stats is a snapshot of an Indexer's size and counters.
 type Stats struct {
-	// Objects and Bytes are the totals of Plain and Packed.
+	// Objects and Bytes cover both uncompressed (Plain) and compressed (Packed) objects.
 	Objects       int
 	Bytes         int64
 	Plain, Packed TierStats
 
-	// Dictionaries and DictionaryBytes describe the dictionaries in use. Bytes excludes them.
+	// Dictionaries and DictionaryBytes are the count and size of the compression dictionaries in
+	// use. They are not included in Bytes.
 	Dictionaries    int
 	DictionaryBytes int64
 
 	// The remaining fields are cumulative counters.
 	SavedBytes    int64 // bytes stripped from objects by the transform
 	Decodes       int64 // objects decoded for readers
-	Packs         int64 // objects packed
-	Unpacks       int64 // objects unpacked for a read or an update
+	Packs         int64 // objects compressed
+	Unpacks       int64 // objects decompressed for a read or an update
 	IndexFailures int64 // panics in index functions (see Failures)
 }
 
@@ -33,44 +34,44 @@ func (x *Indexer) Stats() Stats {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	s := Stats{
-		Objects:       x.tiers.plain.Objects + x.tiers.packed.Objects,
-		Bytes:         x.tiers.plain.Bytes + x.tiers.packed.Bytes,
-		Plain:         x.tiers.plain,
-		Packed:        x.tiers.packed,
-		Dictionaries:  len(x.dictionaryRefs),
+		Objects:       x.sizeStats.uncompressed.Objects + x.sizeStats.compressed.Objects,
+		Bytes:         x.sizeStats.uncompressed.Bytes + x.sizeStats.compressed.Bytes,
+		Plain:         x.sizeStats.uncompressed,
+		Packed:        x.sizeStats.compressed,
+		Dictionaries:  len(x.dictionaryRefCounts),
 		SavedBytes:    x.strippedBytes,
-		Decodes:       x.decodes.Load(),
-		Packs:         x.packs.Load(),
-		Unpacks:       x.unpacks.Load(),
-		IndexFailures: x.indexFailures.Load(),
+		Decodes:       x.decodeCount.Load(),
+		Packs:         x.compressCount.Load(),
+		Unpacks:       x.decompressCount.Load(),
+		IndexFailures: x.indexFailureCount.Load(),
 	}
-	for d := range x.dictionaryRefs {
+	for d := range x.dictionaryRefCounts {
 		s.DictionaryBytes += int64(d.Size())
 	}
 	return s
 }
 
-func (x *Indexer) addToStatsLocked(c cell) {
-	if c.plain != nil {
-		x.tiers.plain.Objects++
-		x.tiers.plain.Bytes += int64(c.plain.Size())
+func (x *Indexer) addToStatsLocked(c storedObject) {
+	if c.uncompressed != nil {
+		x.sizeStats.uncompressed.Objects++
+		x.sizeStats.uncompressed.Bytes += int64(c.uncompressed.Size())
 		return
 	}
-	x.tiers.packed.Objects++
-	x.tiers.packed.Bytes += int64(c.packed.Size())
-	x.dictionaryRefs[c.packed.Dictionary()]++
+	x.sizeStats.compressed.Objects++
+	x.sizeStats.compressed.Bytes += int64(c.compressed.Size())
+	x.dictionaryRefCounts[c.compressed.Dictionary()]++
 }
 
-func (x *Indexer) removeFromStatsLocked(c cell) {
-	if c.plain != nil {
-		x.tiers.plain.Objects--
-		x.tiers.plain.Bytes -= int64(c.plain.Size())
+func (x *Indexer) removeFromStatsLocked(c storedObject) {
+	if c.uncompressed != nil {
+		x.sizeStats.uncompressed.Objects--
+		x.sizeStats.uncompressed.Bytes -= int64(c.uncompressed.Size())
 		return
 	}
-	x.tiers.packed.Objects--
-	x.tiers.packed.Bytes -= int64(c.packed.Size())
-	d := c.packed.Dictionary()
-	if x.dictionaryRefs[d]--; x.dictionaryRefs[d] == 0 {
-		delete(x.dictionaryRefs, d)
+	x.sizeStats.compressed.Objects--
+	x.sizeStats.compressed.Bytes -= int64(c.compressed.Size())
+	d := c.compressed.Dictionary()
+	if x.dictionaryRefCounts[d]--; x.dictionaryRefCounts[d] == 0 {
+		delete(x.dictionaryRefCounts, d)
 	}
 }

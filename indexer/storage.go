@@ -6,71 +6,71 @@ import (
 	"millrace/wire"
 )
 
-func (x *Indexer) lookup(key types.NamespacedName) (cellRef, bool) {
+func (x *Indexer) lookup(key types.NamespacedName) (objectRef, bool) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	id, ok := x.keys.get(key, &x.cells)
+	id, ok := x.idsByKey.get(key, &x.table)
 	if !ok {
-		return cellRef{}, false
+		return objectRef{}, false
 	}
-	return cellRef{id, x.cells.cellAt(id), x.cells.lastAccess(id)}, true
+	return objectRef{id, x.table.objectAt(id), x.table.lastAccess(id)}, true
 }
 
-// insertLocked stores an object under a new key and returns the ID of its cell.
-func (x *Indexer) insertLocked(key types.NamespacedName, o *wire.Object, initial bool) cellID {
-	id := x.cells.allocate()
-	x.fillCellLocked(id, o, initial)
-	x.keys.add(key, id)
-	x.sorted.add(id, &x.cells)
+// insertLocked stores an object under a new key and returns its ID.
+func (x *Indexer) insertLocked(key types.NamespacedName, o *wire.Object, initial bool) objectID {
+	id := x.table.allocateID()
+	x.storeUncompressedLocked(id, o, initial)
+	x.idsByKey.add(key, id)
+	x.sortedIDs.add(id, &x.table)
 	return id
 }
 
-// overwriteLocked replaces the object in an occupied cell.
-func (x *Indexer) overwriteLocked(id cellID, o *wire.Object, initial bool) {
-	x.removeFromStatsLocked(x.cells.cellAt(id))
-	x.fillCellLocked(id, o, initial)
+// overwriteLocked replaces the object that is stored under id.
+func (x *Indexer) overwriteLocked(id objectID, o *wire.Object, initial bool) {
+	x.removeFromStatsLocked(x.table.objectAt(id))
+	x.storeUncompressedLocked(id, o, initial)
 }
 
-// fillCellLocked stores o uncompressed, and updates the statistics and the access time.
-func (x *Indexer) fillCellLocked(id cellID, o *wire.Object, initial bool) {
-	c := cell{plain: o}
-	x.cells.set(id, c)
+// storeUncompressedLocked stores o under id, and updates the statistics and the access time.
+func (x *Indexer) storeUncompressedLocked(id objectID, o *wire.Object, initial bool) {
+	c := storedObject{uncompressed: o}
+	x.table.set(id, c)
 	x.addToStatsLocked(c)
 	x.strippedBytes += int64(o.Saved())
-	x.clock.recordWrite(x.cells.lastAccess(id), initial)
+	x.clock.recordWrite(x.table.lastAccess(id), initial)
 }
 
-// eraseLocked frees an object's cell, and compacts the storage if it is mostly empty.
-func (x *Indexer) eraseLocked(key types.NamespacedName, id cellID) {
-	x.sorted.remove(id, &x.cells)
-	x.keys.remove(key, &x.cells)
-	x.removeFromStatsLocked(x.cells.cellAt(id))
-	x.cells.free(id)
-	if shouldShrink(x.sorted.count, x.cells.size()) {
+// eraseLocked removes an object from storage, and compacts the storage if it is mostly empty.
+func (x *Indexer) eraseLocked(key types.NamespacedName, id objectID) {
+	x.sortedIDs.remove(id, &x.table)
+	x.idsByKey.remove(key, &x.table)
+	x.removeFromStatsLocked(x.table.objectAt(id))
+	x.table.freeID(id)
+	if shouldShrink(x.sortedIDs.count, x.table.capacity()) {
 		x.compactLocked()
 	}
 }
 
-// compactLocked rebuilds the storage at its current size and renumbers the cells in key order.
+// compactLocked rebuilds the storage at its current size and reassigns the IDs in key order.
 // Otherwise the few objects left after a mass deletion would keep every chunk allocated.
 func (x *Indexer) compactLocked() {
-	newIDs := make([]cellID, x.cells.size())
-	keys := newKeyTable(x.sorted.count)
-	old := x.cells.cellView
-	x.cells.cellView, x.cells.freeIDs = cellView{}, nil
-	for _, seg := range x.sorted.segments {
+	newIDs := make([]objectID, x.table.capacity())
+	keys := newKeyTable(x.sortedIDs.count)
+	old := x.table.tableView
+	x.table.tableView, x.table.unusedIDs = tableView{}, nil
+	for _, seg := range x.sortedIDs.segments {
 		for _, id := range seg.ids {
-			newID := x.cells.allocate()
+			newID := x.table.allocateID()
 			newIDs[id] = newID
-			x.cells.set(newID, old.cellAt(id))
-			x.cells.lastAccess(newID).Store(old.lastAccess(id).Load())
-			keys.add(x.cells.keyAt(newID), newID)
+			x.table.set(newID, old.objectAt(id))
+			x.table.lastAccess(newID).Store(old.lastAccess(id).Load())
+			keys.add(x.table.keyAt(newID), newID)
 		}
 	}
-	x.keys = keys
-	x.sorted.renumber(newIDs, x.cells.snapshotCount)
+	x.idsByKey = keys
+	x.sortedIDs.remapIDs(newIDs, x.table.snapshotCount)
 	for _, i := range x.indexes {
-		i.renumber(newIDs)
+		i.remapIDs(newIDs)
 	}
 }
 

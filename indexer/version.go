@@ -8,38 +8,38 @@ import (
 	"millrace/wire"
 )
 
-// waiters holds the blocked WaitFor calls, sorted by resourceVersion. An event that satisfies no
-// waiter therefore costs one comparison and wakes no goroutine.
-type waiters []*waiter
+// versionWaiters holds the blocked WaitFor calls, sorted by resourceVersion. An event that
+// satisfies no waiter therefore costs one comparison and wakes no goroutine.
+type versionWaiters []*versionWaiter
 
-type waiter struct {
+type versionWaiter struct {
 	version string
 	done    chan struct{} // closed when the wait ends
 	err     error         // nil if the cache reached version
 }
 
 // add inserts a waiter after any others for the same version.
-func (w *waiters) add(version string) *waiter {
-	at, _ := slices.BinarySearchFunc(*w, version, func(other *waiter, version string) int {
+func (w *versionWaiters) add(version string) *versionWaiter {
+	at, _ := slices.BinarySearchFunc(*w, version, func(other *versionWaiter, version string) int {
 		if order, err := wire.CompareResourceVersions(other.version, version); err == nil && order > 0 {
 			return 1
 		}
 		return -1
 	})
-	pending := &waiter{version: version, done: make(chan struct{})}
+	pending := &versionWaiter{version: version, done: make(chan struct{})}
 	*w = slices.Insert(*w, at, pending)
 	return pending
 }
 
-func (w *waiters) remove(pending *waiter) {
+func (w *versionWaiters) remove(pending *versionWaiter) {
 	if i := slices.Index(*w, pending); i >= 0 {
 		*w = slices.Delete(*w, i, i+1)
 	}
 }
 
-// wake releases the waiters that version satisfies. If versions cannot be compared, it fails all
-// waiters.
-func (w *waiters) wake(version string) {
+// wakeUpTo wakes the waiters for this resourceVersion or an older one. If versions cannot be
+// compared, it fails all waiters.
+func (w *versionWaiters) wakeUpTo(version string) {
 	n := 0
 	for _, pending := range *w {
 		order, err := wire.CompareResourceVersions(version, pending.version)
@@ -56,7 +56,7 @@ func (w *waiters) wake(version string) {
 	*w = slices.Delete(*w, 0, n)
 }
 
-func (w *waiters) failAll(err error) {
+func (w *versionWaiters) failAll(err error) {
 	for _, pending := range *w {
 		pending.err = err
 		close(pending.done)
@@ -81,12 +81,12 @@ func (e *RewoundError) Error() string {
 func (x *Indexer) Rewinds() int {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	return x.rewinds
+	return x.versionRollbackCount
 }
 
-// ResourceVersion returns the version that the cache is up to date with. Individual objects may be
-// newer, and quarantined objects are older, so that they do not block every waiter. It is empty
-// until the initial list is cached, and goes backward if the server does.
+// ResourceVersion returns the version that the cache is up to date with. It is empty until the
+// initial list is cached, and goes backward if the server does. Individual objects may be newer.
+// Quarantined objects may be older, so that one bad object does not block every waiter.
 func (x *Indexer) ResourceVersion() string {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -101,11 +101,11 @@ func (x *Indexer) publishVersionLocked(resourceVersion string) {
 	before := x.resourceVersion
 	x.resourceVersion = resourceVersion
 	if order, err := wire.CompareResourceVersions(resourceVersion, before); err == nil && order < 0 {
-		x.rewinds++
-		x.waiters.failAll(&RewoundError{Name: x.name, Before: before, After: resourceVersion})
+		x.versionRollbackCount++
+		x.versionWaiters.failAll(&RewoundError{Name: x.name, Before: before, After: resourceVersion})
 		return
 	}
-	x.waiters.wake(resourceVersion)
+	x.versionWaiters.wakeUpTo(resourceVersion)
 }
 
 // WaitFor blocks until the cache has reached resourceVersion. The write that returned this version,
@@ -133,29 +133,29 @@ func (x *Indexer) WaitFor(ctx context.Context, resourceVersion string) error {
 }
 
 // addWaiter registers a waiter. It returns nil if the version is already reached, or on error.
-func (x *Indexer) addWaiter(resourceVersion string) (*waiter, error) {
+func (x *Indexer) addWaiter(resourceVersion string) (*versionWaiter, error) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	reached, err := hasReached(x.resourceVersion, resourceVersion)
+	reached, err := hasReachedVersion(x.resourceVersion, resourceVersion)
 	if err != nil {
 		return nil, fmt.Errorf("wait for %s: %w", x.name, err)
 	}
 	if reached {
 		return nil, nil //nolint:nilnil // The version is already reached.
 	}
-	return x.waiters.add(resourceVersion), nil
+	return x.versionWaiters.add(resourceVersion), nil
 }
 
-func (x *Indexer) removeWaiter(w *waiter) {
+func (x *Indexer) removeWaiter(w *versionWaiter) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	x.waiters.remove(w)
+	x.versionWaiters.remove(w)
 }
 
-// hasReached reports whether version is at least wanted. An empty version has reached nothing.
-func hasReached(version, wanted string) (bool, error) {
+// hasReachedVersion reports whether version is at least wanted. It is false for an empty version.
+func hasReachedVersion(version, wanted string) (bool, error) {
 	if version == "" {
-		_, err := wire.CompareResourceVersions(wanted, wanted) // Check that wanted is comparable.
+		_, err := wire.CompareResourceVersions(wanted, wanted) // This only validates the format of wanted.
 		return false, err
 	}
 	order, err := wire.CompareResourceVersions(version, wanted)

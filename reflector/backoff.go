@@ -29,8 +29,8 @@ func (b Backoff) withDefaults() Backoff {
 	return b
 }
 
-// delay returns the wait after a number of consecutive failures. The server's Retry-After is a
-// lower bound, and gets jitter too, because many clients receive the same value.
+// delay returns the wait after a number of consecutive failures. It is at least the server's
+// Retry-After. Jitter is added to Retry-After too, because many clients receive the same value.
 func (b Backoff) delay(failures int, retryAfter time.Duration, random *rand.Rand) time.Duration {
 	step := b.baseDelay(failures)
 	jitter := time.Duration(random.Float64() * float64(step))
@@ -50,11 +50,11 @@ func (b Backoff) baseDelay(failures int) time.Duration {
 }
 
 // backOff waits out the delay of the BackingOff and Suspended states.
-func (r *Reflector) backOff(ctx context.Context, m machine) outcome {
-	delay := r.cfg.Backoff.delay(m.failures, m.retryAfter, r.random)
-	r.cfg.Trace.onFailure(Failure{In: m.failedIn, Err: m.err, Failures: m.failures, Wait: delay})
+func (r *Reflector) backOff(ctx context.Context, m loopState) stepResult {
+	delay := r.cfg.Backoff.delay(m.consecutiveFailures, m.retryAfter, r.random)
+	r.cfg.Trace.onFailure(Failure{In: m.failedInState, Err: m.err, Failures: m.consecutiveFailures, Wait: delay})
 	klog.FromContext(ctx).Info("List or watch failed; retrying",
-		"resource", r.resource, "state", m.failedIn, "failures", m.failures, "wait", delay, "err", m.err)
+		"resource", r.resource, "state", m.failedInState, "failures", m.consecutiveFailures, "wait", delay, "err", m.err)
 
 	return r.sleep(ctx, m, delay)
 }

@@ -27,7 +27,7 @@ const (
 	endMalformed                        // the stream cannot be split into events
 	endExpired                          // 410: the server has compacted the requested history
 	endVersionTooLarge                  // the server has not reached the requested resourceVersion
-	endRewound                          // resourceVersions went backward within a watch
+	endRewound                          // resourceVersions went backward during a watch
 	endUnavailable                      // 429 or 5xx
 	endForbidden                        // 401 or 403
 	endNotFound                         // 404: the resource does not exist
@@ -36,12 +36,12 @@ const (
 )
 
 var (
-	errIdleTimeout       = errors.New("timed out waiting for data from the API server")
-	errWatchListDeadline = errors.New("the initial events did not end in time")
-	errWatchListClosed   = errors.New("the server closed the watch before the initial events ended")
-	errShortWatch        = errors.New("the server closed the watch soon after it began")
-	errRewound           = errors.New("the server's resourceVersions went back")
-	errNoResourceVersion = errors.New("the answer has no resourceVersion")
+	errIdleTimeout         = errors.New("timed out waiting for data from the API server")
+	errWatchListDeadline   = errors.New("the initial events did not end in time")
+	errWatchListClosed     = errors.New("the server closed the watch before the initial events ended")
+	errWatchClosedEarly    = errors.New("the server closed the watch soon after it began")
+	errVersionWentBackward = errors.New("the server's resourceVersions went back")
+	errNoResourceVersion   = errors.New("the answer has no resourceVersion")
 )
 
 // classify maps a request error, or the Status of an ERROR event, to an endReason.
@@ -49,23 +49,23 @@ func classify(err error) endReason {
 	switch {
 	case errors.Is(err, errIdleTimeout), errors.Is(err, errWatchListDeadline):
 		return endIdleTimeout
-	case errors.Is(err, errRewound):
+	case errors.Is(err, errVersionWentBackward):
 		return endRewound
 	case errors.Is(err, errRelistNeeded):
 		return endClosed
 	case apierrors.IsResourceExpired(err), apierrors.IsGone(err):
 		return endExpired
-	case isTooLarge(err):
+	case isVersionTooLarge(err):
 		return endVersionTooLarge
 	}
 	status, ok := errors.AsType[*apierrors.StatusError](err)
 	if !ok {
 		return endUnreachable
 	}
-	return classifyCode(statusCode(status.Status()))
+	return classifyStatusCode(statusCode(status.Status()))
 }
 
-func classifyCode(code int32) endReason {
+func classifyStatusCode(code int32) endReason {
 	switch {
 	case code == http.StatusTooManyRequests, code >= 500:
 		return endUnavailable
@@ -82,7 +82,8 @@ func classifyCode(code int32) endReason {
 	return endUnavailable
 }
 
-// statusCode falls back to the reason, because the Status of an ERROR event may have no code.
+// statusCode returns the HTTP code of a Status. If an ERROR event omits the code, it is derived
+// from the reason.
 func statusCode(s metav1.Status) int32 {
 	if s.Code != 0 {
 		return s.Code
@@ -100,13 +101,13 @@ func statusCode(s metav1.Status) int32 {
 	return 0
 }
 
-// tooLargeText identifies the error in a cause's message before Kubernetes 1.18.6, and in the
-// Status message before 1.17.
-const tooLargeText = "Too large resource version"
+// versionTooLargeMessage is how old API servers report a resourceVersion that is too large. It
+// appears in a status cause before Kubernetes 1.18.6, and in the Status message before 1.17.
+const versionTooLargeMessage = "Too large resource version"
 
-// isTooLarge reports whether the server has not reached the requested resourceVersion, because it
-// is a lagging replica or was restored from a backup.
-func isTooLarge(err error) bool {
+// isVersionTooLarge reports whether the server has not reached the requested resourceVersion. This
+// happens if it is a lagging replica or was restored from a backup.
+func isVersionTooLarge(err error) bool {
 	if apierrors.HasStatusCause(err, metav1.CauseTypeResourceVersionTooLarge) {
 		return true
 	}
@@ -116,12 +117,12 @@ func isTooLarge(err error) bool {
 	}
 	if details := status.Status().Details; details != nil {
 		for _, cause := range details.Causes {
-			if cause.Message == tooLargeText {
+			if cause.Message == versionTooLargeMessage {
 				return true
 			}
 		}
 	}
-	return strings.Contains(status.Status().Message, tooLargeText)
+	return strings.Contains(status.Status().Message, versionTooLargeMessage)
 }
 
 // maxRetryAfter caps the delay that a server or proxy can impose.
@@ -138,56 +139,56 @@ func retryAfter(err error) time.Duration {
 	return min(max(requested, 0), maxRetryAfter)
 }
 
-// finishOutcome classifies the error that ended a request and records it in o. Errors are ignored
-// once ctx is done, because the server did not cause them.
-func (r *Reflector) finishOutcome(ctx context.Context, o outcome, operation string, err error) outcome {
-	o.endedAt = time.Now()
+// finishResult classifies the error that ended a request and records it in result. Errors are
+// ignored once ctx is done, because the server did not cause them.
+func (r *Reflector) finishResult(ctx context.Context, result stepResult, operation string, err error) stepResult {
+	result.endedAt = time.Now()
 	if ctx.Err() != nil {
-		o.reason = endStopped
-		return o
+		result.reason = endStopped
+		return result
 	}
 	if err == nil {
-		o.reason = endComplete
-		return o
+		result.reason = endComplete
+		return result
 	}
-	o.reason = classify(err)
-	o.err = fmt.Errorf("%s %s: %w", operation, r.resource, err)
-	o.retryAfter = retryAfter(err)
-	return o
+	result.reason = classify(err)
+	result.err = fmt.Errorf("%s %s: %w", operation, r.resource, err)
+	result.retryAfter = retryAfter(err)
+	return result
 }
 
-// streamOutcome classifies the end of an accepted stream. eofErr is the error to report for a clean
-// close.
-func (r *Reflector) streamOutcome(ctx context.Context, s *stream, o outcome, operation string, err, eofErr error) outcome {
-	err = s.causeOr(err)
+// finishStreamResult is finishResult for a stream that the server accepted. eofErr is the error to
+// report if the server closed the stream cleanly.
+func (r *Reflector) finishStreamResult(ctx context.Context, s *responseStream, result stepResult, operation string, err, eofErr error) stepResult {
+	err = s.cancelCauseOr(err)
 	if isEOF(err) {
-		o = r.finishOutcome(ctx, o, operation, eofErr)
+		result = r.finishResult(ctx, result, operation, eofErr)
 	} else {
-		o = r.finishOutcome(ctx, o, operation, err)
+		result = r.finishResult(ctx, result, operation, err)
 	}
 	switch {
-	case o.reason != endUnreachable:
+	case result.reason != endUnreachable:
 	case isEOF(err):
-		o.reason = endClosed
+		result.reason = endClosed
 	case !s.readFailed():
-		o.reason = endMalformed
+		result.reason = endMalformed
 	}
-	return o
+	return result
 }
 
 func statusError(event wire.Event) error {
 	return &apierrors.StatusError{ErrStatus: *event.Status}
 }
 
-// isParseError reports whether err concerns a single object, so that the stream can continue.
+// isParseError reports whether a single object could not be parsed. The stream can then continue.
 func isParseError(err error) bool {
 	_, ok := errors.AsType[*wire.ScanError](err)
 	return ok
 }
 
-// isOlder reports whether resourceVersion precedes last. It returns false if they are not
+// isOlderVersion reports whether resourceVersion precedes last. It is false if they are not
 // comparable.
-func isOlder(resourceVersion, last string) bool {
+func isOlderVersion(resourceVersion, last string) bool {
 	order, err := wire.CompareResourceVersions(resourceVersion, last)
 	return err == nil && order < 0
 }

@@ -46,7 +46,7 @@ func TestClassify(t *testing.T) {
 		{failure(422, metav1.StatusReasonInvalid, ""), endRejected},
 		{errIdleTimeout, endIdleTimeout},
 		{errWatchListDeadline, endIdleTimeout},
-		{errRewound, endRewound},
+		{errVersionWentBackward, endRewound},
 		{errNoResourceVersion, endUnreachable},
 		{errors.New("read tcp: connection reset by peer"), endUnreachable},
 		{io.ErrUnexpectedEOF, endUnreachable},

@@ -20,9 +20,9 @@ type Config struct {
 	// probes for support once (see Status.Sharded), and receives all objects if there is none. API
 	// server replicas can differ, for example during an upgrade, so filter on the client as well.
 	ShardSelector string
-	// ShardFiltered declares that the sink drops objects outside the shard. The selector is then
-	// sent unless the server rejects it. Kubernetes 1.37 shards custom resources without confirming
-	// it.
+	// ShardFiltered declares that the sink drops objects outside the shard. The reflector then
+	// sends ShardSelector even if the server does not confirm support, unless the server rejects
+	// it. Kubernetes 1.37 applies the selector to custom resources without confirming it.
 	ShardFiltered bool
 	// Format is the preferred wire format. The default is wire.JSON. JSON is also used if the
 	// server has no protobuf for the resource, or if one of the Facets requires JSON.
@@ -43,24 +43,24 @@ type Config struct {
 	// PagedListOnly disables streaming lists (watch-list).
 	PagedListOnly bool
 
-	// Room, if set, is called before each Sink.Item and may block until ctx is done, to apply
-	// backpressure. The wait does not count toward timeouts. If the server drops a streaming list
-	// in the meantime, the reflector falls back to a paged list.
+	// Room, if set, applies backpressure to a list. It is called before each Sink.Item and may
+	// block until ctx is done. The wait does not count toward timeouts. If the server drops a
+	// streaming list in the meantime, the reflector falls back to a paged list.
 	Room func(ctx context.Context)
 
 	// WatchTimeout is the minimum server-side timeout of a watch. Each watch picks up to twice this
 	// value, so that watches rebalance across API server replicas. The default is 5 minutes.
 	WatchTimeout time.Duration
 	// SilenceTimeout is how long a request may receive no data before its connection is considered
-	// dead. The default is 90 s: bookmarks arrive every minute, and other requests time out at 60
-	// s.
+	// dead. The default is 90 s, because watches get a bookmark every minute and the server times
+	// out other requests after a minute.
 	SilenceTimeout time.Duration
 	// HealthyAfter is how long a watch must last to count as healthy. A healthy watch resets the
 	// backoff and is reopened without delay. The default is 5 s.
 	HealthyAfter time.Duration
 	// Backoff sets the delays after failures.
 	Backoff Backoff
-	// Pulse, if set, is shared by the clients of one server, to end their backoffs after an outage.
+	// Pulse, if set, ends the backoff as soon as another client of the same server succeeds.
 	Pulse *Pulse
 
 	// ResyncPeriod is the interval between calls to Sink.Resync. Zero disables resyncs.

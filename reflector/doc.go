@@ -21,7 +21,7 @@
 //	any state ── 404 ──────────────────────────▶ Suspended ──▶ list
 //
 // Start reading at reflector.go, which lists, watches and relists. Each step makes one
-// request or waits, and a pure function maps the outcome to the next state.
+// request or waits, and a pure function maps its result to the next state.
 //
 // # Guarantees
 //

@@ -10,22 +10,22 @@ import (
 	"millrace/wire"
 )
 
-// listing tracks one paged or streaming list while it is delivered to the sink.
-type listing struct {
-	reflector   *Reflector
-	startTime   time.Time
-	sinkStarted bool // Sink.Begin was called
-	itemCount   int
-	needsRelist bool
-	format      wire.Format
-	startSeq    uint64 // the quarantine's sequence number when the list began
+// listProgress tracks one paged or streaming list while it is delivered to the sink.
+type listProgress struct {
+	reflector            *Reflector
+	startTime            time.Time
+	beginCalled          bool // true once Sink.Begin has been called
+	itemCount            int
+	needsRelist          bool
+	format               wire.Format
+	quarantineSeqAtStart uint64 // the quarantine's sequence number when the list began
 
 	deadlineTimer *time.Timer // cancels a streaming list; nil for a paged list
 	deadline      time.Time   // when deadlineTimer fires
 }
 
-func (l *listing) readPage(ctx context.Context, request *rest.Request, opts metav1.ListOptions) (wire.ListMeta, error) {
-	s, err := l.reflector.open(ctx, request, opts)
+func (l *listProgress) readPage(ctx context.Context, request *rest.Request, opts metav1.ListOptions) (wire.ListMeta, error) {
+	s, err := l.reflector.openStream(ctx, request, opts)
 	if err != nil {
 		return wire.ListMeta{}, err
 	}
@@ -35,17 +35,17 @@ func (l *listing) readPage(ctx context.Context, request *rest.Request, opts meta
 	return l.reflector.readList(s, func(o *wire.Object, err error) error { return l.handleItem(ctx, o, err) })
 }
 
-// begin calls Sink.Begin once. Callers wait until the server responds, so that an outage does not
-// start a list on every retry.
-func (l *listing) begin() {
-	if !l.sinkStarted {
+// begin calls Sink.Begin unless it has already done so. It is called only after the server has
+// responded, so that retries during an outage do not each start a list in the sink.
+func (l *listProgress) begin() {
+	if !l.beginCalled {
 		l.reflector.sink.Begin()
-		l.sinkStarted, l.startSeq = true, l.reflector.quarantineSeq()
+		l.beginCalled, l.quarantineSeqAtStart = true, l.reflector.lastRejectionSeq()
 	}
 }
 
 // handleItem handles one object of a page, or the error from parsing it.
-func (l *listing) handleItem(ctx context.Context, o *wire.Object, err error) error {
+func (l *listProgress) handleItem(ctx context.Context, o *wire.Object, err error) error {
 	l.itemCount++
 	if err != nil {
 		l.skipItem(err)
@@ -55,13 +55,14 @@ func (l *listing) handleItem(ctx context.Context, o *wire.Object, err error) err
 	return nil
 }
 
-func (l *listing) deliverItem(ctx context.Context, event wire.EventType, o *wire.Object) {
+func (l *listProgress) deliverItem(ctx context.Context, event wire.EventType, o *wire.Object) {
 	l.waitForSink(ctx)
 	l.needsRelist = l.reflector.updateQuarantine(event, o, l.reflector.sink.Item(o)) || l.needsRelist
 }
 
-// waitForSink applies Config.Room. The deadline is paused, because the server is not at fault.
-func (l *listing) waitForSink(ctx context.Context) {
+// waitForSink blocks in Config.Room until the sink can take another object. It pauses the list's
+// deadline meanwhile, because the server did not cause the delay.
+func (l *listProgress) waitForSink(ctx context.Context) {
 	if l.reflector.cfg.Room == nil {
 		return
 	}
@@ -74,8 +75,8 @@ func (l *listing) waitForSink(ctx context.Context) {
 	}
 }
 
-func (l *listing) skipItem(err error) {
-	refusal := parseRefusal(err)
+func (l *listProgress) skipItem(err error) {
+	refusal := refusalFromParseError(err)
 	l.reflector.reportRejection(refusal)
 	l.needsRelist = !l.reflector.addToQuarantine(refusal) || l.needsRelist
 	if refusal.Key.Name != "" {
@@ -83,23 +84,23 @@ func (l *listing) skipItem(err error) {
 	}
 }
 
-func (l *listing) commit(resourceVersion string, summary List) {
-	l.begin() // The list may be empty.
+func (l *listProgress) commit(resourceVersion string, summary List) {
+	l.begin() // An empty list may not have called Sink.Begin yet.
 	if l.itemCount == 0 && l.format == wire.Protobuf {
-		l.reflector.checkSink()
+		l.reflector.checkSinkWithSample()
 	}
 	if l.reflector.fatalErr.Load() != nil {
 		l.abort()
 		return
 	}
 	l.reflector.sink.Commit(resourceVersion)
-	l.reflector.releaseUpTo(l.startSeq)
+	l.reflector.releaseRejectedUpTo(l.quarantineSeqAtStart)
 	summary.Items, summary.Took = l.itemCount, time.Since(l.startTime)
 	l.reflector.cfg.Trace.onListed(summary)
 }
 
-func (l *listing) abort() {
-	if l.sinkStarted {
+func (l *listProgress) abort() {
+	if l.beginCalled {
 		l.reflector.sink.Abort()
 	}
 }

@@ -21,7 +21,8 @@ func (c Config) stallLimit() time.Duration {
 	return 2 * max(c.SilenceTimeout, c.Backoff.Max+maxRetryAfter)
 }
 
-// uptime uses the monotonic clock, so a machine that wakes from sleep does not appear stuck.
+// uptime returns the time since New. It uses the monotonic clock, so that the reflector does not
+// appear stuck after the host resumes from sleep.
 func (r *Reflector) uptime() time.Duration { return time.Since(r.createdAt) }
 
 func (r *Reflector) recordProgress() { r.lastProgress.Store(int64(r.uptime())) }

@@ -8,11 +8,11 @@ import (
 	"millrace/wire"
 )
 
-// checker is an optional method of a Sink that validates an object without storing it.
-type checker interface{ Check(o *wire.Object) error }
+// objectChecker is an optional interface of a Sink. Check validates an object without storing it.
+type objectChecker interface{ Check(o *wire.Object) error }
 
-// samplePod is an empty Pod in protobuf. A path that cannot be stripped from a Pod
-// cannot be stripped from any kind.
+// samplePod returns an empty Pod in protobuf, to test the sink's transform. One kind is enough: a
+// path that is unsupported for a protobuf Pod is unsupported for every kind.
 func samplePod() (*wire.Object, error) {
 	envelope := runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: "v1", Kind: "Pod"}, Raw: []byte{}}
 	raw, err := envelope.Marshal()
@@ -22,9 +22,10 @@ func samplePod() (*wire.Object, error) {
 	return wire.Scan(wire.Protobuf, append([]byte("k8s\x00"), raw...))
 }
 
-// checkSink tests the sink with a sample object. It is used when a protobuf list is empty.
-func (r *Reflector) checkSink() {
-	if sink, ok := r.sink.(checker); ok {
+// checkSinkWithSample tests the sink with a sample object, because an empty protobuf list would not
+// reveal a misconfigured transform.
+func (r *Reflector) checkSinkWithSample() {
+	if sink, ok := r.sink.(objectChecker); ok {
 		if o, err := samplePod(); err == nil {
 			r.stopIfMisconfigured(sink.Check(o))
 		}
@@ -35,6 +36,6 @@ func (r *Reflector) checkSink() {
 func (r *Reflector) stopIfMisconfigured(err error) {
 	if errors.Is(err, wire.ErrPath) || errors.Is(err, wire.ErrNoUnmarshal) {
 		r.fatalErr.CompareAndSwap(nil, &err)
-		r.stop()
+		r.cancelRun()
 	}
 }

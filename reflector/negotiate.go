@@ -11,8 +11,8 @@ import (
 const (
 	mediaTypeJSON     = "application/json"
 	mediaTypeProtobuf = "application/vnd.kubernetes.protobuf"
-	// dropManagedFields is the media type parameter defined by KEP-5958.
-	dropManagedFields = ";drop=metadata.managedFields"
+	// dropManagedFieldsParam is the media type parameter that omits managedFields (KEP-5958).
+	dropManagedFieldsParam = ";drop=metadata.managedFields"
 )
 
 // acceptHeaders returns the Accept headers to try, in order. Each 406 moves to the next header for
@@ -20,25 +20,25 @@ const (
 func (c Config) acceptHeaders() []string {
 	headers := []string{mediaTypeJSON}
 	if c.Format == wire.Protobuf {
-		headers = []string{protobufOrJSON(""), mediaTypeJSON}
+		headers = []string{acceptProtobufOrJSON(""), mediaTypeJSON}
 	}
 	if !c.DropManagedFields {
 		return headers
 	}
 	if c.Format == wire.Protobuf {
-		return append([]string{protobufOrJSON(dropManagedFields)}, headers...)
+		return append([]string{acceptProtobufOrJSON(dropManagedFieldsParam)}, headers...)
 	}
-	return append([]string{mediaTypeJSON + dropManagedFields}, headers...)
+	return append([]string{mediaTypeJSON + dropManagedFieldsParam}, headers...)
 }
 
-func protobufOrJSON(parameter string) string {
+func acceptProtobufOrJSON(parameter string) string {
 	return mediaTypeProtobuf + parameter + "," + mediaTypeJSON + parameter + ";q=0.9"
 }
 
 // acceptHeader returns the first header that the server has not rejected.
-func (r *Reflector) acceptHeader(m machine) string {
+func (r *Reflector) acceptHeader(m loopState) string {
 	headers := r.cfg.acceptHeaders()
-	return headers[len(headers)-1-m.acceptFallbacks]
+	return headers[len(headers)-1-m.acceptHeadersLeft]
 }
 
 var errTableResponse = errors.New("the response is a Table; check for a proxy that adds as=Table to the Accept header")
@@ -53,7 +53,7 @@ func detectFormat(head []byte) (wire.Format, error) {
 	switch {
 	case len(text) == 0:
 		return wire.JSON, nil
-	case isTable(text):
+	case isTableResponse(text):
 		return 0, errTableResponse
 	case text[0] == '{':
 		return wire.JSON, nil
@@ -64,9 +64,9 @@ func detectFormat(head []byte) (wire.Format, error) {
 	return 0, fmt.Errorf("the answer is neither JSON nor Kubernetes protobuf: it begins with %.*q", maxQuoted, head)
 }
 
-// isTable detects a Table, alone or inside an event. Servers always write kind and apiVersion
-// first.
-func isTable(text []byte) bool {
+// isTableResponse reports whether text starts with a metav1.Table, alone or inside a watch event.
+// Checking a prefix is enough, because servers always write kind and apiVersion first.
+func isTableResponse(text []byte) bool {
 	const table = `{"kind":"Table","apiVersion":"meta.k8s.io/`
 	if object, ok := bytes.CutPrefix(text, []byte(`{"type":"ADDED","object":`)); ok {
 		text = object
@@ -75,13 +75,13 @@ func isTable(text []byte) bool {
 }
 
 // readFormat reads the first bytes of the response and detects its format.
-func (s *stream) readFormat() (wire.Format, error) {
+func (s *responseStream) readFormat() (wire.Format, error) {
 	head := make([]byte, 512)
 	for {
 		n, err := s.Read(head)
 		if n > 0 {
-			s.peeked = head[:n]
-			s.detectedFormat, err = detectFormat(s.peeked)
+			s.peekedBytes = head[:n]
+			s.detectedFormat, err = detectFormat(s.peekedBytes)
 			return s.detectedFormat, err
 		}
 		if err != nil {
@@ -90,7 +90,7 @@ func (s *stream) readFormat() (wire.Format, error) {
 	}
 }
 
-// chooseFormat falls back to JSON if a facet cannot be extracted from protobuf.
+// chooseFormat falls back to JSON if a field in Config.Facets cannot be extracted from protobuf.
 func (r *Reflector) chooseFormat() {
 	for _, facet := range r.cfg.Facets {
 		if !facet.Supports(r.cfg.Format) {

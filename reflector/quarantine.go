@@ -36,17 +36,18 @@ type Quarantined struct {
 type quarantineEntry struct {
 	Quarantined
 
-	// seq is the sequence number of the key's last rejection. A refetch that started earlier is
-	// stale.
-	seq uint64
-	// needsRelist is set if the server cannot serve the refetch request at all.
+	// rejectionSeq is the sequence number of the key's last rejection. A refetch that started
+	// before that rejection is stale.
+	rejectionSeq uint64
+	// needsRelist is set if retrying the refetch cannot succeed, so only a relist can help.
 	needsRelist bool
 }
 
-// quarantine is the set of keys whose latest version the sink lacks. It is guarded by Reflector.mu.
+// quarantine is the set of keys whose latest version could not be parsed or was rejected by the
+// sink. It is guarded by Reflector.mu.
 type quarantine struct {
-	entries map[types.NamespacedName]*quarantineEntry
-	lastSeq uint64 // sequence number of the latest rejection of any key
+	entries          map[types.NamespacedName]*quarantineEntry
+	lastRejectionSeq uint64 // sequence number of the latest rejection of any key
 }
 
 // add records a rejection. A key that is already quarantined keeps its refetch schedule. ok is
@@ -67,8 +68,8 @@ func (q *quarantine) add(refusal Refusal, now time.Time) (added, ok bool) {
 		e = &quarantineEntry{Quarantined: Quarantined{Key: refusal.Key, Since: now, Next: now.Add(refetchBaseDelay)}}
 		q.entries[refusal.Key] = e
 	}
-	q.lastSeq++
-	e.seq, e.ResourceVersion, e.Err = q.lastSeq, refusal.ResourceVersion, refusal.Err
+	q.lastRejectionSeq++
+	e.rejectionSeq, e.ResourceVersion, e.Err = q.lastRejectionSeq, refusal.ResourceVersion, refusal.Err
 	return added, true
 }
 
@@ -81,11 +82,11 @@ func (q *quarantine) remove(key types.NamespacedName) (Quarantined, bool) {
 	return e.Quarantined, true
 }
 
-// keysUpTo returns the sorted keys whose last rejection has a sequence number of at most seq.
-func (q *quarantine) keysUpTo(seq uint64) []types.NamespacedName {
+// keysRejectedUpTo returns the sorted keys whose last rejection has a sequence number <= seq.
+func (q *quarantine) keysRejectedUpTo(seq uint64) []types.NamespacedName {
 	var keys []types.NamespacedName
 	for key, e := range q.entries {
-		if e.seq <= seq {
+		if e.rejectionSeq <= seq {
 			keys = append(keys, key)
 		}
 	}
@@ -93,8 +94,8 @@ func (q *quarantine) keysUpTo(seq uint64) []types.NamespacedName {
 	return keys
 }
 
-// nextDue returns the entry with the earliest refetch time.
-func (q *quarantine) nextDue() (earliest quarantineEntry, ok bool) {
+// nextEntryToRefetch returns the entry with the earliest refetch time.
+func (q *quarantine) nextEntryToRefetch() (earliest quarantineEntry, ok bool) {
 	for _, e := range q.entries {
 		if !ok || cmp.Or(e.Next.Compare(earliest.Next), compareKeys(e.Key, earliest.Key)) < 0 {
 			earliest, ok = *e, true
@@ -103,14 +104,14 @@ func (q *quarantine) nextDue() (earliest quarantineEntry, ok bool) {
 	return earliest, ok
 }
 
-// isCurrent reports whether entry's key is still quarantined and has not been rejected again.
-func (q *quarantine) isCurrent(entry quarantineEntry) bool {
+// isLatestRejection reports whether entry's key is still quarantined and has not been rejected again.
+func (q *quarantine) isLatestRejection(entry quarantineEntry) bool {
 	e := q.entries[entry.Key]
-	return e != nil && e.seq == entry.seq
+	return e != nil && e.rejectionSeq == entry.rejectionSeq
 }
 
-// recordFailure records a failed refetch and schedules the next attempt.
-func (q *quarantine) recordFailure(key types.NamespacedName, err error, needsRelist bool, retryAfter time.Duration, now time.Time) {
+// recordRefetchFailure records a failed refetch and schedules the next attempt.
+func (q *quarantine) recordRefetchFailure(key types.NamespacedName, err error, needsRelist bool, retryAfter time.Duration, now time.Time) {
 	e := q.entries[key]
 	if e == nil {
 		return

@@ -474,9 +474,9 @@ func TestRefetchesBackOff(t *testing.T) {
 	q.add(Refusal{Key: key}, noon)
 	var pauses []time.Duration
 	for range 11 {
-		c, _ := q.nextDue()
+		c, _ := q.nextEntryToRefetch()
 		pauses = append(pauses, c.Next.Sub(noon))
-		q.recordFailure(key, errRefused, false, 0, noon)
+		q.recordRefetchFailure(key, errRefused, false, 0, noon)
 	}
 	want := []time.Duration{}
 	for _, seconds := range []int{1, 2, 4, 8, 16, 32, 64, 128, 256, 300, 300} {
@@ -485,11 +485,11 @@ func TestRefetchesBackOff(t *testing.T) {
 	if diff := cmp.Diff(want, pauses); diff != "" {
 		t.Error(diff)
 	}
-	q.recordFailure(key, errRefused, false, time.Hour, noon)
-	if c, _ := q.nextDue(); c.Next.Sub(noon) != time.Hour {
+	q.recordRefetchFailure(key, errRefused, false, time.Hour, noon)
+	if c, _ := q.nextEntryToRefetch(); c.Next.Sub(noon) != time.Hour {
 		t.Errorf("with a Retry-After of an hour: %v", c.Next.Sub(noon))
 	}
-	q.recordFailure(types.NamespacedName{Name: "unknown"}, nil, false, 0, noon)
+	q.recordRefetchFailure(types.NamespacedName{Name: "unknown"}, nil, false, 0, noon)
 	if len(q.entries) != 1 {
 		t.Error("what is not in quarantine was put there")
 	}
@@ -504,14 +504,14 @@ func TestRepeatedRejectionKeepsRefetchSchedule(t *testing.T) {
 	if fresh, ok := q.add(f, noon); !fresh || !ok {
 		t.Fatal("not put")
 	}
-	was, _ := q.nextDue()
-	q.recordFailure(f.Key, errRefused, true, 0, noon)
+	was, _ := q.nextEntryToRefetch()
+	q.recordRefetchFailure(f.Key, errRefused, true, 0, noon)
 	f.ResourceVersion = "2"
 	if fresh, ok := q.add(f, noon.Add(time.Minute)); fresh || !ok {
 		t.Fatal("not kept")
 	}
-	c, _ := q.nextDue()
-	if c.Next != noon.Add(2*time.Second) || c.Since != noon || c.Attempts != 1 || c.ResourceVersion != "2" || q.isCurrent(was) || !q.isCurrent(c) {
+	c, _ := q.nextEntryToRefetch()
+	if c.Next != noon.Add(2*time.Second) || c.Since != noon || c.Attempts != 1 || c.ResourceVersion != "2" || q.isLatestRejection(was) || !q.isLatestRejection(c) {
 		t.Errorf("got %+v", c)
 	}
 	if _, ok := q.add(Refusal{}, noon); ok {

@@ -27,7 +27,7 @@ func (p *Pulse) Beat() {
 	}
 }
 
-func (p *Pulse) nextBeat() <-chan struct{} {
+func (p *Pulse) recoverySignal() <-chan struct{} {
 	if p == nil {
 		return nil
 	}
@@ -40,25 +40,26 @@ func (p *Pulse) nextBeat() <-chan struct{} {
 }
 
 // sleep waits for the delay, or until the Pulse signals that the server has recovered.
-func (r *Reflector) sleep(ctx context.Context, m machine, delay time.Duration) outcome {
+func (r *Reflector) sleep(ctx context.Context, m loopState, delay time.Duration) stepResult {
 	timer := time.NewTimer(delay)
 	defer timer.Stop()
-	var beat <-chan struct{}
+	var recovered <-chan struct{}
 	if m.canWakeEarly(time.Now(), r.cfg.Backoff.Max) {
-		beat = r.cfg.Pulse.nextBeat()
+		recovered = r.cfg.Pulse.recoverySignal()
 	}
 	select {
 	case <-timer.C:
-		return outcome{reason: endComplete}
-	case <-beat:
-		return outcome{reason: endComplete, wokenAt: time.Now()}
+		return stepResult{reason: endComplete}
+	case <-recovered:
+		return stepResult{reason: endComplete, earlyWakeAt: time.Now()}
 	case <-ctx.Done():
-		return outcome{reason: endStopped}
+		return stepResult{reason: endStopped}
 	}
 }
 
-// canWakeEarly reports whether the Pulse may end this backoff. It may do so only in an outage, and
-// only once per maxBackoff, so that delays still grow if the server fails only for this resource.
-func (m machine) canWakeEarly(now time.Time, maxBackoff time.Duration) bool {
-	return m.inOutage && now.Sub(m.lastWoken) >= maxBackoff
+// canWakeEarly reports whether another client's success may end this backoff. That is allowed only
+// during an outage, and only once per maxBackoff. The limit lets delays keep growing if the server
+// fails only for this resource.
+func (m loopState) canWakeEarly(now time.Time, maxBackoff time.Duration) bool {
+	return m.inOutage && now.Sub(m.lastEarlyWake) >= maxBackoff
 }

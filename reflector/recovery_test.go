@@ -21,7 +21,7 @@ func TestPulseEndsBackoffAfterOutage(t *testing.T) {
 		`)
 		s.setDown(false)
 		s.pass(3 * time.Second)
-		heard := pulse.nextBeat()
+		heard := pulse.recoverySignal()
 		pulse.Beat() // by another one
 		s.after(0, `1m42.8s WATCH rv=15`)
 		<-heard
@@ -37,7 +37,7 @@ func TestSuccessfulRequestSignalsPulse(t *testing.T) {
 		pulse := &Pulse{}
 		s := serve(t, []answer{broken, {fail(403, status(403, "Forbidden", "no", ""))}, synced("9", open)})
 		s.begin(Config{Pulse: pulse})
-		heard := pulse.nextBeat()
+		heard := pulse.recoverySignal()
 		s.pass(time.Second)
 		select {
 		case <-heard:

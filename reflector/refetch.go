@@ -22,7 +22,7 @@ type refetcher struct {
 	running sync.WaitGroup
 }
 
-func (r *Reflector) startRefetcher(ctx context.Context, m machine) *refetcher {
+func (r *Reflector) startRefetcher(ctx context.Context, m loopState) *refetcher {
 	loopCtx, cancel := context.WithCancel(ctx)
 	f := &refetcher{cancel: cancel}
 	f.running.Go(func() { r.refetchLoop(loopCtx, m) })
@@ -37,9 +37,9 @@ func (f *refetcher) stop() {
 // refetchLoop refetches quarantined objects, one at a time, while a watch runs.
 //
 // A refetch must not overwrite a newer event, so it requests the object at exactly the
-// resourceVersion that the watch has reached. If an event for the key arrives in the meantime, that
-// event releases the key or changes its sequence number, and the response is discarded.
-func (r *Reflector) refetchLoop(ctx context.Context, m machine) {
+// resourceVersion that the watch has reached. If an event for the key arrives in the meantime, the
+// quarantine entry is removed or gets a new sequence number, and the response is discarded.
+func (r *Reflector) refetchLoop(ctx context.Context, m loopState) {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for ctx.Err() == nil {
@@ -65,7 +65,7 @@ func (r *Reflector) nextRefetch() (entry quarantineEntry, rv string, wait time.D
 	defer r.sinkMu.Unlock()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	entry, ok := r.quarantine.nextDue()
+	entry, ok := r.quarantine.nextEntryToRefetch()
 	if !ok {
 		return entry, "", time.Hour // A newly quarantined key ends the wait early.
 	}
@@ -73,13 +73,13 @@ func (r *Reflector) nextRefetch() (entry quarantineEntry, rv string, wait time.D
 }
 
 // refetch fetches one object and passes the result to the sink.
-func (r *Reflector) refetch(ctx context.Context, m machine, entry quarantineEntry, rv string) {
+func (r *Reflector) refetch(ctx context.Context, m loopState, entry quarantineEntry, rv string) {
 	o, err := r.fetchAtVersion(ctx, m, entry.Key, rv)
 	switch {
 	case ctx.Err() != nil:
-		return // The next watch retries.
+		return // The refetch is retried during the next watch.
 	case err == nil && o == nil:
-		r.deliverGone(entry)
+		r.deliverNotFound(entry)
 		return
 	case err == nil, isParseError(err):
 		err = r.deliverRefetched(entry, o, err)
@@ -91,13 +91,13 @@ func (r *Reflector) refetch(ctx context.Context, m machine, entry quarantineEntr
 
 // fetchAtVersion returns an object as of resourceVersion rv, or nil if it did not exist. It uses a
 // list rather than a GET: the reflector already has that permission, the selectors apply as they do
-// in the watch, and only a list can request an exact version. The response's version is checked
-// last, because it may follow the items and a server may ignore the requested version.
-func (r *Reflector) fetchAtVersion(ctx context.Context, m machine, key types.NamespacedName, rv string) (found *wire.Object, err error) {
+// in the watch, and only a list can request an exact version. A server may ignore rv, so the
+// response's version is checked. That check comes last, because the version may follow the items.
+func (r *Reflector) fetchAtVersion(ctx context.Context, m loopState, key types.NamespacedName, rv string) (found *wire.Object, err error) {
 	opts := r.selectorOptions(m)
 	opts.FieldSelector = andSelectors(opts.FieldSelector, fields.OneTermEqualSelector("metadata.name", key.Name).String())
 	opts.ResourceVersion, opts.ResourceVersionMatch = rv, metav1.ResourceVersionMatchExact
-	s, err := r.open(ctx, r.newRequest(key.Namespace, r.acceptHeader(m)), opts)
+	s, err := r.openStream(ctx, r.newRequest(key.Namespace, r.acceptHeader(m)), opts)
 	if err != nil {
 		return nil, err
 	}
@@ -130,7 +130,7 @@ func andSelectors(selector, extra string) string {
 func (r *Reflector) deliverRefetched(entry quarantineEntry, o *wire.Object, err error) error {
 	r.sinkMu.Lock()
 	defer r.sinkMu.Unlock()
-	if !r.isCurrent(entry) {
+	if !r.isLatestRejection(entry) {
 		return nil
 	}
 	if err == nil {
@@ -144,12 +144,12 @@ func (r *Reflector) deliverRefetched(entry quarantineEntry, o *wire.Object, err 
 	return nil
 }
 
-// deliverGone reports to the sink that a refetched object does not exist, unless the result is
+// deliverNotFound reports to the sink that a refetched object does not exist, unless the result is
 // stale.
-func (r *Reflector) deliverGone(entry quarantineEntry) {
+func (r *Reflector) deliverNotFound(entry quarantineEntry) {
 	r.sinkMu.Lock()
 	defer r.sinkMu.Unlock()
-	if r.isCurrent(entry) {
+	if r.isLatestRejection(entry) {
 		r.sink.Gone(entry.Key)
 		r.releaseFromQuarantine(entry.Key)
 	}
@@ -165,13 +165,13 @@ type rejectedAgainError struct{ error }
 
 func (e *rejectedAgainError) Unwrap() error { return e.error }
 
-// recordRefetchFailure schedules a retry. If the server cannot serve the request at all, a relist
-// follows when the watch ends.
+// recordRefetchFailure schedules another refetch. If a retry cannot succeed, the reflector relists
+// when the watch ends.
 func (r *Reflector) recordRefetchFailure(entry quarantineEntry, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.quarantine.isCurrent(entry) {
-		r.quarantine.recordFailure(entry.Key, err, isRefetchUnsupported(err), retryAfter(err), time.Now())
+	if r.quarantine.isLatestRejection(entry) {
+		r.quarantine.recordRefetchFailure(entry.Key, err, isRefetchUnsupported(err), retryAfter(err), time.Now())
 	}
 }
 
@@ -182,13 +182,13 @@ func isRefetchUnsupported(err error) bool {
 	switch classify(err) {
 	case endExpired, endVersionTooLarge, endForbidden, endNotFound, endRejected, endNotAcceptable:
 		return true
-	default: // The error is temporary, unless the server ignored a parameter.
+	default: // Other errors are temporary, unless the server ignored the requested name or version.
 		return errors.Is(err, errWrongObject) || errors.Is(err, errWrongVersion)
 	}
 }
 
-func (r *Reflector) isCurrent(entry quarantineEntry) bool {
+func (r *Reflector) isLatestRejection(entry quarantineEntry) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.quarantine.isCurrent(entry)
+	return r.quarantine.isLatestRejection(entry)
 }

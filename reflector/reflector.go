@@ -32,14 +32,14 @@ type Reflector struct {
 	// refetchNotBefore rate-limits refetches across watches. Only the running refetcher uses it.
 	refetchNotBefore time.Time
 
-	// Run sets log and stop before it starts any goroutine.
-	log  klog.Logger
-	stop context.CancelFunc
+	// log and cancelRun are set by Run before it starts any goroutine.
+	log       klog.Logger
+	cancelRun context.CancelFunc
 	// fatalErr is the configuration error that ends Run. See stopIfMisconfigured.
 	fatalErr atomic.Pointer[error]
 
 	createdAt    time.Time
-	lastProgress atomic.Int64 // uptime at the last step or read; see Stuck
+	lastProgress atomic.Int64 // uptime at the last state machine step or network read; see Stuck
 
 	mu         sync.Mutex // guards the fields below; not held while calling hooks or the sink
 	status     Status
@@ -78,56 +78,56 @@ func (r *Reflector) Run(ctx context.Context) error {
 	}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	r.log, r.stop = klog.FromContext(ctx), stop
+	r.log, r.cancelRun = klog.FromContext(ctx), stop
 	r.chooseFormat()
 	var resync sync.WaitGroup
 	resync.Go(func() { r.resyncLoop(ctx) })
 	defer resync.Wait()
 
-	m := newMachine(r.cfg)
+	m := newLoopState(r.cfg)
 	for ctx.Err() == nil {
 		r.publishState(m)
-		m = r.step(ctx, m)
+		m = r.runStep(ctx, m)
 	}
-	return r.finish(m)
+	return r.finishRun(m)
 }
 
-// step lists, watches or waits, depending on the state. machine.after then picks the next state:
-// a complete list leads to Watching, and afterWatch below handles the end of a watch.
-func (r *Reflector) step(ctx context.Context, m machine) machine {
+// runStep lists, watches or waits, depending on the state, and returns the next state. A complete
+// list leads to Watching, and afterWatch below handles the end of a watch.
+func (r *Reflector) runStep(ctx context.Context, m loopState) loopState {
 	switch m.state {
 	case Probing:
-		return m.after(r.probeSharding(ctx, m))
+		return m.afterStep(r.probeSharding(ctx, m))
 	case WatchListing:
-		return m.after(r.watchList(ctx, m))
+		return m.afterStep(r.watchList(ctx, m))
 	case Listing:
-		return m.after(r.list(ctx, m))
+		return m.afterStep(r.list(ctx, m))
 	case Watching:
-		o := r.watch(ctx, m)
-		m.stream = nil // watch has closed the stream.
-		return m.after(o)
+		result := r.watch(ctx, m)
+		m.stream = nil // r.watch has already closed the stream.
+		return m.afterStep(result)
 	default: // BackingOff, Suspended
-		return m.after(r.backOff(ctx, m))
+		return m.afterStep(r.backOff(ctx, m))
 	}
 }
 
 // list reads the resource page by page. It passes each object to the sink on arrival, so not even
 // one page is held in memory.
-func (r *Reflector) list(ctx context.Context, m machine) outcome {
-	l := listing{reflector: r, startTime: time.Now()}
+func (r *Reflector) list(ctx context.Context, m loopState) stepResult {
+	l := listProgress{reflector: r, startTime: time.Now()}
 	opts := r.firstPageOptions(m)
 	for pages := 1; ; pages++ {
-		meta, err := l.readPage(ctx, r.requestFor(m), opts)
+		meta, err := l.readPage(ctx, r.nextRequest(m), opts)
 		if err == nil && meta.ResourceVersion == "" {
 			err = errNoResourceVersion
 		}
 		if err != nil {
 			l.abort()
-			return r.finishOutcome(ctx, outcome{pages: pages - 1}, "list", err)
+			return r.finishResult(ctx, stepResult{pagesRead: pages - 1}, "list", err)
 		}
 		if meta.Continue == "" {
 			l.commit(meta.ResourceVersion, List{Cause: m.relistCause, Pages: pages})
-			return outcome{reason: endComplete, endedAt: time.Now(), rv: meta.ResourceVersion, needsRelist: l.needsRelist}
+			return stepResult{reason: endComplete, endedAt: time.Now(), rv: meta.ResourceVersion, needsRelist: l.needsRelist}
 		}
 		opts = r.nextPageOptions(m, meta.Continue)
 	}
@@ -135,75 +135,75 @@ func (r *Reflector) list(ctx context.Context, m machine) outcome {
 
 // watch delivers the changes after m.rv until the stream ends. It continues the stream of a
 // streaming list if there is one, and otherwise opens a new watch.
-func (r *Reflector) watch(ctx context.Context, m machine) outcome {
-	o := outcome{rv: m.rv}
+func (r *Reflector) watch(ctx context.Context, m loopState) stepResult {
+	result := stepResult{rv: m.rv}
 	s := m.stream
 	if s == nil {
 		var err error
-		if s, err = r.open(ctx, r.requestFor(m), r.watchOptions(m, m.rv)); err != nil {
-			return r.finishOutcome(ctx, o, "watch", err)
+		if s, err = r.openStream(ctx, r.nextRequest(m), r.watchOptions(m, m.rv)); err != nil {
+			return r.finishResult(ctx, result, "watch", err)
 		}
 	}
 	defer s.close()
 	r.clearError()
-	o.accepted = true
+	result.gotHTTPSuccess = true
 	relist := newRelistTimer(m, s)
 	defer relist.stop()
-	err := r.consume(ctx, m, s, &o, relist)
-	o.needsRelist = o.needsRelist || r.quarantineNeedsRelist()
-	o.healthy = time.Since(s.openedAt) >= r.cfg.HealthyAfter
-	return r.streamOutcome(ctx, s, o, "watch", err, errShortWatch)
+	err := r.consumeWatch(ctx, m, s, &result, relist)
+	result.needsRelist = result.needsRelist || r.quarantineNeedsRelist()
+	result.watchWasHealthy = time.Since(s.openedAt) >= r.cfg.HealthyAfter
+	return r.finishStreamResult(ctx, s, result, "watch", err, errWatchClosedEarly)
 }
 
-// consume reads a watch stream while the refetcher retries quarantined objects.
-func (r *Reflector) consume(ctx context.Context, m machine, s *stream, o *outcome, relist *relistTimer) error {
+// consumeWatch reads a watch stream while the refetcher retries quarantined objects.
+func (r *Reflector) consumeWatch(ctx context.Context, m loopState, s *responseStream, result *stepResult, relist *relistTimer) error {
 	refetcher := r.startRefetcher(ctx, m)
 	defer refetcher.stop()
 	if err := r.initEventReader(s); err != nil {
 		return err
 	}
-	return r.readEvents(s.events, o, relist)
+	return r.readEvents(s.events, result, relist)
 }
 
 // readEvents delivers events to the sink, and returns the error that ends the stream. It skips
 // events that cannot be parsed.
-func (r *Reflector) readEvents(events *wire.EventReader, o *outcome, relist *relistTimer) error {
+func (r *Reflector) readEvents(events *wire.EventReader, result *stepResult, relist *relistTimer) error {
 	for {
 		event, err := events.Next()
 		switch {
 		case isParseError(err):
-			if r.skipEvent(parseRefusal(err), o) {
+			if r.skipEvent(refusalFromParseError(err), result) {
 				relist.start()
 			}
 		case err != nil:
 			return err
 		case event.Type == wire.Error:
-			o.sawEvent = true
+			result.sawEvent = true
 			return statusError(event)
-		case isOlder(event.Object.ResourceVersion(), o.rv):
-			o.sawEvent = true
-			return errRewound
+		case isOlderVersion(event.Object.ResourceVersion(), result.rv):
+			result.sawEvent = true
+			return errVersionWentBackward
 		default:
-			r.handleEvent(event, o)
+			r.handleEvent(event, result)
 			r.cfg.Trace.onEvent(event.Type)
 		}
 	}
 }
 
 // handleEvent delivers one event and advances the resourceVersion.
-func (r *Reflector) handleEvent(event wire.Event, o *outcome) {
+func (r *Reflector) handleEvent(event wire.Event, result *stepResult) {
 	r.sinkMu.Lock()
 	defer r.sinkMu.Unlock()
-	o.sawEvent = true
-	r.deliver(event, o)
+	result.sawEvent = true
+	r.deliverToSink(event, result)
 	if resourceVersion := event.Object.ResourceVersion(); resourceVersion != "" {
-		o.rv = resourceVersion
+		result.rv = resourceVersion
 	}
-	r.recordEvent(o.rv)
+	r.recordEvent(result.rv)
 }
 
-// deliver calls the sink method for the event's type. A rejected object does not end the watch.
-func (r *Reflector) deliver(event wire.Event, o *outcome) {
+// deliverToSink calls the sink method for the event's type. A rejected object does not end the watch.
+func (r *Reflector) deliverToSink(event wire.Event, result *stepResult) {
 	var err error
 	switch event.Type {
 	case wire.Added:
@@ -213,17 +213,17 @@ func (r *Reflector) deliver(event wire.Event, o *outcome) {
 	case wire.Deleted:
 		err = r.sink.Delete(event.Object)
 	case wire.Bookmark:
-		o.sawBookmark = true
+		result.sawBookmark = true
 		r.sink.Bookmark(event.Object.ResourceVersion())
 		return
 	case wire.Error: // Unreachable: an ERROR event ends the watch.
 	}
-	o.needsRelist = r.updateQuarantine(event.Type, event.Object, err) || o.needsRelist
-	o.progressed = o.progressed || event.Object.ResourceVersion() != o.rv
+	result.needsRelist = r.updateQuarantine(event.Type, event.Object, err) || result.needsRelist
+	result.versionAdvanced = result.versionAdvanced || event.Object.ResourceVersion() != result.rv
 }
 
 // afterWatch decides whether to resume the watch, back off or relist.
-func (m machine) afterWatch(o outcome) machine {
+func (m loopState) afterWatch(o stepResult) loopState {
 	m = m.recordWatch(o)
 	switch o.reason {
 	case endStopped:
@@ -250,24 +250,24 @@ func (m machine) afterWatch(o outcome) machine {
 
 // afterExpiry handles 410 Gone: the server has compacted the history that the watch needs, so the
 // reflector must relist. If the last list's version expired before a watch could even start, that
-// list was too slow, and the next list reads the latest state without paging.
-func (m machine) afterExpiry(o outcome) machine {
+// list was too slow. The next list then reads the latest state without paging.
+func (m loopState) afterExpiry(result stepResult) loopState {
 	minRV := m.rv
-	if m.justListed && !o.accepted {
-		m.unpaged, minRV = true, ""
+	if m.noHealthyWatchSinceList && !result.gotHTTPSuccess {
+		m.disablePaging, minRV = true, ""
 	}
-	return m.relist(CauseExpired, minRV, o)
+	return m.relist(CauseExpired, minRV, result)
 }
 
-// relist schedules a list. It backs off first unless a watch has been healthy since the last list,
-// so that lists cannot form a hot loop. It also backs off if the server has been failing, unless
-// the server itself requires a relist, as it does after a long outage.
-func (m machine) relist(cause RelistCause, minRV string, o outcome) machine {
+// relist schedules a list. To avoid a hot loop, it backs off first if no watch has been healthy
+// since the last list. It also backs off if recent requests failed, except when the server itself
+// demands the relist, as it does after a long outage.
+func (m loopState) relist(cause RelistCause, minRV string, result stepResult) loopState {
 	m.relistCause, m.minListRV, m.failedWatches, m.silentWatches = cause, minRV, 0, 0
-	serverRequiresRelist := o.reason == endExpired || o.reason == endVersionTooLarge || o.reason == endRewound
-	if !m.justListed && (m.failures == 0 || serverRequiresRelist) {
-		m.err = o.err
-		return m.withState(m.listState(o.endedAt))
+	serverRequiresRelist := result.reason == endExpired || result.reason == endVersionTooLarge || result.reason == endRewound
+	if !m.noHealthyWatchSinceList && (m.consecutiveFailures == 0 || serverRequiresRelist) {
+		m.err = result.err
+		return m.withState(m.nextListState(result.endedAt))
 	}
-	return m.backOff(m.listState(o.endedAt), o)
+	return m.backOff(m.nextListState(result.endedAt), result)
 }

@@ -9,9 +9,9 @@ import (
 	"millrace/wire"
 )
 
-// updateQuarantine releases the key of an object that the sink accepted (err is
-// nil), or quarantines the key of a rejected object. It reports true if the key
-// cannot be quarantined, so that only a relist can recover the object.
+// updateQuarantine quarantines the object's key if the sink rejected the object with err. If err is
+// nil, it removes the key from quarantine. It returns true if the key cannot be quarantined, so
+// that only a relist can recover the object.
 func (r *Reflector) updateQuarantine(event wire.EventType, o *wire.Object, err error) (needsRelist bool) {
 	if err != nil {
 		refusal := Refusal{Event: event, Key: o.Key(), ResourceVersion: o.ResourceVersion(), Err: err}
@@ -22,25 +22,25 @@ func (r *Reflector) updateQuarantine(event wire.EventType, o *wire.Object, err e
 	return false
 }
 
-// skipEvent quarantines the key of an event that could not be parsed. A refetch needs both the key
-// and the resourceVersion, so skipEvent reports true if either is unknown.
-func (r *Reflector) skipEvent(refusal Refusal, o *outcome) (unidentified bool) {
+// skipEvent quarantines the key of an event that could not be parsed. It returns true if the key or
+// the resourceVersion is unknown, because the object then cannot be refetched.
+func (r *Reflector) skipEvent(refusal Refusal, result *stepResult) (unidentified bool) {
 	r.sinkMu.Lock()
 	defer r.sinkMu.Unlock()
-	o.sawEvent = true
+	result.sawEvent = true
 	r.reportRejection(refusal)
-	if refusal.ResourceVersion == "" || isOlder(refusal.ResourceVersion, o.rv) {
-		o.needsRelist = true
+	if refusal.ResourceVersion == "" || isOlderVersion(refusal.ResourceVersion, result.rv) {
+		result.needsRelist = true
 		return true
 	}
-	o.needsRelist = !r.addToQuarantine(refusal) || o.needsRelist
-	o.rv = refusal.ResourceVersion
-	r.recordEvent(o.rv)
+	result.needsRelist = !r.addToQuarantine(refusal) || result.needsRelist
+	result.rv = refusal.ResourceVersion
+	r.recordEvent(result.rv)
 	return refusal.Key.Name == ""
 }
 
-// parseRefusal builds the Refusal for an object that could not be parsed.
-func parseRefusal(err error) Refusal {
+// refusalFromParseError builds the Refusal for an object that could not be parsed.
+func refusalFromParseError(err error) Refusal {
 	refusal := Refusal{Err: err}
 	if scanErr, ok := errors.AsType[*wire.ScanError](err); ok {
 		refusal.Key, refusal.ResourceVersion = scanErr.Key, scanErr.ResourceVersion
@@ -83,16 +83,17 @@ func (r *Reflector) releaseFromQuarantine(key types.NamespacedName) {
 	}
 }
 
-func (r *Reflector) quarantineSeq() uint64 {
+func (r *Reflector) lastRejectionSeq() uint64 {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.quarantine.lastSeq
+	return r.quarantine.lastRejectionSeq
 }
 
-// releaseUpTo releases the keys that a complete list did not reject again. Those objects are gone.
-func (r *Reflector) releaseUpTo(seq uint64) {
+// releaseRejectedUpTo removes from quarantine the keys last rejected at or before seq. It runs
+// after a complete list. The list did not contain these objects, so they no longer exist.
+func (r *Reflector) releaseRejectedUpTo(seq uint64) {
 	r.mu.Lock()
-	keys := r.quarantine.keysUpTo(seq)
+	keys := r.quarantine.keysRejectedUpTo(seq)
 	r.mu.Unlock()
 	for _, key := range keys {
 		r.releaseFromQuarantine(key)

@@ -10,8 +10,8 @@ const (
 	// relistDelay is how long a watch continues after skipping an event that cannot be refetched.
 	// Waiting lets one relist recover several bad events.
 	relistDelay = 10 * time.Second
-	// maxRelistDoublings limits how often relistDelay doubles when relists do not help. By then the
-	// delay exceeds the default watch timeout.
+	// maxRelistDoublings limits how often relistDelay doubles when relists do not help. After six
+	// doublings, the delay exceeds the default watch timeout.
 	maxRelistDoublings = 6
 )
 
@@ -25,7 +25,7 @@ type relistTimer struct {
 }
 
 // newRelistTimer returns the timer for a watch, already started if m needs a relist.
-func newRelistTimer(m machine, s *stream) *relistTimer {
+func newRelistTimer(m loopState, s *responseStream) *relistTimer {
 	t := &relistTimer{cancel: s.cancel, delay: m.relistTimeout()}
 	if m.needsRelist {
 		t.start()
@@ -45,6 +45,6 @@ func (t *relistTimer) stop() {
 	}
 }
 
-func (m machine) relistTimeout() time.Duration {
-	return relistDelay << min(m.gapRelists, maxRelistDoublings)
+func (m loopState) relistTimeout() time.Duration {
+	return relistDelay << min(m.skippedObjectRelists, maxRelistDoublings)
 }

@@ -13,33 +13,34 @@ func (r *Reflector) newRequest(namespace, accept string) *rest.Request {
 		MaxRetries(0)
 }
 
-// requestFor builds the next list or watch request. Over HTTP/2, canceling a request leaves its
+// nextRequest builds the next list or watch request. Over HTTP/2, canceling a request leaves its
 // connection in the pool, even if that connection is dead. After a timeout, the next request
 // therefore sets "Connection: close", so that later requests dial a new connection.
-func (r *Reflector) requestFor(m machine) *rest.Request {
+func (r *Reflector) nextRequest(m loopState) *rest.Request {
 	request := r.newRequest(r.cfg.Namespace, r.acceptHeader(m))
-	if m.connSuspect {
+	if m.connMayBeDead {
 		request.SetHeader("Connection", "close")
 	}
 	return request
 }
 
 // selectorOptions returns the configured selectors that the server supports.
-func (r *Reflector) selectorOptions(m machine) metav1.ListOptions {
+func (r *Reflector) selectorOptions(m loopState) metav1.ListOptions {
 	opts := metav1.ListOptions{LabelSelector: r.cfg.LabelSelector, FieldSelector: r.cfg.FieldSelector}
-	if m.sharded {
+	if m.useShardSelector {
 		opts.ShardSelector = r.cfg.ShardSelector
 	}
 	return opts
 }
 
-func (r *Reflector) firstPageOptions(m machine) metav1.ListOptions {
+func (r *Reflector) firstPageOptions(m loopState) metav1.ListOptions {
 	opts := r.selectorOptions(m)
-	if !m.unpaged && r.cfg.PageSize > 0 {
+	if !m.disablePaging && r.cfg.PageSize > 0 {
 		opts.Limit = r.cfg.PageSize
 	}
 	if m.minListRV != "" {
-		// Without NotOlderThan, a limit would request exactly this version, which may have expired.
+		// Without NotOlderThan, a paged list would read exactly this version, which may have
+		// expired.
 		opts.ResourceVersion, opts.ResourceVersionMatch = m.minListRV, metav1.ResourceVersionMatchNotOlderThan
 	}
 	return opts
@@ -47,14 +48,14 @@ func (r *Reflector) firstPageOptions(m machine) metav1.ListOptions {
 
 // nextPageOptions continues a list. It sets no resourceVersion, because the
 // continue token contains one and the server rejects a request with both.
-func (r *Reflector) nextPageOptions(m machine, token string) metav1.ListOptions {
+func (r *Reflector) nextPageOptions(m loopState, token string) metav1.ListOptions {
 	opts := r.selectorOptions(m)
 	opts.Limit, opts.Continue = max(r.cfg.PageSize, 0), token
 	return opts
 }
 
 // watchOptions requests the changes after resourceVersion, with a randomized timeout.
-func (r *Reflector) watchOptions(m machine, resourceVersion string) metav1.ListOptions {
+func (r *Reflector) watchOptions(m loopState, resourceVersion string) metav1.ListOptions {
 	opts := r.selectorOptions(m)
 	opts.Watch, opts.AllowWatchBookmarks = true, true
 	opts.ResourceVersion = resourceVersion
@@ -63,7 +64,7 @@ func (r *Reflector) watchOptions(m machine, resourceVersion string) metav1.ListO
 	return opts
 }
 
-func (r *Reflector) watchListOptions(m machine) metav1.ListOptions {
+func (r *Reflector) watchListOptions(m loopState) metav1.ListOptions {
 	opts := r.watchOptions(m, m.minListRV)
 	sendInitialEvents := true
 	opts.SendInitialEvents = &sendInitialEvents

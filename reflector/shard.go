@@ -17,27 +17,27 @@ import (
 // server without the ShardedListAndWatch feature silently ignores the selector, and only the
 // shardInfo in a list's metadata shows support. A malformed selector causes a 500, which is retried
 // forever and shows in LastError.
-func (r *Reflector) probeSharding(ctx context.Context, m machine) outcome {
+func (r *Reflector) probeSharding(ctx context.Context, m loopState) stepResult {
 	opts := r.selectorOptions(m)
 	opts.ShardSelector, opts.Limit = r.cfg.ShardSelector, 1
-	sharded, err := r.listIsSharded(ctx, m, opts)
-	o := r.finishOutcome(ctx, outcome{sharded: sharded || r.cfg.ShardFiltered && err == nil}, "ask for one shard of", err)
-	if o.reason == endComplete || o.reason == endRejected {
+	sharded, err := r.listHasShardInfo(ctx, m, opts)
+	result := r.finishResult(ctx, stepResult{useShardSelector: sharded || r.cfg.ShardFiltered && err == nil}, "ask for one shard of", err)
+	if result.reason == endComplete || result.reason == endRejected {
 		r.reportSharding(ctx, sharded)
 	}
-	return o
+	return result
 }
 
-// listIsSharded makes a list request and reports whether the response has a shardInfo.
-func (r *Reflector) listIsSharded(ctx context.Context, m machine, opts metav1.ListOptions) (bool, error) {
-	s, err := r.open(ctx, r.requestFor(m).SetHeader("Accept", mediaTypeJSON), opts)
+// listHasShardInfo makes a list request and reports whether the response has a shardInfo.
+func (r *Reflector) listHasShardInfo(ctx context.Context, m loopState, opts metav1.ListOptions) (bool, error) {
+	s, err := r.openStream(ctx, r.nextRequest(m).SetHeader("Accept", mediaTypeJSON), opts)
 	if err != nil {
 		return false, err
 	}
 	defer s.close()
 	meta, err := decodeListMeta(io.LimitReader(s, wire.MaxFrame))
 	if err != nil {
-		return false, s.causeOr(err)
+		return false, s.cancelCauseOr(err)
 	}
 	s.drain()
 	return meta.ShardInfo != nil, nil

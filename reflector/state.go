@@ -65,9 +65,9 @@ const (
 	CauseRejected RelistCause = "rejected"
 )
 
-// machine is the state that the reflector carries from one request to the next. It is a value: the
-// after methods compute the next machine from an outcome, without I/O or a clock.
-type machine struct {
+// loopState is the state that Run's loop carries from one request to the next. It is passed by
+// value. Its after methods compute the next loopState from a stepResult, without I/O or a clock.
+type loopState struct {
 	state State
 	// resumeState is the state to enter after BackingOff or Suspended.
 	resumeState State
@@ -75,49 +75,52 @@ type machine struct {
 	// rv is the resourceVersion that the sink is up to date with. It is empty before the first
 	// list.
 	rv string
-	// minListRV is the oldest version that the next list may return. Empty requests a consistent
-	// read.
+	// minListRV is the oldest resourceVersion that the next list may return. If it is empty, the
+	// list is a consistent read of the latest state.
 	minListRV string
-	// unpaged disables paging for the next list, because a paged list was too slow.
-	unpaged     bool
-	relistCause RelistCause
+	// disablePaging makes the next list a single request, because a paged list was too slow.
+	disablePaging bool
+	relistCause   RelistCause
 
-	// pagedOnly disables streaming lists permanently, and pagedUntil disables them temporarily.
-	pagedOnly  bool
-	pagedUntil time.Time
-	// needsProbe is true until shard support has been probed, and sharded is the result.
-	needsProbe, sharded bool
-	// acceptFallbacks is the number of Accept headers left to try after a 406.
-	acceptFallbacks int
-	// connSuspect means that the last request timed out, so its connection may be dead.
-	connSuspect bool
-	sawBookmark bool
-	// needsRelist means that the sink lacks an object that only a list can recover. gapRelists
-	// counts the consecutive relists for that reason.
-	needsRelist bool
-	gapRelists  int
-	// justListed means that no watch has been healthy since the last list.
-	justListed bool
+	// pagedListOnly disables streaming lists permanently, and pagedListUntil disables them temporarily.
+	pagedListOnly  bool
+	pagedListUntil time.Time
+	// needsShardProbe is true until the server's support for Config.ShardSelector has been checked.
+	// useShardSelector is the result of that check.
+	needsShardProbe, useShardSelector bool
+	// acceptHeadersLeft is the number of Accept headers left to try after a 406.
+	acceptHeadersLeft int
+	// connMayBeDead is true if the last request timed out.
+	connMayBeDead bool
+	sawBookmark   bool
+	// needsRelist means that the sink lacks an object that only a list can recover.
+	// skippedObjectRelists counts the consecutive relists for that reason.
+	needsRelist          bool
+	skippedObjectRelists int
+	// noHealthyWatchSinceList is true from the end of a list until a watch has been healthy.
+	noHealthyWatchSinceList bool
 
-	// failures counts consecutive failed requests, and determines the backoff.
-	failures int
-	// failedWatches and silentWatches count accepted watches that failed or delivered nothing.
+	// consecutiveFailures counts failed requests, and determines the backoff.
+	consecutiveFailures int
+	// failedWatches counts the watches that started and then failed. silentWatches counts those
+	// that started and then delivered nothing.
 	failedWatches, silentWatches int
 	retryAfter                   time.Duration
-	// inOutage means that the server was unavailable and sent no Retry-After. lastWoken is when the
-	// Pulse last ended a backoff early.
-	inOutage  bool
-	lastWoken time.Time
-	// err is the current error, if any, and failedIn is the state in which it occurred.
-	err      error
-	failedIn State
+	// inOutage means that the server was unavailable and sent no Retry-After. lastEarlyWake is when
+	// Config.Pulse last ended a backoff early.
+	inOutage      bool
+	lastEarlyWake time.Time
+	// err is the current error, if any, and failedInState is the state in which it occurred.
+	err           error
+	failedInState State
 
-	// stream is the open response of a completed streaming list. The watch continues and closes it.
-	stream *stream
+	// stream is the still open response of a completed streaming list. The following watch reads
+	// from it and closes it.
+	stream *responseStream
 }
 
-// outcome is the result of one request or backoff.
-type outcome struct {
+// stepResult is the result of one request or backoff.
+type stepResult struct {
 	reason     endReason
 	err        error
 	retryAfter time.Duration
@@ -125,22 +128,22 @@ type outcome struct {
 
 	// rv is the last resourceVersion that the request delivered.
 	rv string
-	// accepted means that the server returned a success status.
-	accepted bool
+	// gotHTTPSuccess means that the server responded with a 2xx status.
+	gotHTTPSuccess bool
 	// sawEvent means that at least one event or bookmark arrived.
 	sawEvent bool
-	// progressed means that an object event advanced the resourceVersion.
-	progressed bool
-	// healthy means that the watch lasted at least Config.HealthyAfter.
-	healthy     bool
-	sawBookmark bool
-	sharded     bool
+	// versionAdvanced means that an event other than a bookmark advanced the resourceVersion.
+	versionAdvanced bool
+	// watchWasHealthy means that the watch lasted at least Config.HealthyAfter.
+	watchWasHealthy  bool
+	sawBookmark      bool
+	useShardSelector bool
 	// needsRelist means that an object was skipped and cannot be refetched by key.
 	needsRelist bool
-	// pages counts the pages that a failed list completed.
-	pages int
-	// wokenAt is set if the Pulse ended a backoff early.
-	wokenAt time.Time
+	// pagesRead is the number of pages that a list read before it failed.
+	pagesRead int
+	// earlyWakeAt is when Config.Pulse ended the backoff early, or zero.
+	earlyWakeAt time.Time
 	// stream is the response that a completed streaming list leaves open.
-	stream *stream
+	stream *responseStream
 }

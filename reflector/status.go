@@ -12,7 +12,7 @@ type Status struct {
 	Since time.Time
 	// ResourceVersion is the last version delivered to the sink. It is empty before the first list.
 	ResourceVersion string
-	// LastEvent is when the last watch event or bookmark arrived. A gap over 90 s is abnormal.
+	// LastEvent is when the last watch event or bookmark arrived. It should be under 90 s ago.
 	LastEvent time.Time
 	// Sharded is true once the server has confirmed that it applies Config.ShardSelector.
 	Sharded bool
@@ -47,7 +47,7 @@ func (r *Reflector) State() State { return r.Status().State }
 // It is nil once a watch is running. Report it when waiting for the initial sync times out.
 func (r *Reflector) LastError() error { return r.Status().Err }
 
-func (r *Reflector) publishState(m machine) {
+func (r *Reflector) publishState(m loopState) {
 	r.recordProgress()
 	r.mu.Lock()
 	from := r.status.State
@@ -75,8 +75,8 @@ func (r *Reflector) clearError() {
 	r.mu.Unlock()
 }
 
-// finish closes any open stream, publishes the Stopped state and returns Run's error.
-func (r *Reflector) finish(m machine) error {
+// finishRun closes any open stream, publishes the Stopped state and returns Run's error.
+func (r *Reflector) finishRun(m loopState) error {
 	if m.stream != nil {
 		m.stream.close()
 	}
@@ -85,6 +85,6 @@ func (r *Reflector) finish(m machine) error {
 		err = fmt.Errorf("reflect %s: %w", r.resource, *cause)
 		m.err = err
 	}
-	r.publishState(machine{state: Stopped, rv: m.rv, err: m.err})
+	r.publishState(loopState{state: Stopped, rv: m.rv, err: m.err})
 	return err
 }

@@ -13,19 +13,19 @@ import (
 	"millrace/wire"
 )
 
-// stream is a response body with an idle timeout. A vanished peer looks like a quiet one, and over
-// HTTP/1.1 only this timeout detects it. Over HTTP/2, client-go's pings detect it after 45 s
+// responseStream is a response body with an idle timeout. Over HTTP/1.1, only this timeout detects
+// a dead connection. Over HTTP/2, client-go's pings also detect one after 45 s
 // (HTTP2_READ_IDLE_TIMEOUT_SECONDS plus HTTP2_PING_TIMEOUT_SECONDS).
 //
-// Timers may call cancel from other goroutines. Only the opening goroutine may use the other
-// fields.
-type stream struct {
+// Timers may call cancel from other goroutines. Only the goroutine that opened the stream may use
+// the other fields.
+type responseStream struct {
 	detectedFormat wire.Format // set by readFormat
 
-	body   io.ReadCloser
-	peeked []byte            // bytes that readFormat consumed; Read returns them first
-	events *wire.EventReader // set for a watch; reads through Read
-	cancel context.CancelCauseFunc
+	body        io.ReadCloser
+	peekedBytes []byte            // bytes that readFormat consumed; Read returns them first
+	events      *wire.EventReader // parses this stream's watch events; nil for a paged list
+	cancel      context.CancelCauseFunc
 	// cancelCause returns why the request was canceled, or nil.
 	cancelCause func() error
 	// idleTimer cancels the request. It runs only during a read, so a slow sink cannot trigger it.
@@ -37,11 +37,11 @@ type stream struct {
 	onRead  func()
 }
 
-// open sends a request and returns the response, which the caller must close. An HTTP error status
+// openStream sends a request and returns the response, which the caller must close. An HTTP error status
 // is returned as *errors.StatusError.
-func (r *Reflector) open(ctx context.Context, request *rest.Request, opts metav1.ListOptions) (*stream, error) {
+func (r *Reflector) openStream(ctx context.Context, request *rest.Request, opts metav1.ListOptions) (*responseStream, error) {
 	ctx, cancel := context.WithCancelCause(ctx)
-	s := &stream{
+	s := &responseStream{
 		cancel:      cancel,
 		cancelCause: func() error { return context.Cause(ctx) },
 		idleTimer:   time.AfterFunc(r.cfg.SilenceTimeout, func() { cancel(errIdleTimeout) }),
@@ -53,7 +53,7 @@ func (r *Reflector) open(ctx context.Context, request *rest.Request, opts metav1
 		Stream(ctx)
 	s.idleTimer.Stop()
 	if err != nil {
-		err = s.causeOr(err)
+		err = s.cancelCauseOr(err)
 		cancel(nil)
 		return nil, err
 	}
@@ -63,10 +63,10 @@ func (r *Reflector) open(ctx context.Context, request *rest.Request, opts metav1
 }
 
 // Read reads from the body, and cancels the request if no data arrives within idleTimeout.
-func (s *stream) Read(p []byte) (int, error) {
-	if len(s.peeked) > 0 {
-		n := copy(p, s.peeked)
-		s.peeked = s.peeked[n:]
+func (s *responseStream) Read(p []byte) (int, error) {
+	if len(s.peekedBytes) > 0 {
+		n := copy(p, s.peekedBytes)
+		s.peekedBytes = s.peekedBytes[n:]
 		return n, nil
 	}
 	s.idleTimer.Reset(s.idleTimeout)
@@ -79,20 +79,20 @@ func (s *stream) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// causeOr returns the reflector's reason for canceling the request, or err if there is none. HTTP/2
-// and wrapped transports report only "context canceled".
-func (s *stream) causeOr(err error) error {
+// cancelCauseOr returns the reflector's reason for canceling the request, or err if there is none.
+// It is needed because HTTP/2 and wrapped transports report only "context canceled".
+func (s *responseStream) cancelCauseOr(err error) error {
 	if cause := s.cancelCause(); errors.Is(cause, errIdleTimeout) || errors.Is(cause, errWatchListDeadline) || errors.Is(cause, errRelistNeeded) {
 		return cause
 	}
 	return err
 }
 
-// readFailed distinguishes a dropped connection from malformed content.
-func (s *stream) readFailed() bool { return s.readErr != nil }
+// readFailed reports whether reading the body failed, as opposed to parsing it.
+func (s *responseStream) readFailed() bool { return s.readErr != nil }
 
 // close ends the request. It never waits for the server.
-func (s *stream) close() {
+func (s *responseStream) close() {
 	s.idleTimer.Stop()
 	s.cancel(nil)
 	// The connection is being discarded, so the error is irrelevant.
@@ -100,7 +100,7 @@ func (s *stream) close() {
 }
 
 // initEventReader detects the stream's format and creates its event reader, unless it has one.
-func (r *Reflector) initEventReader(s *stream) error {
+func (r *Reflector) initEventReader(s *responseStream) error {
 	if s.events != nil {
 		return nil
 	}
@@ -113,20 +113,20 @@ func (r *Reflector) initEventReader(s *stream) error {
 }
 
 // readList calls item for each object of a list response, in either format.
-func (r *Reflector) readList(s *stream, item func(*wire.Object, error) error) (wire.ListMeta, error) {
+func (r *Reflector) readList(s *responseStream, item func(*wire.Object, error) error) (wire.ListMeta, error) {
 	format, err := s.readFormat()
 	if err != nil {
-		return wire.ListMeta{}, s.causeOr(err)
+		return wire.ListMeta{}, s.cancelCauseOr(err)
 	}
 	meta, err := r.scanner.List(format, s, item)
 	if err != nil {
-		return meta, s.causeOr(err)
+		return meta, s.cancelCauseOr(err)
 	}
 	s.drain()
 	return meta, nil
 }
 
 // drain reads the trailing bytes of a list response, so that the connection can be reused.
-func (s *stream) drain() {
+func (s *responseStream) drain() {
 	_, _ = io.CopyN(io.Discard, s, 512)
 }

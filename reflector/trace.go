@@ -26,7 +26,8 @@ type Trace struct {
 	// Quarantined is called when a key enters quarantine, and Released when the key leaves it.
 	Quarantined func(Refusal)
 	Released    func(Quarantined)
-	// Sharded is called with the result of the shard probe, before the first list.
+	// Sharded is called before the first list, with whether the server supports
+	// Config.ShardSelector.
 	Sharded func(bool)
 	// Resynced is called after Sink.Resync.
 	Resynced func()

@@ -3,13 +3,15 @@ package reflector
 import "time"
 
 const (
-	// maxFailedWatches is how many accepted watches may fail at one resourceVersion (about 30 s)
-	// before a relist. An old event that the server cannot decode fails every watch, but no list.
+	// maxFailedWatches is how many watches may start and then fail at one resourceVersion before
+	// the reflector relists. That takes about 30 s. If the server cannot decode an old event, every
+	// watch fails on that event, and only a list gets past it.
 	maxFailedWatches = 5
 
-	// maxSilentWatches is how many consecutive watches may stay silent before a relist, if the
-	// server has never sent a bookmark. Otherwise one is enough. A restored server accepts a watch
-	// from a future resourceVersion and sends nothing until it catches up.
+	// maxSilentWatches is how many consecutive watches may deliver nothing before the reflector
+	// relists. It applies to servers that have never sent a bookmark; for others, one silent watch
+	// is enough. Silence can mean that the server was restored from a backup: it then accepts a
+	// watch from a future resourceVersion and sends nothing until it catches up.
 	maxSilentWatches = 3
 
 	// watchListRetryInterval is how long paged lists are used after a streaming list fails. The
@@ -17,209 +19,211 @@ const (
 	watchListRetryInterval = 30 * time.Minute
 )
 
-// newMachine returns the initial state, which starts with a consistent read. A list at
+// newLoopState returns the initial state, whose first list is a consistent read. A list at
 // resourceVersion 0 would be cheaper, but a lagging API server could return data older than what
 // this controller acted on before a restart.
-func newMachine(c Config) machine {
-	m := machine{relistCause: CauseStart, pagedOnly: c.PagedListOnly, needsProbe: c.ShardSelector != "", acceptFallbacks: len(c.acceptHeaders()) - 1}
-	return m.withState(m.listState(time.Time{}))
+func newLoopState(c Config) loopState {
+	m := loopState{relistCause: CauseStart, pagedListOnly: c.PagedListOnly, needsShardProbe: c.ShardSelector != "", acceptHeadersLeft: len(c.acceptHeaders()) - 1}
+	return m.withState(m.nextListState(time.Time{}))
 }
 
-// listState returns the state in which the next list starts.
-func (m machine) listState(now time.Time) State {
+// nextListState returns the state in which the next list starts.
+func (m loopState) nextListState(now time.Time) State {
 	switch {
-	case m.needsProbe:
+	case m.needsShardProbe:
 		return Probing
-	case m.pagedOnly, now.Before(m.pagedUntil):
+	case m.pagedListOnly, now.Before(m.pagedListUntil):
 		return Listing
 	}
 	return WatchListing
 }
 
-// after is the transition function: it returns the machine that follows an outcome.
-func (m machine) after(o outcome) machine {
+// afterStep is the state machine's transition function. It returns the state that follows result.
+func (m loopState) afterStep(result stepResult) loopState {
 	backingOff := m.state == BackingOff || m.state == Suspended
-	m.connSuspect = o.reason == endIdleTimeout || m.connSuspect && backingOff
-	if o.reason == endNotAcceptable {
-		if m.acceptFallbacks > 0 && !o.accepted { // No data arrived, so retry with the next Accept header.
-			m.acceptFallbacks--
-			m.err = o.err
+	m.connMayBeDead = result.reason == endIdleTimeout || m.connMayBeDead && backingOff
+	if result.reason == endNotAcceptable {
+		if m.acceptHeadersLeft > 0 && !result.gotHTTPSuccess { // No data arrived, so retry with the next Accept header.
+			m.acceptHeadersLeft--
+			m.err = result.err
 			return m.withState(m.state)
 		}
-		o.reason = endRejected
+		result.reason = endRejected
 	}
 	switch m.state {
 	case Probing:
-		return m.afterProbe(o)
+		return m.afterShardProbe(result)
 	case WatchListing:
-		return m.afterWatchList(o)
+		return m.afterWatchList(result)
 	case Listing:
-		return m.afterList(o)
+		return m.afterList(result)
 	case Watching:
-		return m.afterWatch(o)
+		return m.afterWatch(result)
 	default: // BackingOff, Suspended
-		return m.afterBackoff(o)
+		return m.afterBackoff(result)
 	}
 }
 
-// afterProbe records whether the server supports sharding. A rejected probe means that it does not.
-func (m machine) afterProbe(o outcome) machine {
-	if o.reason != endComplete && o.reason != endRejected {
-		return m.afterFailedList(o)
+// afterShardProbe records whether the server supports the shard selector. A server that rejects the
+// probe request does not.
+func (m loopState) afterShardProbe(result stepResult) loopState {
+	if result.reason != endComplete && result.reason != endRejected {
+		return m.afterFailedList(result)
 	}
-	m.needsProbe, m.sharded = false, o.sharded
-	return m.withState(m.listState(o.endedAt))
+	m.needsShardProbe, m.useShardSelector = false, result.useShardSelector
+	return m.withState(m.nextListState(result.endedAt))
 }
 
-func (m machine) afterList(o outcome) machine {
+func (m loopState) afterList(result stepResult) loopState {
 	switch {
-	case o.reason == endComplete:
-		return m.afterCommit(o)
-	case o.reason == endExpired && o.pages > 0 && !m.unpaged:
-		// The continue token expired. An unpaged list needs no token.
-		m.unpaged = true
+	case result.reason == endComplete:
+		return m.afterListCommit(result)
+	case result.reason == endExpired && result.pagesRead > 0 && !m.disablePaging:
+		// The continue token expired, so list again without paging.
+		m.disablePaging = true
 		return m.withState(Listing)
 	}
-	return m.afterFailedList(o)
+	return m.afterFailedList(result)
 }
 
-func (m machine) afterWatchList(o outcome) machine {
-	switch o.reason {
+func (m loopState) afterWatchList(result stepResult) loopState {
+	switch result.reason {
 	case endComplete:
-		return m.afterCommit(o)
+		return m.afterListCommit(result)
 	case endRejected:
-		return m.fallBackToPaging(o.endedAt).withState(Listing)
+		return m.fallBackToPaging(result.endedAt).withState(Listing)
 	case endClosed, endIdleTimeout, endMalformed:
 		// The final bookmark never came, so fall back to a paged list at once. Count a failure, so
 		// that the backoff applies if the following watch also closes early.
-		m.failures++
-		m.err = o.err
-		return m.fallBackToPaging(o.endedAt).withState(Listing)
+		m.consecutiveFailures++
+		m.err = result.err
+		return m.fallBackToPaging(result.endedAt).withState(Listing)
 	case endUnreachable, endUnavailable:
-		if o.accepted {
-			m = m.fallBackToPaging(o.endedAt)
+		if result.gotHTTPSuccess {
+			m = m.fallBackToPaging(result.endedAt)
 		}
-		return m.afterFailedList(o)
+		return m.afterFailedList(result)
 	default:
-		return m.afterFailedList(o)
+		return m.afterFailedList(result)
 	}
 }
 
 // afterFailedList handles the failures common to paged and streaming lists.
-func (m machine) afterFailedList(o outcome) machine {
-	listState := m.listState(o.endedAt)
+func (m loopState) afterFailedList(result stepResult) loopState {
+	listState := m.nextListState(result.endedAt)
 	switch {
-	case o.reason == endStopped:
+	case result.reason == endStopped:
 		return m
-	case o.reason == endNotFound:
-		return m.suspend(o)
-	case m.minListRV != "" && (o.reason == endExpired || o.reason == endVersionTooLarge):
+	case result.reason == endNotFound:
+		return m.suspend(result)
+	case m.minListRV != "" && (result.reason == endExpired || result.reason == endVersionTooLarge):
 		// The server cannot serve minListRV, so request its latest state.
 		m.minListRV = ""
 		return m.withState(listState)
 	default:
-		return m.backOff(listState, o)
+		return m.backOff(listState, result)
 	}
 }
 
-// recordWatch copies the progress of a finished watch into the machine. A watch
-// that was healthy or delivered a change resets the backoff.
-func (m machine) recordWatch(o outcome) machine {
-	m.rv = o.rv
-	m.needsRelist = m.needsRelist || o.needsRelist
+// recordWatch returns m updated with the progress of a finished watch. A watch that was healthy or
+// delivered a change resets the backoff.
+func (m loopState) recordWatch(result stepResult) loopState {
+	m.rv = result.rv
+	m.needsRelist = m.needsRelist || result.needsRelist
 	if !m.needsRelist {
-		m.gapRelists = 0
+		m.skippedObjectRelists = 0
 	}
-	m.sawBookmark = m.sawBookmark || o.sawBookmark
-	m.justListed = m.justListed && !o.healthy
-	if o.sawEvent {
+	m.sawBookmark = m.sawBookmark || result.sawBookmark
+	m.noHealthyWatchSinceList = m.noHealthyWatchSinceList && !result.watchWasHealthy
+	if result.sawEvent {
 		m.silentWatches = 0
 	}
-	if o.healthy || o.progressed {
-		m.failures, m.failedWatches = 0, 0
+	if result.watchWasHealthy || result.versionAdvanced {
+		m.consecutiveFailures, m.failedWatches = 0, 0
 	}
 	return m
 }
 
-// afterDisconnect resumes from the last resourceVersion. It does so at once after a healthy watch,
-// so that the routine timeout every few minutes delays no events.
-func (m machine) afterDisconnect(o outcome) machine {
+// afterDisconnect resumes the watch from the last resourceVersion. After a healthy watch it skips
+// the backoff, so that the server's routine timeout every few minutes delays no events.
+func (m loopState) afterDisconnect(result stepResult) loopState {
 	switch {
-	case m.needsRelist && o.accepted:
-		m.gapRelists++
-		return m.relist(CauseGap, m.rv, o)
-	case o.healthy:
+	case m.needsRelist && result.gotHTTPSuccess:
+		m.skippedObjectRelists++
+		return m.relist(CauseGap, m.rv, result)
+	case result.watchWasHealthy:
 		m.err = nil
 		return m.withState(Watching)
 	}
-	return m.backOff(Watching, o)
+	return m.backOff(Watching, result)
 }
 
-// afterSilence distinguishes a dead connection from a watch that will never deliver an event.
-func (m machine) afterSilence(o outcome) machine {
-	if !o.accepted || o.sawEvent {
-		return m.afterDisconnect(o)
+// afterSilence handles a watch that timed out waiting for data. It reconnects if the connection
+// may have died, and relists if the watch seems unable to deliver any event.
+func (m loopState) afterSilence(result stepResult) loopState {
+	if !result.gotHTTPSuccess || result.sawEvent {
+		return m.afterDisconnect(result)
 	}
 	m.silentWatches++
 	if m.sawBookmark || m.silentWatches >= maxSilentWatches {
-		return m.relist(CauseSilent, m.rv, o)
+		return m.relist(CauseSilent, m.rv, result)
 	}
-	return m.afterDisconnect(o)
+	return m.afterDisconnect(result)
 }
 
 // afterWatchError retries the watch, and relists after maxFailedWatches attempts.
-func (m machine) afterWatchError(o outcome) machine {
-	if o.accepted {
+func (m loopState) afterWatchError(result stepResult) loopState {
+	if result.gotHTTPSuccess {
 		m.failedWatches++
 	}
 	if m.failedWatches >= maxFailedWatches {
-		return m.relist(CauseStuck, m.rv, o)
+		return m.relist(CauseStuck, m.rv, result)
 	}
-	return m.backOff(Watching, o)
+	return m.backOff(Watching, result)
 }
 
-func (m machine) afterBackoff(o outcome) machine {
-	if o.reason == endStopped {
+func (m loopState) afterBackoff(result stepResult) loopState {
+	if result.reason == endStopped {
 		return m
 	}
-	if !o.wokenAt.IsZero() {
-		m.lastWoken = o.wokenAt
+	if !result.earlyWakeAt.IsZero() {
+		m.lastEarlyWake = result.earlyWakeAt
 	}
 	return m.withState(m.resumeState)
 }
 
-// afterCommit starts watching from the list's resourceVersion. It does not reset the backoff,
-// because working lists and failing watches would then form a hot loop.
-func (m machine) afterCommit(o outcome) machine {
-	m.rv, m.minListRV, m.unpaged, m.relistCause = o.rv, "", false, ""
-	m.needsRelist, m.justListed, m.failedWatches, m.err = o.needsRelist, true, 0, nil
-	m.sawBookmark = m.sawBookmark || o.sawBookmark
-	m.stream = o.stream
+// afterListCommit starts watching from the list's resourceVersion. It does not reset the backoff.
+// Otherwise a server whose lists succeed but whose watches fail would cause a hot loop.
+func (m loopState) afterListCommit(result stepResult) loopState {
+	m.rv, m.minListRV, m.disablePaging, m.relistCause = result.rv, "", false, ""
+	m.needsRelist, m.noHealthyWatchSinceList, m.failedWatches, m.err = result.needsRelist, true, 0, nil
+	m.sawBookmark = m.sawBookmark || result.sawBookmark
+	m.stream = result.stream
 	return m.withState(Watching)
 }
 
-func (m machine) backOff(resume State, o outcome) machine {
-	return m.enterBackoff(BackingOff, resume, o)
+func (m loopState) backOff(resume State, result stepResult) loopState {
+	return m.enterBackoff(BackingOff, resume, result)
 }
 
-func (m machine) suspend(o outcome) machine {
-	return m.enterBackoff(Suspended, m.listState(o.endedAt), o)
+func (m loopState) suspend(result stepResult) loopState {
+	return m.enterBackoff(Suspended, m.nextListState(result.endedAt), result)
 }
 
-func (m machine) enterBackoff(state, resume State, o outcome) machine {
-	m.failures++
-	m.failedIn = m.state
-	m.resumeState, m.retryAfter, m.err = resume, o.retryAfter, o.err
-	m.inOutage = (o.reason == endUnreachable || o.reason == endUnavailable) && o.retryAfter == 0
+func (m loopState) enterBackoff(state, resume State, result stepResult) loopState {
+	m.consecutiveFailures++
+	m.failedInState = m.state
+	m.resumeState, m.retryAfter, m.err = resume, result.retryAfter, result.err
+	m.inOutage = (result.reason == endUnreachable || result.reason == endUnavailable) && result.retryAfter == 0
 	return m.withState(state)
 }
 
-func (m machine) fallBackToPaging(now time.Time) machine {
-	m.pagedUntil = now.Add(watchListRetryInterval)
+func (m loopState) fallBackToPaging(now time.Time) loopState {
+	m.pagedListUntil = now.Add(watchListRetryInterval)
 	return m
 }
 
-func (m machine) withState(s State) machine {
+func (m loopState) withState(s State) loopState {
 	m.state = s
 	return m
 }

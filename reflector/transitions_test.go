@@ -109,7 +109,7 @@ func TestTransitionForEveryStateAndEndReason(t *testing.T) {
 		{Watching, endRejected, "fresh", "backing-off, then watch-listing: rejected"},
 	} {
 		p, o := arrange(c.in, c.end, c.how, noon)
-		if got := p.after(o); describePosition(got) != c.want {
+		if got := p.afterStep(o); describePosition(got) != c.want {
 			t.Errorf("%v, %d %q: got %q, want %q", c.in, c.end, c.how, describePosition(got), c.want)
 		}
 	}
@@ -124,52 +124,52 @@ func TestNoOutcomeSequenceCausesHotLoop(t *testing.T) {
 	for first := range endings {
 		for second := range endings {
 			for third := range endings {
-				p := newMachine(Config{ShardSelector: "some", Format: wire.Protobuf, DropManagedFields: true})
+				p := newLoopState(Config{ShardSelector: "some", Format: wire.Protobuf, DropManagedFields: true})
 				script := []endReason{endings[first], endings[second], endings[third]}
 				atOnce := 0
 				for i := range 300 {
 					if p.state == BackingOff || p.state == Suspended {
 						atOnce = 0
-						p = p.after(outcome{reason: endComplete})
+						p = p.afterStep(stepResult{reason: endComplete})
 						continue
 					}
 					if atOnce++; atOnce > 12 {
 						t.Fatalf("endings %v: %d exchanges without a pause", script, atOnce)
 					}
-					o := outcome{reason: script[i%3], rv: "10", endedAt: time.Unix(0, 0), accepted: script[i%3] != endNotAcceptable, sawEvent: true, progressed: i%2 == 0}
-					p = p.after(o)
+					o := stepResult{reason: script[i%3], rv: "10", endedAt: time.Unix(0, 0), gotHTTPSuccess: script[i%3] != endNotAcceptable, sawEvent: true, versionAdvanced: i%2 == 0}
+					p = p.afterStep(o)
 				}
 			}
 		}
 	}
 }
 
-func arrange(in State, end endReason, how string, now time.Time) (machine, outcome) {
-	p, o := machine{state: in, rv: "10", needsProbe: in == Probing}, outcome{reason: end, rv: "10", endedAt: now}
+func arrange(in State, end endReason, how string, now time.Time) (loopState, stepResult) {
+	p, o := loopState{state: in, rv: "10", needsShardProbe: in == Probing}, stepResult{reason: end, rv: "10", endedAt: now}
 	for word := range strings.FieldsSeq(how) {
 		switch word {
 		case "opened":
-			o.accepted = true
+			o.gotHTTPSuccess = true
 		case "healthy":
-			o.healthy = true
+			o.watchWasHealthy = true
 		case "heard":
 			o.sawEvent = true
 		case "gap":
 			o.needsRelist = true
 		case "second":
-			o.pages = 1
+			o.pagesRead = 1
 		case "floor":
 			p.minListRV = "9"
 		case "whole":
-			p.unpaged = true
+			p.disablePaging = true
 		case "pages":
-			p.pagedUntil = now.Add(time.Minute)
+			p.pagedListUntil = now.Add(time.Minute)
 		case "fresh":
-			p.justListed = true
+			p.noHealthyWatchSinceList = true
 		case "spellings":
-			p.acceptFallbacks = 2
+			p.acceptHeadersLeft = 2
 		case "failures":
-			p.failures = 1
+			p.consecutiveFailures = 1
 		case "mute":
 			p.silentWatches = maxSilentWatches - 1
 		case "bookmarked":
@@ -183,12 +183,12 @@ func arrange(in State, end endReason, how string, now time.Time) (machine, outco
 	return p, o
 }
 
-func describePosition(p machine) string {
+func describePosition(p loopState) string {
 	text := p.state.String()
 	if p.state == BackingOff || p.state == Suspended {
 		text += ", then " + p.resumeState.String()
 	}
-	if p.unpaged {
+	if p.disablePaging {
 		text += " whole"
 	}
 	if p.relistCause != "" {
@@ -203,7 +203,7 @@ func describePosition(p machine) string {
 func TestMinimumVersionOfRelist(t *testing.T) {
 	for end, want := range map[endReason]string{endExpired: "10", endRewound: "", endVersionTooLarge: "", endRejected: "10", endNotFound: ""} {
 		p, o := arrange(Watching, end, "opened healthy", time.Unix(0, 0))
-		if got := p.after(o).minListRV; got != want {
+		if got := p.afterStep(o).minListRV; got != want {
 			t.Errorf("after ending %d the floor is %q, want %q", end, got, want)
 		}
 	}
@@ -212,11 +212,11 @@ func TestMinimumVersionOfRelist(t *testing.T) {
 // Three mute watches in a row lead to a list where bookmarks are unheard of;
 // one word between them, and the count begins anew.
 func TestConsecutiveSilentWatchesCauseRelist(t *testing.T) {
-	mute := outcome{reason: endIdleTimeout, rv: "10", accepted: true, healthy: true}
+	mute := stepResult{reason: endIdleTimeout, rv: "10", gotHTTPSuccess: true, watchWasHealthy: true}
 	word := mute
 	word.sawEvent = true
-	p := machine{state: Watching, rv: "10"}
-	for i, o := range []outcome{mute, mute, word, mute, mute} {
+	p := loopState{state: Watching, rv: "10"}
+	for i, o := range []stepResult{mute, mute, word, mute, mute} {
 		if p = p.afterWatch(o); p.state != Watching {
 			t.Fatalf("after watch %d the state is %v", i, p.state)
 		}
@@ -229,10 +229,10 @@ func TestConsecutiveSilentWatchesCauseRelist(t *testing.T) {
 // A list alone is no health: else lists that work and watches that never do
 // would take turns without pause.
 func TestCommitDoesNotResetBackoff(t *testing.T) {
-	p := machine{state: Listing, failures: 3, failedWatches: 2, unpaged: true, minListRV: "9", relistCause: CauseGap, needsRelist: true, rv: "9"}
-	got := p.afterList(outcome{reason: endComplete, rv: "10"})
-	want := machine{state: Watching, failures: 3, justListed: true, rv: "10"}
-	if diff := cmp.Diff(want, got, cmp.AllowUnexported(machine{})); diff != "" {
+	p := loopState{state: Listing, consecutiveFailures: 3, failedWatches: 2, disablePaging: true, minListRV: "9", relistCause: CauseGap, needsRelist: true, rv: "9"}
+	got := p.afterList(stepResult{reason: endComplete, rv: "10"})
+	want := loopState{state: Watching, consecutiveFailures: 3, noHealthyWatchSinceList: true, rv: "10"}
+	if diff := cmp.Diff(want, got, cmp.AllowUnexported(loopState{})); diff != "" {
 		t.Error(diff)
 	}
 }
@@ -240,14 +240,14 @@ func TestCommitDoesNotResetBackoff(t *testing.T) {
 // A connection that was silent is left by the next request, with a pause before
 // it or without, and by no other.
 func TestRequestAfterIdleTimeoutClosesConnection(t *testing.T) {
-	p := machine{state: Watching, rv: "10"}.after(outcome{reason: endIdleTimeout, rv: "10", accepted: true})
-	if p.state != BackingOff || !p.connSuspect {
-		t.Fatalf("after silence: %v, suspect is %v", p.state, p.connSuspect)
+	p := loopState{state: Watching, rv: "10"}.afterStep(stepResult{reason: endIdleTimeout, rv: "10", gotHTTPSuccess: true})
+	if p.state != BackingOff || !p.connMayBeDead {
+		t.Fatalf("after silence: %v, suspect is %v", p.state, p.connMayBeDead)
 	}
-	if p = p.after(outcome{reason: endComplete}); p.state != Watching || !p.connSuspect {
-		t.Fatalf("after the pause: %v, suspect is %v", p.state, p.connSuspect)
+	if p = p.afterStep(stepResult{reason: endComplete}); p.state != Watching || !p.connMayBeDead {
+		t.Fatalf("after the pause: %v, suspect is %v", p.state, p.connMayBeDead)
 	}
-	if p = p.after(outcome{reason: endClosed, rv: "10", accepted: true}); p.connSuspect {
+	if p = p.afterStep(stepResult{reason: endClosed, rv: "10", gotHTTPSuccess: true}); p.connMayBeDead {
 		t.Error("suspect for ever")
 	}
 }

@@ -8,22 +8,23 @@ import (
 )
 
 const (
-	// watchListIdleTimeout is how long a streaming list may stall. The server streams from memory
-	// and checks freshness within 3 s, but a proxy or aggregated API may never send the final
-	// bookmark.
+	// watchListIdleTimeout is how long a streaming list may receive no data. It can be short,
+	// because the API server streams from memory after a freshness check of at most 3 s. It is
+	// needed because a proxy or aggregated API may never send the final bookmark.
 	watchListIdleTimeout = 10 * time.Second
-	// watchListDeadline bounds a whole streaming list, excluding backpressure. It detects a missing
-	// bookmark on a busy resource. Larger lists fall back to paging, which has no deadline.
+	// watchListDeadline limits the duration of a streaming list, excluding backpressure. It detects
+	// a missing final bookmark when other events keep arriving. A list that takes longer falls back
+	// to paging, which has no deadline.
 	watchListDeadline = 2 * time.Minute
 )
 
 // watchList performs a streaming list (KEP-3157): one watch request returns the existing objects, a
 // bookmark, and then all later changes. It returns at the bookmark and leaves the stream open.
-func (r *Reflector) watchList(ctx context.Context, m machine) outcome {
-	l := listing{reflector: r, startTime: time.Now()}
-	s, err := r.open(ctx, r.requestFor(m), r.watchListOptions(m))
+func (r *Reflector) watchList(ctx context.Context, m loopState) stepResult {
+	l := listProgress{reflector: r, startTime: time.Now()}
+	s, err := r.openStream(ctx, r.nextRequest(m), r.watchListOptions(m))
 	if err != nil {
-		return r.finishOutcome(ctx, outcome{}, "watch-list", err)
+		return r.finishResult(ctx, stepResult{}, "watch-list", err)
 	}
 	l.deadline = s.openedAt.Add(watchListDeadline)
 	l.deadlineTimer = time.AfterFunc(watchListDeadline, func() { s.cancel(errWatchListDeadline) })
@@ -34,16 +35,16 @@ func (r *Reflector) watchList(ctx context.Context, m machine) outcome {
 	if err != nil {
 		l.abort()
 		s.close()
-		return r.streamOutcome(ctx, s, outcome{accepted: true}, "watch-list", err, errWatchListClosed)
+		return r.finishStreamResult(ctx, s, stepResult{gotHTTPSuccess: true}, "watch-list", err, errWatchListClosed)
 	}
 	s.idleTimeout = r.cfg.SilenceTimeout
 	l.format = s.detectedFormat
 	l.commit(resourceVersion, List{Cause: m.relistCause, Streamed: true, Pages: 1})
-	return outcome{reason: endComplete, endedAt: time.Now(), rv: resourceVersion, needsRelist: l.needsRelist, sawBookmark: true, stream: s}
+	return stepResult{reason: endComplete, endedAt: time.Now(), rv: resourceVersion, needsRelist: l.needsRelist, sawBookmark: true, stream: s}
 }
 
 // readInitialEvents reads up to the bookmark that ends the list, and returns its resourceVersion.
-func (l *listing) readInitialEvents(ctx context.Context, s *stream) (string, error) {
+func (l *listProgress) readInitialEvents(ctx context.Context, s *responseStream) (string, error) {
 	if err := l.reflector.initEventReader(s); err != nil {
 		return "", err
 	}

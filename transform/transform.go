@@ -8,10 +8,10 @@ import (
 )
 
 // Func converts a received object into the object to cache. It must be idempotent and safe for
-// concurrent use, and must not change the key, UID or resourceVersion. An error drops that state of
-// the object for every reader.
+// concurrent use, and must not change the key, UID or resourceVersion. If it returns an error, that
+// version of the object is not cached.
 //
-// The argument is borrowed, so call Own to retain it. The result may be borrowed too.
+// The argument points into the read buffer, so call Own to retain it. The result may do so too.
 type Func func(*wire.Object) (*wire.Object, error)
 
 // Cut returns a Func that strips the fields at paths without decoding.
@@ -41,8 +41,9 @@ func Default() Func {
 	)
 }
 
-// Typed decodes the object, calls change and encodes the result. Prefer Cut: Typed costs a decode
-// and an encode per event, and loses fields that T lacks. Facets keep their original values.
+// Typed returns a Func that decodes the object, calls change and encodes the result. Prefer Cut:
+// Typed costs a decode and an encode per event, and loses fields that T lacks. Facets (fields
+// extracted when the object arrived) keep their original values.
 func Typed[T any](change func(*T)) Func {
 	return func(o *wire.Object) (*wire.Object, error) {
 		t, err := wire.Decode[T](o)

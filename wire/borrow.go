@@ -14,29 +14,32 @@ import (
 	"millrace/wire/internal/protoscan"
 )
 
-// objectBuffer backs a borrowed Object, whose bytes are still in the read buffer. It is reused for
-// each object. Most listed objects are dropped or stripped, so an eager copy would be wasted.
+// objectBuffer holds the memory of a borrowed Object, one whose bytes are still in the read buffer.
+// It is reused for each object. Copying each object at once would be wasteful, because most listed
+// objects are then dropped or stripped.
 type objectBuffer struct {
 	object  Object
 	scanner *Scanner // interns the strings of owned copies; may be nil
 
-	// prefix precedes object.raw: the missing JSON kind and apiVersion, or the protobuf envelope.
+	// prefix holds the bytes to prepend to object.raw. In JSON, these are any missing kind and
+	// apiVersion. In protobuf, they are the envelope.
 	prefix []byte
 	// apiVersion and kind come from the protobuf envelope.
 	apiVersion, kind []byte
-	// managedFields is the range of that field in object.raw, so that Cut need not rescan it.
+	// managedFields locates metadata.managedFields in object.raw, so that Cut need not rescan it.
 	managedFields input.Range
 
-	encodedFacets string // a view of facetBuf; empty if the facets are unknown
-	facetBuf      []byte
+	encodedFields    string // the extracted field values, stored in encodedFieldsBuf; empty if unknown
+	encodedFieldsBuf []byte
 
 	jsonCutter     jsonscan.Cutter
 	protobufCutter protoscan.Cutter
 
-	unquoted []byte // storage for strings that needed decoding
+	unescapedStrings []byte // storage for unescaped JSON strings
 }
 
-// borrowJSON returns the scanned JSON object. It adds a missing kind or apiVersion from t.
+// borrowJSON returns the scanned JSON as a borrowed Object. It takes a missing kind or apiVersion
+// from t.
 func (b *objectBuffer) borrowJSON(in *input.Buffer, m *metadata.Fields, object input.Range, t jsonscan.TypeMeta) (*Object, error) {
 	if err := b.scanner.validate(in, m, in.Text(m.Kind)); err != nil {
 		return nil, err
@@ -48,33 +51,33 @@ func (b *objectBuffer) borrowJSON(in *input.Buffer, m *metadata.Fields, object i
 	}
 	start := object.To - len(raw)
 	b.managedFields = input.Range{From: m.ManagedFields.From - start, To: m.ManagedFields.To - start}
-	o := b.build(in, m, JSON, raw)
+	o := b.buildObject(in, m, JSON, raw)
 	if shift := len(b.prefix) - start; m.To > 0 && m.To+shift <= math.MaxUint32 {
 		o.metadataFrom, o.metadataTo = uint32(m.From+shift), uint32(m.To+shift)
 	}
 	return o, nil
 }
 
-// borrowProtobuf returns the scanned protobuf object, with a canonical envelope as prefix.
+// borrowProtobuf returns the scanned protobuf as a borrowed Object, in a canonical envelope.
 func (b *objectBuffer) borrowProtobuf(in *input.Buffer, m *metadata.Fields, apiVersion, kind, body []byte) (*Object, error) {
 	if err := b.scanner.validate(in, m, kind); err != nil {
 		return nil, err
 	}
 	b.apiVersion, b.kind = apiVersion, kind
 	b.prefix = protoscan.AppendEnvelope(b.prefix[:0], apiVersion, kind, len(body))
-	return b.build(in, m, Protobuf, slices.Clip(body)), nil
+	return b.buildObject(in, m, Protobuf, slices.Clip(body)), nil
 }
 
-// build resets b.object from the scan result m and the object's bytes raw.
-func (b *objectBuffer) build(in *input.Buffer, m *metadata.Fields, f Format, raw []byte) *Object {
+// buildObject overwrites b.object with the scanned metadata m and the object's bytes raw.
+func (b *objectBuffer) buildObject(in *input.Buffer, m *metadata.Fields, f Format, raw []byte) *Object {
 	o := &b.object
 	labels, owners := input.Reuse(o.labels), input.Reuse(o.owners)
-	b.unquoted = input.Reuse(b.unquoted)
-	b.facetBuf = input.Reuse(b.facetBuf)
+	b.unescapedStrings = input.Reuse(b.unescapedStrings)
+	b.encodedFieldsBuf = input.Reuse(b.encodedFieldsBuf)
 	if f == JSON || m.Facets.Tree.HasProtobufFacets() {
-		b.facetBuf = m.Facets.Encode(b.facetBuf, in)
+		b.encodedFieldsBuf = m.Facets.Encode(b.encodedFieldsBuf, in)
 	}
-	b.encodedFacets = unsafeString(b.facetBuf)
+	b.encodedFields = unsafeString(b.encodedFieldsBuf)
 	*o = Object{borrowedFrom: b, raw: raw, format: f, generation: m.Generation, deleting: m.Deleting}
 	o.setIdentity(in, m)
 	o.key.Namespace = b.scanner.intern(unsafeString(in.Text(m.Namespace)))
@@ -109,22 +112,22 @@ func (b *objectBuffer) borrowString(in *input.Buffer, s input.Span) string {
 	if !s.Escaped {
 		return unsafeString(in.Data[s.From:s.To])
 	}
-	from := len(b.unquoted)
-	b.unquoted = input.AppendUnquoted(b.unquoted, in.Data[s.From:s.To])
-	return unsafeString(b.unquoted[from:])
+	from := len(b.unescapedStrings)
+	b.unescapedStrings = input.AppendUnquoted(b.unescapedStrings, in.Data[s.From:s.To])
+	return unsafeString(b.unescapedStrings[from:])
 }
 
 func unsafeString(b []byte) string {
 	return unsafe.String(unsafe.SliceData(b), len(b)) //nolint:gosec // Borrowed strings alias the buffer; race builds detect misuse.
 }
 
-// maxLinearLabels is the label count up to which a linear search is cheaper than a map.
-const maxLinearLabels = 32
+// maxLabelsForLinearSearch is the label count up to which a linear search is cheaper than a map.
+const maxLabelsForLinearSearch = 32
 
-// appendLabels appends labels in linear time. For a duplicate key the last value wins.
+// appendLabels appends the scanned labels to labels. For a duplicate key the last value wins.
 func (b *objectBuffer) appendLabels(labels []label, in *input.Buffer, spans []metadata.MapEntry) []label {
 	var index map[string]int
-	if len(spans) > maxLinearLabels {
+	if len(spans) > maxLabelsForLinearSearch {
 		index = make(map[string]int, len(spans))
 	}
 	for _, entry := range spans {
@@ -161,7 +164,7 @@ func (b *objectBuffer) invalidate() {
 		return
 	}
 	o := &b.object
-	for _, used := range [][]byte{o.raw, b.unquoted, b.facetBuf} {
+	for _, used := range [][]byte{o.raw, b.unescapedStrings, b.encodedFieldsBuf} {
 		for i := range used {
 			used[i] = '#'
 		}
@@ -171,18 +174,18 @@ func (b *objectBuffer) invalidate() {
 	*o = Object{labels: o.labels[:0], owners: o.owners[:0], key: types.NamespacedName{Name: "an object that was not its holder's any more"}}
 }
 
-func (o *Object) prefix() []byte {
+func (o *Object) borrowedPrefix() []byte {
 	if o.borrowedFrom == nil {
 		return nil
 	}
 	return o.borrowedFrom.prefix
 }
 
-// length returns len(o.Bytes()) without allocating.
-func (o *Object) length() int { return len(o.prefix()) + len(o.raw) }
+// encodedLength returns len(o.Bytes()) without allocating.
+func (o *Object) encodedLength() int { return len(o.borrowedPrefix()) + len(o.raw) }
 
-// cloneMetadata returns an owned copy of o without its bytes. It always copies the owners, which
-// may share an allocation with o and would keep o's bytes alive.
+// cloneMetadata returns an owned copy of o without its bytes. It always copies the owner
+// references, because they may share an allocation with o and would then keep o's bytes in memory.
 func (o *Object) cloneMetadata() *Object {
 	n, owners := allocObject(len(o.owners))
 	*n = *o
@@ -193,11 +196,12 @@ func (o *Object) cloneMetadata() *Object {
 	}
 	n.labels = append([]label(nil), o.labels...)
 	o.borrowedFrom.scanner.internMetadata(n)
-	n.facets = o.borrowedFrom.scanner.internFacets(o.borrowedFrom.encodedFacets)
+	n.extracted = o.borrowedFrom.scanner.internExtractedFields(o.borrowedFrom.encodedFields)
 	return n
 }
 
-// allocObject allocates an Object and its owners, in one allocation for up to one owner.
+// allocObject allocates an Object and its owner references. A single owner shares the Object's
+// allocation.
 func allocObject(owners int) (*Object, []Owner) {
 	switch owners {
 	case 0:
@@ -213,7 +217,7 @@ func allocObject(owners int) (*Object, []Owner) {
 	}
 }
 
-// concat uses a strings.Builder, which unlike make does not zero the memory first.
+// concat joins two byte slices. It uses a strings.Builder to avoid zeroing the memory first.
 func concat(prefix, rest []byte) []byte {
 	var b strings.Builder
 	b.Grow(len(prefix) + len(rest))

@@ -8,7 +8,7 @@ import (
 	"millrace/wire/internal/protoscan"
 )
 
-// Changed reports whether two states of an object differ, without decoding them. It ignores
+// Changed reports whether two versions of an object differ, without decoding them. It ignores
 // managedFields, resourceVersion, the paths in except, and maps that hold only such fields. It
 // returns true when unsure, and for objects in different formats.
 //
@@ -22,16 +22,16 @@ func Changed(a, b *Object, except ...Path) bool {
 	case a.format != b.format:
 		return true
 	case a.format == Protobuf:
-		return protobufChanged(a, b, internalPaths(except))
+		return protobufChanged(a, b, toFieldPaths(except))
 	}
 	x, y := a.Bytes(), b.Bytes()
 	if bytes.Equal(x, y) {
 		return false
 	}
-	if differ, decided := jsonscan.DifferInOrder(x, y, internalPaths(except)); decided {
+	if differ, decided := jsonscan.DifferInOrder(x, y, toFieldPaths(except)); decided {
 		return differ
 	}
-	return jsonscan.DifferSorted(x, y, internalPaths(except))
+	return jsonscan.DifferSorted(x, y, toFieldPaths(except))
 }
 
 func protobufChanged(a, b *Object, ignored fieldpath.Ignored) bool {

@@ -34,17 +34,17 @@ func (o *Object) Cut(paths ...Path) (*Object, error) {
 		return o.Cut(paths[fieldpath.MaxPaths:]...)
 	}
 	if o.format == Protobuf {
-		return o.cutProtobuf(paths)
+		return o.stripProtobuf(paths)
 	}
-	return o.cutJSON(paths)
+	return o.stripJSON(paths)
 }
 
-func (o *Object) cutJSON(paths []Path) (*Object, error) {
+func (o *Object) stripJSON(paths []Path) (*Object, error) {
 	metadataAt := 0
 	if o.metadataTo > 0 && allUnderMetadata(paths) {
-		metadataAt = int(o.metadataFrom) - len(o.prefix())
-	} else if len(o.prefix()) > 0 {
-		o = o.Own() // A path may name a field in the prefix.
+		metadataAt = int(o.metadataFrom) - len(o.borrowedPrefix())
+	} else if len(o.borrowedPrefix()) > 0 {
+		o = o.Own() // A path may name kind or apiVersion, which Own copies into raw.
 	}
 	var cutter *jsonscan.Cutter
 	var managedFields input.Range
@@ -53,22 +53,22 @@ func (o *Object) cutJSON(paths []Path) (*Object, error) {
 	} else {
 		cutter = new(jsonscan.Cutter)
 	}
-	removed, err := cutter.Find(o.raw, internalPaths(paths), metadataAt, managedFields)
+	removed, err := cutter.Find(o.raw, toFieldPaths(paths), metadataAt, managedFields)
 	if err != nil {
 		return nil, fmt.Errorf("cut %s: %w", o.key, publicError(err))
 	}
 	if len(removed) == 0 {
 		return o, nil
 	}
-	stripped := o.withBytes(jsonscan.CopyWithout(o.prefix(), o.raw, removed))
-	stripped.metadataFrom, stripped.metadataTo = o.shiftedOffset(o.metadataFrom, removed), o.shiftedOffset(o.metadataTo, removed)
+	stripped := o.withStrippedBytes(jsonscan.CopyWithout(o.borrowedPrefix(), o.raw, removed))
+	stripped.metadataFrom, stripped.metadataTo = o.offsetAfterRemoval(o.metadataFrom, removed), o.offsetAfterRemoval(o.metadataTo, removed)
 	if stripped.metadataFrom == 0 || stripped.metadataTo == 0 {
 		stripped.metadataFrom, stripped.metadataTo = 0, 0
 	}
 	return stripped, nil
 }
 
-func (o *Object) cutProtobuf(paths []Path) (*Object, error) {
+func (o *Object) stripProtobuf(paths []Path) (*Object, error) {
 	apiVersion, kind, body := o.protobufParts()
 	for _, p := range paths {
 		if !protoscan.CanResolve(apiVersion, kind, fieldpath.Path(p)) {
@@ -79,17 +79,17 @@ func (o *Object) cutProtobuf(paths []Path) (*Object, error) {
 	if o.borrowedFrom != nil {
 		cutter = &o.borrowedFrom.protobufCutter
 	}
-	if raw := cutter.Cut(apiVersion, kind, body, internalPaths(paths)); raw != nil {
-		return o.withBytes(raw), nil
+	if raw := cutter.Cut(apiVersion, kind, body, toFieldPaths(paths)); raw != nil {
+		return o.withStrippedBytes(raw), nil
 	}
 	return o, nil
 }
 
-// withBytes returns an owned copy of o that holds the stripped bytes raw.
-func (o *Object) withBytes(raw []byte) *Object {
+// withStrippedBytes returns an owned copy of o that holds the stripped bytes raw.
+func (o *Object) withStrippedBytes(raw []byte) *Object {
 	stripped := o.cloneMetadata()
 	stripped.raw = raw
-	stripped.bytesSaved += uint32(o.length() - len(raw))
+	stripped.strippedBytes += uint32(o.encodedLength() - len(raw))
 	return stripped
 }
 
@@ -102,9 +102,10 @@ func allUnderMetadata(paths []Path) bool {
 	return true
 }
 
-// shiftedOffset returns the offset of pos after the removal, or 0 if pos was removed.
-func (o *Object) shiftedOffset(pos uint32, removed []input.Range) uint32 {
-	rawPos := int(pos) - len(o.prefix())
+// offsetAfterRemoval returns where the byte at pos ends up once the ranges are removed, or 0 if
+// that byte is removed too.
+func (o *Object) offsetAfterRemoval(pos uint32, removed []input.Range) uint32 {
+	rawPos := int(pos) - len(o.borrowedPrefix())
 	shift := 0
 	for _, r := range removed {
 		if r.From < rawPos && rawPos < r.To {

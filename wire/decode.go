@@ -13,8 +13,9 @@ import (
 // ErrNoUnmarshal means that a protobuf object was decoded into a type without protobuf support.
 var ErrNoUnmarshal = errors.New("the object is protobuf, and the type has no Unmarshal method; use a generated API type or wire.JSON")
 
-// unmarshal decodes protobuf into a *T. value is the T, which may itself be a pointer.
-func (o *Object) unmarshal(into any, value reflect.Value) error {
+// unmarshalProtobuf decodes o into the variable that into points to. value is that same variable.
+// If the variable is itself a pointer, its target is allocated first.
+func (o *Object) unmarshalProtobuf(into any, value reflect.Value) error {
 	if value.Kind() == reflect.Pointer {
 		value.Set(reflect.New(value.Type().Elem()))
 		into = value.Interface()
@@ -35,7 +36,7 @@ func (o *Object) unmarshal(into any, value reflect.Value) error {
 	return nil
 }
 
-// protobufParts returns the type and the body of a protobuf object.
+// protobufParts returns the apiVersion, kind and message body of a protobuf object.
 func (o *Object) protobufParts() (apiVersion, kind, body []byte) {
 	if b := o.borrowedFrom; b != nil {
 		return b.apiVersion, b.kind, o.raw

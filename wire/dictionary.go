@@ -13,7 +13,7 @@ const DictionarySize = compress.MaxDictionarySize
 // as any Packed object uses it. It is safe for concurrent use.
 type Dictionary struct {
 	codec   compress.Dictionary
-	scanner Scanner // interns the strings of unpacked objects
+	scanner Scanner // interns the strings of decompressed objects
 }
 
 // NewDictionary builds a Dictionary from a few hundred objects of one resource. It
@@ -34,7 +34,7 @@ func NewDictionary(samples []*Object) (*Dictionary, error) {
 // Size returns the dictionary's memory in bytes, excluding its decoder.
 func (d *Dictionary) Size() int { return d.codec.Size() }
 
-func (d *Dictionary) unpack(f Format, blob string) (o *Object, err error) {
+func (d *Dictionary) decompress(f Format, blob string) (o *Object, err error) {
 	err = d.codec.Decompress(blob, func(raw []byte) error {
 		o, err = d.scanner.Scan(f, raw)
 		return err

@@ -42,7 +42,7 @@
 //  11. A borrowed Object equals the result of Scan. A dropped event is never copied, and
 //     a kept event is copied once, without the stripped fields.
 //  12. A facet either equals the decoded field or is reported as unknown.
-//  13. A Packed object unpacks to an identical Object, even after newer dictionaries exist.
+//  13. A Packed object decompresses to an identical Object, even after newer dictionaries exist.
 //
 // An object that scans may still fail to decode. A truncated stream returns
 // io.ErrUnexpectedEOF, never a partial object. A stripped field reads as unset.

@@ -12,16 +12,17 @@ import (
 )
 
 var (
-	// ErrTooLarge means that a frame exceeds MaxFrame. The stream cannot continue.
+	// ErrTooLarge means that a watch event or list item exceeds MaxFrame. The stream cannot
+	// continue.
 	ErrTooLarge = input.ErrTooLarge
 
 	// ErrManyOwners rejects an object with more than 32768 owner references, which the
 	// standard decoder would accept.
 	ErrManyOwners = metadata.ErrManyOwners
 
-	// ErrMapEntry rejects a protobuf label or annotation whose key or value is not a string
-	// or overruns the entry. The standard decoder accepts that by reading into the next
-	// field, so Cut could change the entry's value. No encoder writes such an entry.
+	// ErrMapEntry rejects a protobuf label or annotation whose key or value is not a string or
+	// overruns the entry. No encoder writes such an entry. The standard decoder accepts it by
+	// reading into the next field, so stripping that field with Cut could change the entry's value.
 	ErrMapEntry = errors.New("a map entry that is not made of two strings")
 
 	errMissingName            = errors.New("no name in its metadata")

@@ -15,8 +15,8 @@ import (
 	"millrace/wire/internal/protoscan"
 )
 
-// MaxFrame is the size limit, 16 MiB, of a watch event or list item. It bounds memory
-// use at about ten times etcd's default request limit.
+// MaxFrame is the size limit, 16 MiB, of a watch event or list item. This is about ten times etcd's
+// default request limit.
 const MaxFrame = input.MaxFrame
 
 // EventType is the type of a watch event.
@@ -31,8 +31,8 @@ const (
 	Error    EventType = "ERROR"
 )
 
-// eventType converts name without allocating for the known types.
-func eventType(name []byte) EventType {
+// parseEventType converts name without allocating for the known types.
+func parseEventType(name []byte) EventType {
 	for _, t := range [...]EventType{Added, Modified, Deleted, Bookmark, Error} {
 		if string(t) == string(name) {
 			return t
@@ -45,8 +45,9 @@ func eventType(name []byte) EventType {
 type Event struct {
 	Type EventType
 
-	// Object is the new state, the final state for Deleted, and nil for Error. A Bookmark's object
-	// has a resourceVersion and no name. Object is borrowed until the next call to Next.
+	// Object is the object's new state, its final state for Deleted, and nil for Error. A
+	// Bookmark's object has a resourceVersion and no name. Object is valid only until the next call
+	// to Next.
 	Object *Object
 
 	// Status is set only for an Error event, which ends the stream.
@@ -59,17 +60,17 @@ type Event struct {
 
 // EventReader reads one watch stream. It is not safe for concurrent use.
 type EventReader struct {
-	format      Format
-	lexer       jsonscan.Lexer // protobuf streams use only its Buffer
-	fields      metadata.Fields
-	current     objectBuffer
-	needsResync bool  // true after a JSON syntax error
-	err         error // terminal error, returned by every later call
+	format         Format
+	lexer          jsonscan.Lexer // for protobuf, only the lexer's Buffer is used
+	scanResult     metadata.Fields
+	currentObject  objectBuffer
+	skipToNextLine bool  // true after a JSON syntax error
+	err            error // terminal error, returned by every later call
 }
 
 // Events returns a reader for the watch stream r. It reads on demand and never closes r.
 func (s *Scanner) Events(f Format, r io.Reader) *EventReader {
-	e := &EventReader{format: f, current: objectBuffer{scanner: s}, fields: s.newFields()}
+	e := &EventReader{format: f, currentObject: objectBuffer{scanner: s}, scanResult: s.newScanResult()}
 	e.lexer.Buffer = input.FromReader(r)
 	if f != JSON && f != Protobuf {
 		e.err = ErrFormat
@@ -84,7 +85,7 @@ func (s *Scanner) Events(f Format, r io.Reader) *EventReader {
 // permanent: io.EOF between frames, io.ErrUnexpectedEOF inside a frame, ErrTooLarge, ErrFormat, or
 // the source's error.
 func (e *EventReader) Next() (Event, error) {
-	e.current.invalidate()
+	e.currentObject.invalidate()
 	switch {
 	case e.err != nil:
 		return Event{}, e.err
@@ -97,9 +98,9 @@ func (e *EventReader) Next() (Event, error) {
 
 func (e *EventReader) nextJSON() (Event, error) {
 	l, in := &e.lexer, &e.lexer.Buffer
-	if e.needsResync {
+	if e.skipToNextLine {
 		l.SkipLine()
-		e.needsResync = false
+		e.skipToNextLine = false
 	}
 	if !l.BeginEvent() {
 		if e.err = in.Err; !errors.Is(e.err, io.EOF) {
@@ -108,26 +109,27 @@ func (e *EventReader) nextJSON() (Event, error) {
 		return Event{}, e.err
 	}
 	defer in.Release()
-	typeName, object := l.ScanEvent(&e.fields)
+	typeName, object := l.ScanEvent(&e.scanResult)
 	if in.Err != nil {
 		return Event{}, e.handleJSONError()
 	}
-	t := eventType(in.Text(typeName))
+	t := parseEventType(in.Text(typeName))
 	if t == Error {
-		return Event{Type: t, Status: jsonStatus(in.Data[object.From:object.To])}, nil
+		return Event{Type: t, Status: decodeJSONStatus(in.Data[object.From:object.To])}, nil
 	}
 	in.Reject(e.validateEvent(t))
-	o, err := e.current.borrowJSON(in, &e.fields, object, jsonscan.TypeMeta{})
+	o, err := e.currentObject.borrowJSON(in, &e.scanResult, object, jsonscan.TypeMeta{})
 	return newEvent(t, o, err)
 }
 
-// handleJSONError handles an error inside a frame. Only a syntax error is recoverable.
+// handleJSONError handles an error in the middle of an event. Only a syntax error is recoverable.
 func (e *EventReader) handleJSONError() error {
 	in := &e.lexer.Buffer
 	if _, ok := errors.AsType[*input.SyntaxError](in.Err); ok {
-		err := newScanError(in, &e.fields)
-		// Resync from the frame's start: a truncated frame may have run into the next one.
-		in.Err, in.Pos, e.needsResync = nil, 0, true
+		err := newScanError(in, &e.scanResult)
+		// Look for the next line from the start of this event. If the event was truncated, the
+		// lexer may already have read into the next one.
+		in.Err, in.Pos, e.skipToNextLine = nil, 0, true
 		return err
 	}
 	e.err = io.ErrUnexpectedEOF
@@ -145,32 +147,32 @@ func (e *EventReader) nextProtobuf() (Event, error) {
 		return Event{}, err
 	}
 	defer in.Release()
-	e.fields.Reset()
+	e.scanResult.Reset()
 	typeName, object, err := protoscan.ScanEvent(in.Data, frame)
 	if err != nil {
 		in.Reject(err)
-		return Event{}, newScanError(in, &e.fields)
+		return Event{}, newScanError(in, &e.scanResult)
 	}
-	t := eventType(in.Text(typeName))
+	t := parseEventType(in.Text(typeName))
 	if t == Error {
-		return Event{Type: t, Status: protobufStatus(in, object)}, nil
+		return Event{Type: t, Status: decodeProtobufStatus(in, object)}, nil
 	}
-	envelope := protoscan.ScanEnveloped(in, &e.fields, object)
+	envelope := protoscan.ScanEnveloped(in, &e.scanResult, object)
 	in.Reject(e.validateEvent(t))
-	o, err := e.current.borrowProtobuf(in, &e.fields, in.Text(envelope.APIVersion), in.Text(envelope.Kind), in.Text(envelope.Body))
+	o, err := e.currentObject.borrowProtobuf(in, &e.scanResult, in.Text(envelope.APIVersion), in.Text(envelope.Kind), in.Text(envelope.Body))
 	return newEvent(t, o, err)
 }
 
-// validateEvent checks the event's type and required fields. Skipping a bad event
-// silently would lose it while the resourceVersion advances.
+// validateEvent checks the event's type and required fields. A bad event must be reported, because
+// the resourceVersion advances past it and its change would otherwise be lost silently.
 func (e *EventReader) validateEvent(t EventType) error {
 	switch t {
 	case Added, Modified, Deleted:
-		if e.fields.Name.Empty() {
+		if e.scanResult.Name.Empty() {
 			return errMissingName
 		}
 	case Bookmark:
-		if e.fields.ResourceVersion.Empty() {
+		if e.scanResult.ResourceVersion.Empty() {
 			return errMissingResourceVersion
 		}
 	default:
@@ -191,27 +193,29 @@ func newEvent(t EventType, o *Object, err error) (Event, error) {
 	return event, nil
 }
 
-// maxQuotedPayload limits how much of a bad ERROR event appears in the Status message.
-const maxQuotedPayload = 512
+// maxPayloadBytesInMessage limits how much of a bad ERROR event appears in the Status message.
+const maxPayloadBytesInMessage = 512
 
-// jsonStatus decodes the payload of an ERROR event, which is a Status only by convention.
-func jsonStatus(object []byte) *metav1.Status {
+// decodeJSONStatus decodes the payload of an ERROR event. Any other payload than a Status becomes a
+// generic failure.
+func decodeJSONStatus(object []byte) *metav1.Status {
 	var status metav1.Status
 	if err := json.Unmarshal(object, &status); err != nil || status.Status == "" {
-		return fallbackStatus(fmt.Sprintf("%.*s", maxQuotedPayload, object))
+		return fallbackStatus(fmt.Sprintf("%.*s", maxPayloadBytesInMessage, object))
 	}
 	return &status
 }
 
-// protobufStatus also checks the envelope's kind, because other kinds can decode as a Status.
-func protobufStatus(in *input.Buffer, object input.Span) *metav1.Status {
+// decodeProtobufStatus decodes the payload of an ERROR event. It checks the envelope's kind,
+// because other kinds can also decode as a Status.
+func decodeProtobufStatus(in *input.Buffer, object input.Span) *metav1.Status {
 	var status metav1.Status
 	e, err := protoscan.OpenEnvelope(in.Data, object)
 	if err == nil && string(in.Text(e.Kind)) == "Status" && status.Unmarshal(in.Text(e.Body)) == nil && status.Status != "" {
 		status.Kind, status.APIVersion = "Status", string(in.Text(e.APIVersion))
 		return &status
 	}
-	return fallbackStatus(fmt.Sprintf("%.*q", maxQuotedPayload, in.Text(object)))
+	return fallbackStatus(fmt.Sprintf("%.*q", maxPayloadBytesInMessage, in.Text(object)))
 }
 
 func fallbackStatus(payload string) *metav1.Status {

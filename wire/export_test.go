@@ -4,10 +4,10 @@ import "millrace/wire/internal/jsonscan"
 
 // ChangedCanonically is Changed without the fast path.
 func ChangedCanonically(a, b *Object, except ...Path) bool {
-	return jsonscan.DifferSorted(a.raw, b.raw, internalPaths(except))
+	return jsonscan.DifferSorted(a.raw, b.raw, toFieldPaths(except))
 }
 
 // ChangedInLockstep is the fast path of Changed alone.
 func ChangedInLockstep(a, b *Object, except ...Path) (changed, sure bool) {
-	return jsonscan.DifferInOrder(a.raw, b.raw, internalPaths(except))
+	return jsonscan.DifferInOrder(a.raw, b.raw, toFieldPaths(except))
 }

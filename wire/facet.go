@@ -42,12 +42,12 @@ func NewFacetOf[T any](path string) Facet {
 	return f
 }
 
-// Supports reports whether a scan can extract the facet from objects in that format.
+// Supports reports whether a scan can extract this field from objects in the given format.
 func (f Facet) Supports(format Format) bool {
 	return format != Protobuf || f.def == nil || f.def.InProtobuf
 }
 
-// String returns the facet's path.
+// String returns the path of the extracted field.
 func (f Facet) String() string {
 	if f.def == nil {
 		return ""
@@ -55,7 +55,7 @@ func (f Facet) String() string {
 	return f.def.Path
 }
 
-func newFacetTree(facets []Facet) *facet.Tree {
+func newExtractionTree(facets []Facet) *facet.Tree {
 	if len(facets) == 0 {
 		return nil
 	}
@@ -66,86 +66,87 @@ func newFacetTree(facets []Facet) *facet.Tree {
 	return facet.NewTree(defs)
 }
 
-// Facet returns the first value of f, or "" if it has none. If known is false, the caller must
-// decode the object instead.
+// Facet returns the first value of the extracted field f, or "" if the object lacks the field. If
+// known is false, the value was not extracted and the caller must decode the object instead.
 //
-// A facet is known only if the object's Scanner has it and it Supports the object's format. An
-// object's facets share 1 KiB, assigned in the Scanner's order; a facet that does not fit is
+// A value is known only if f was passed to the object's Scanner and supports the object's format.
+// An object's facets share 1 KiB, assigned in the Scanner's order; a facet that does not fit is
 // unknown. With more than 1024 values, all facets are unknown.
 func (o *Object) Facet(f Facet) (value string, known bool) {
-	return facet.FirstValue(o.findFacet(f))
+	return facet.FirstValue(o.findExtractedField(f))
 }
 
-// Facets sets values[i] to the value of list[i] in one pass, and reports whether all are known.
+// Facets reads several extracted fields in one pass. It sets values[i] to the value of list[i], and
+// reports whether all values are known.
 func (o *Object) Facets(list []Facet, values []string) (known bool) {
 	if o.borrowedFrom != nil {
-		return findFirstValues(o.borrowedFrom.facetTree(), o.borrowedFrom.encodedFacets, list, values, o.format)
+		return readFirstValues(o.borrowedFrom.extractionTree(), o.borrowedFrom.encodedFields, list, values, o.format)
 	}
-	return o.facets.firstValues(list, values, o.format)
+	return o.extracted.readFirstValues(list, values, o.format)
 }
 
-// FacetValues is like Facet, but returns every value of a path with [], in list order.
+// FacetValues is like Facet, but returns every value of a path that contains [], in list order.
 func (o *Object) FacetValues(f Facet) (values []string, known bool) {
-	return facet.AllValues(o.findFacet(f))
+	return facet.AllValues(o.findExtractedField(f))
 }
 
-// WithFacetsOf returns o with the facets of from. A transform that encodes an object
-// again uses it to keep the values that the API server sent, as Cut does.
+// WithFacetsOf returns a copy of o that has the extracted fields of the object from. A transform
+// that re-encodes an object uses it to keep the values that the API server sent.
 func (o *Object) WithFacetsOf(from *Object) *Object {
 	n := *o.Own()
-	n.facets = from.facets
+	n.extracted = from.extracted
 	if from.borrowedFrom != nil {
-		n.facets = from.borrowedFrom.scanner.internFacets(from.borrowedFrom.encodedFacets)
+		n.extracted = from.borrowedFrom.scanner.internExtractedFields(from.borrowedFrom.encodedFields)
 	}
 	if from.format == Protobuf {
-		n.facets = n.facets.onlyProtobuf()
+		n.extracted = n.extracted.keepProtobufFields()
 	}
 	return &n
 }
 
-func (o *Object) findFacet(f Facet) (values string, known bool) {
+func (o *Object) findExtractedField(f Facet) (values string, known bool) {
 	if o.borrowedFrom != nil {
-		return o.borrowedFrom.facetTree().Find(o.borrowedFrom.encodedFacets, f.def, o.format == Protobuf)
+		return o.borrowedFrom.extractionTree().Find(o.borrowedFrom.encodedFields, f.def, o.format == Protobuf)
 	}
-	return o.facets.find(f, o.format)
+	return o.extracted.find(f, o.format)
 }
 
-// facetValues holds an object's facets. Objects with equal values share one instance.
-type facetValues struct {
+// extractedFields holds an object's facet values. Objects with equal values share one instance.
+type extractedFields struct {
 	tree *facet.Tree
 	// encoded is the output of facet.Collector.Encode.
 	encoded string
 }
 
-func (v *facetValues) find(f Facet, format Format) (values string, known bool) {
+func (v *extractedFields) find(f Facet, format Format) (values string, known bool) {
 	if v == nil {
 		return "", false
 	}
 	return v.tree.Find(v.encoded, f.def, format == Protobuf)
 }
 
-func (v *facetValues) firstValues(list []Facet, values []string, format Format) (known bool) {
+func (v *extractedFields) readFirstValues(list []Facet, values []string, format Format) (known bool) {
 	if v == nil {
 		return false
 	}
-	return findFirstValues(v.tree, v.encoded, list, values, format)
+	return readFirstValues(v.tree, v.encoded, list, values, format)
 }
 
-func (o *Object) facetSize() int {
+func (o *Object) extractedFieldsSize() int {
 	if o.borrowedFrom != nil {
-		return (&facetValues{encoded: o.borrowedFrom.encodedFacets}).size()
+		return (&extractedFields{encoded: o.borrowedFrom.encodedFields}).size()
 	}
-	return o.facets.size()
+	return o.extracted.size()
 }
 
-func (v *facetValues) size() int {
+func (v *extractedFields) size() int {
 	if v == nil || v.encoded == "" {
 		return 0
 	}
 	return int(unsafe.Sizeof(*v)) + len(v.encoded)
 }
 
-func findFirstValues(t *facet.Tree, encoded string, list []Facet, values []string, format Format) (known bool) {
+func readFirstValues(t *facet.Tree, encoded string, list []Facet, values []string, format Format) (known bool) {
 	if t == nil || encoded == "" {
 		return false
 	}
@@ -164,18 +165,18 @@ func findFirstValues(t *facet.Tree, encoded string, list []Facet, values []strin
 	return found == len(list)
 }
 
-// onlyProtobuf marks the facets that a protobuf scan cannot extract as unknown,
-// so that they do not read as empty on a JSON object.
-func (v *facetValues) onlyProtobuf() *facetValues {
+// keepProtobufFields returns v with every field that a protobuf scan cannot extract set to unknown.
+// Otherwise those fields would read as empty once the values are attached to a JSON object.
+func (v *extractedFields) keepProtobufFields() *extractedFields {
 	if v == nil || !slices.Contains(v.tree.InProtobuf, false) {
 		return v
 	}
-	return &facetValues{v.tree, v.tree.OnlyProtobuf(v.encoded)}
+	return &extractedFields{v.tree, v.tree.OnlyProtobuf(v.encoded)}
 }
 
-func (b *objectBuffer) facetTree() *facet.Tree {
+func (b *objectBuffer) extractionTree() *facet.Tree {
 	if b.scanner == nil {
 		return nil
 	}
-	return b.scanner.facetTree
+	return b.scanner.extractionTree
 }

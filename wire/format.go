@@ -2,7 +2,7 @@ package wire
 
 import "errors"
 
-// Format is the encoding of one response. A server may answer a protobuf request in JSON.
+// Format is the encoding of one response. A server may respond to a protobuf request in JSON.
 type Format uint8
 
 const (

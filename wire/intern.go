@@ -6,8 +6,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// Interner limits. Repeated strings are short, and a workload has hundreds of label keys; the
-// remaining capacity absorbs per-run label values.
+// These limit the length and the number of interned strings. Repeated strings are short. A workload
+// has only hundreds of label keys, which leaves room for the label values of each run.
 const (
 	maxInternedLength  = 128
 	maxInternedStrings = 4096
@@ -18,7 +18,7 @@ const (
 // to the current generation, so repeated strings stay. A nil interner only copies.
 type interner struct{ current, previous map[string]string }
 
-// get returns the shared copy of text, which may be borrowed.
+// get returns the shared copy of text. It does not retain text itself.
 func (in *interner) get(text string) string {
 	if in == nil || len(text) > maxInternedLength {
 		return strings.Clone(text)
@@ -47,7 +47,7 @@ func (in *interner) put(s string) {
 	in.current[s] = s
 }
 
-// intern returns an owned copy of text, which is shared unless s is nil.
+// intern returns a copy of text that is safe to keep. Equal strings share a copy unless s is nil.
 func (s *Scanner) intern(text string) string {
 	if s == nil {
 		return strings.Clone(text)
@@ -57,23 +57,23 @@ func (s *Scanner) intern(text string) string {
 	return s.interner.get(text)
 }
 
-// maxInternedFacets is the number of distinct facet values at which the table is reset.
-const maxInternedFacets = 1024
+// maxInternedFieldSets is the size at which Scanner.internedFields is cleared.
+const maxInternedFieldSets = 1024
 
-func (s *Scanner) internFacets(encoded string) *facetValues {
+func (s *Scanner) internExtractedFields(encoded string) *extractedFields {
 	if encoded == "" {
 		return nil
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if shared := s.internedFacets[encoded]; shared != nil {
+	if shared := s.internedFields[encoded]; shared != nil {
 		return shared
 	}
-	if s.internedFacets == nil || len(s.internedFacets) >= maxInternedFacets {
-		s.internedFacets = map[string]*facetValues{}
+	if s.internedFields == nil || len(s.internedFields) >= maxInternedFieldSets {
+		s.internedFields = map[string]*extractedFields{}
 	}
-	f := &facetValues{tree: s.facetTree, encoded: strings.Clone(encoded)}
-	s.internedFacets[f.encoded] = f
+	f := &extractedFields{tree: s.extractionTree, encoded: strings.Clone(encoded)}
+	s.internedFields[f.encoded] = f
 	return f
 }
 

@@ -18,28 +18,28 @@ type ListMeta struct {
 }
 
 // List streams one page of a list, and calls item with each object before reading the next. The
-// object is borrowed until item returns. An item without kind and apiVersion gets them from the
-// list, if the list's fields come first. In protobuf they must come first, and the generic kind
-// "List" is rejected.
+// object is valid only until item returns. An object without kind and apiVersion inherits them from
+// the list, if the list declares them before its items. A protobuf list must do so, and must not
+// have the generic kind "List".
 //
 // An unreadable item is passed as a *ScanError. It still exists on the server, so the caller must
 // not treat it as deleted. If item returns an error, List stops and returns that error unwrapped.
 // Any other error means that the page is incomplete: the source's error, io.ErrUnexpectedEOF,
 // ErrTooLarge, ErrFormat or a *SyntaxError.
 func (s *Scanner) List(f Format, r io.Reader, item func(*Object, error) error) (ListMeta, error) {
-	p := pageReader{current: objectBuffer{scanner: s}, fields: s.newFields(), onItem: item}
+	p := pageReader{currentObject: objectBuffer{scanner: s}, scanResult: s.newScanResult(), onItem: item}
 	p.lexer.Buffer = input.FromReader(r)
 	var list metadata.List
 	switch f {
 	case JSON:
-		p.lexer.ScanList(&list, &p.fields, p.jsonItem)
+		p.lexer.ScanList(&list, &p.scanResult, p.handleJSONItem)
 	case Protobuf:
-		protoscan.ScanList(&p.lexer.Buffer, &list, &p.fields, p.protobufItem)
+		protoscan.ScanList(&p.lexer.Buffer, &list, &p.scanResult, p.handleProtobufItem)
 	default:
 		return ListMeta{}, ErrFormat
 	}
 	switch in := &p.lexer.Buffer; {
-	case p.stopped:
+	case p.stoppedByCallback:
 		return ListMeta{}, in.Err
 	case in.Err != nil:
 		return ListMeta{}, fmt.Errorf("read list: %w", publicError(input.UnexpectedEOF(in.Err)))
@@ -53,32 +53,32 @@ func (s *Scanner) List(f Format, r io.Reader, item func(*Object, error) error) (
 
 // pageReader turns the scanned items of one list page into Objects.
 type pageReader struct {
-	lexer   jsonscan.Lexer // protobuf lists use only its Buffer
-	fields  metadata.Fields
-	current objectBuffer
-	onItem  func(*Object, error) error
-	stopped bool // true if lexer.Err came from onItem
+	lexer             jsonscan.Lexer // for protobuf, only the lexer's Buffer is used
+	scanResult        metadata.Fields
+	currentObject     objectBuffer
+	onItem            func(*Object, error) error
+	stoppedByCallback bool // true if lexer.Err came from onItem
 }
 
-func (p *pageReader) jsonItem(object input.Range, t jsonscan.TypeMeta) {
+func (p *pageReader) handleJSONItem(object input.Range, t jsonscan.TypeMeta) {
 	p.requireName()
-	p.deliver(p.current.borrowJSON(&p.lexer.Buffer, &p.fields, object, t))
+	p.deliverItem(p.currentObject.borrowJSON(&p.lexer.Buffer, &p.scanResult, object, t))
 }
 
-func (p *pageReader) protobufItem(apiVersion, kind, body []byte) {
+func (p *pageReader) handleProtobufItem(apiVersion, kind, body []byte) {
 	p.requireName()
-	p.deliver(p.current.borrowProtobuf(&p.lexer.Buffer, &p.fields, apiVersion, kind, body))
+	p.deliverItem(p.currentObject.borrowProtobuf(&p.lexer.Buffer, &p.scanResult, apiVersion, kind, body))
 }
 
 func (p *pageReader) requireName() {
-	if p.fields.Name.Empty() {
+	if p.scanResult.Name.Empty() {
 		p.lexer.Reject(errMissingName)
 	}
 }
 
-func (p *pageReader) deliver(o *Object, err error) {
+func (p *pageReader) deliverItem(o *Object, err error) {
 	if err := p.onItem(o, err); err != nil {
-		p.lexer.Err, p.stopped = err, true
+		p.lexer.Err, p.stoppedByCallback = err, true
 	}
-	p.current.invalidate()
+	p.currentObject.invalidate()
 }

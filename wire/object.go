@@ -17,7 +17,7 @@ import (
 // one goroutine, until the next read. So are their labels, owners and facets. Call Own to keep one.
 // The key, UID and resourceVersion are always safe to keep.
 type Object struct {
-	// raw is the JSON object or the protobuf envelope, without objectBuffer.prefix if borrowed.
+	// raw is the encoded object. In a borrowed Object, it lacks the leading borrowedFrom.prefix.
 	raw []byte
 
 	key             types.NamespacedName
@@ -25,17 +25,18 @@ type Object struct {
 	resourceVersion string // shares one allocation with key.Name and uid
 
 	generation int64
-	labels     []label // in wire order, with unique keys
+	labels     []label // in the order received, with unique keys
 	owners     []Owner
-	facets     *facetValues // nil if unknown
+	extracted  *extractedFields // the facet values; nil if unknown
 
-	// borrowedFrom is nil if the object is owned.
+	// borrowedFrom is the reusable buffer that holds this object, or nil if the object owns its
+	// memory.
 	borrowedFrom *objectBuffer
 
 	// metadataFrom and metadataTo locate the "metadata" value in Bytes, to speed up Cut. They are 0
 	// in protobuf, and if metadata is missing or duplicated.
 	metadataFrom, metadataTo uint32
-	bytesSaved               uint32 // total bytes stripped by Cut
+	strippedBytes            uint32 // total bytes stripped by Cut
 	format                   Format
 	deleting                 bool
 }
@@ -75,7 +76,7 @@ func (o *Object) Label(key string) (string, bool) {
 	return "", false
 }
 
-// Labels iterates over the labels in wire order.
+// Labels iterates over the labels in the order that the server sent them.
 func (o *Object) Labels() iter.Seq2[string, string] {
 	return func(yield func(string, string) bool) {
 		for i := range o.labels {
@@ -86,7 +87,7 @@ func (o *Object) Labels() iter.Seq2[string, string] {
 	}
 }
 
-// Owners returns the owner references in wire order. The caller must not modify the slice.
+// Owners returns the owner references in their original order. The caller must not modify them.
 func (o *Object) Owners() []Owner { return o.owners }
 
 // Controller returns the owner reference with controller: true, if there is one.
@@ -107,15 +108,15 @@ func (o *Object) Format() Format { return o.format }
 
 // Bytes returns the encoded object in a form that Scan accepts. The caller must not modify it.
 func (o *Object) Bytes() []byte {
-	if prefix := o.prefix(); len(prefix) > 0 {
+	if prefix := o.borrowedPrefix(); len(prefix) > 0 {
 		return concat(prefix, o.raw)
 	}
 	return o.raw
 }
 
-// Size returns the object's memory in bytes once owned. Shared strings count in full.
+// Size returns the memory in bytes that an owned copy of o uses. It includes interned strings.
 func (o *Object) Size() int {
-	n := int(unsafe.Sizeof(*o)) + o.length() + len(o.key.Name) + len(o.key.Namespace) + len(o.uid) + len(o.resourceVersion)
+	n := int(unsafe.Sizeof(*o)) + o.encodedLength() + len(o.key.Name) + len(o.key.Namespace) + len(o.uid) + len(o.resourceVersion)
 	for i := range o.labels {
 		n += int(unsafe.Sizeof(o.labels[i])) + len(o.labels[i].key) + len(o.labels[i].value)
 	}
@@ -123,11 +124,11 @@ func (o *Object) Size() int {
 		owner := &o.owners[i]
 		n += int(unsafe.Sizeof(*owner)) + len(owner.APIVersion) + len(owner.Kind) + len(owner.Name) + len(owner.UID)
 	}
-	return n + o.facetSize()
+	return n + o.extractedFieldsSize()
 }
 
 // Saved returns the number of bytes that Cut has stripped since the scan.
-func (o *Object) Saved() int { return int(o.bytesSaved) }
+func (o *Object) Saved() int { return int(o.strippedBytes) }
 
 // Annotation returns the value of an annotation and whether it is set. It reads the
 // object's bytes on each call, so it has no size limit and does not see an annotation

@@ -15,7 +15,7 @@ import (
 type Packer struct {
 	dictionary   *Dictionary
 	encoder      compress.Encoder
-	verifyBuffer objectBuffer // reused by roundTrips
+	verifyBuffer objectBuffer // scratch space for verifying each compressed object
 }
 
 // Packer returns a Packer that favors small output over speed.
@@ -33,13 +33,13 @@ func (d *Dictionary) newPacker(level compress.Level) (*Packer, error) {
 	return &Packer{dictionary: d, encoder: e}, nil
 }
 
-// Pack returns a compressed copy of o, which may be borrowed. It returns nil if compression saves
-// no space or the copy would not unpack to an identical object, as happens when scanned metadata
-// such as labels was stripped.
+// Pack returns a compressed copy of o and does not retain o. It returns nil if compression saves no
+// space. It also returns nil if the copy would not decompress to an identical object, as happens
+// when scanned metadata such as labels was stripped.
 func (p *Packer) Pack(o *Object) *Packed {
 	o = o.Own()
 	blob := p.encoder.Compress(o.raw)
-	if len(blob) >= len(o.raw) || !fitsPacked(o) {
+	if len(blob) >= len(o.raw) || !identityFitsLengthFields(o) {
 		return nil
 	}
 	packed := p.newPacked(o, blob)
@@ -49,22 +49,23 @@ func (p *Packer) Pack(o *Object) *Packed {
 	return packed
 }
 
-// roundTrips reports whether packed unpacks to o. It borrows the result to avoid a copy.
+// roundTrips reports whether packed decompresses to an object identical to o.
 func (p *Packer) roundTrips(packed *Packed, o *Object) (same bool) {
-	err := p.dictionary.codec.Decompress(packed.blob(), func(raw []byte) error {
+	err := p.dictionary.codec.Decompress(packed.compressedBytes(), func(raw []byte) error {
 		p.verifyBuffer.scanner = &p.dictionary.scanner
 		unpacked, err := p.verifyBuffer.scan(packed.format, raw)
 		if err == nil {
-			packed.restore(unpacked)
-			same = identical(o, unpacked)
+			packed.restoreUnscannedFields(unpacked)
+			same = objectsIdentical(o, unpacked)
 		}
 		return err
 	})
 	return err == nil && same
 }
 
-// fitsPacked reports whether o fits the length fields of Packed, as every valid object does.
-func fitsPacked(o *Object) bool {
+// identityFitsLengthFields reports whether the key, UID and resourceVersion of o are short enough
+// for the length fields of Packed. This is true of every valid object.
+func identityFitsLengthFields(o *Object) bool {
 	return len(o.key.Namespace) <= math.MaxUint8 && len(o.key.Name) <= math.MaxUint16 &&
 		len(o.uid) <= math.MaxUint8 && len(o.resourceVersion) <= math.MaxUint8
 }
@@ -78,28 +79,28 @@ func (p *Packer) newPacked(o *Object, blob []byte) *Packed {
 	b.WriteString(o.resourceVersion)
 	b.Write(blob)
 	return &Packed{
-		data:         b.String(),
-		dictionary:   p.dictionary,
-		facets:       o.facets,
-		bytesSaved:   o.bytesSaved,
-		plainSize:    uint32(min(o.Size(), math.MaxUint32)),
-		format:       o.format,
-		namespaceLen: uint8(len(o.key.Namespace)),
-		nameLen:      uint16(len(o.key.Name)),
-		uidLen:       uint8(len(o.uid)),
-		versionLen:   uint8(len(o.resourceVersion)),
+		data:             b.String(),
+		dictionary:       p.dictionary,
+		extracted:        o.extracted,
+		strippedBytes:    o.strippedBytes,
+		uncompressedSize: uint32(min(o.Size(), math.MaxUint32)),
+		format:           o.format,
+		namespaceLen:     uint8(len(o.key.Namespace)),
+		nameLen:          uint16(len(o.key.Name)),
+		uidLen:           uint8(len(o.uid)),
+		versionLen:       uint8(len(o.resourceVersion)),
 	}
 }
 
-// identical reports whether two objects are equal in every field. Only b may be borrowed.
-func identical(a, b *Object) bool {
+// objectsIdentical reports whether two objects are equal in every field. Only b may be borrowed.
+func objectsIdentical(a, b *Object) bool {
 	return a.key == b.key && a.uid == b.uid && a.resourceVersion == b.resourceVersion &&
 		a.generation == b.generation && a.deleting == b.deleting && a.format == b.format &&
-		a.bytesSaved == b.bytesSaved && a.metadataFrom == b.metadataFrom && a.metadataTo == b.metadataTo && a.facets == b.facets &&
+		a.strippedBytes == b.strippedBytes && a.metadataFrom == b.metadataFrom && a.metadataTo == b.metadataTo && a.extracted == b.extracted &&
 		slices.Equal(a.labels, b.labels) && slices.Equal(a.owners, b.owners) && sameBytes(a.raw, b)
 }
 
 func sameBytes(raw []byte, o *Object) bool {
-	rest, ok := bytes.CutPrefix(raw, o.prefix())
+	rest, ok := bytes.CutPrefix(raw, o.borrowedPrefix())
 	return ok && bytes.Equal(rest, o.raw)
 }

@@ -41,8 +41,8 @@ func unpacked(tb testing.TB, p *wire.Packed) *wire.Object {
 	return o
 }
 
-// identical finds what differs in all that can be asked of two objects.
-func identical(a, b *wire.Object) error {
+// objectsIdentical finds what differs in all that can be asked of two objects.
+func objectsIdentical(a, b *wire.Object) error {
 	ac, aok := a.Controller()
 	bc, bok := b.Controller()
 	switch {
@@ -81,14 +81,14 @@ func TestPackRoundTrips(t *testing.T) {
 					t.Errorf("%s takes %d bytes of %d", o, packed.Size(), o.Size())
 				}
 				back := unpacked(t, packed)
-				if err := identical(o, back); err != nil {
+				if err := objectsIdentical(o, back); err != nil {
 					t.Error(err)
 				}
 				// What it can do besides is as before, too.
 				if wire.Changed(o, back) {
 					t.Errorf("%s has changed", o)
 				}
-				if err := identical(cut(t, o, wire.Path{"metadata", "labels"}), cut(t, back, wire.Path{"metadata", "labels"})); err != nil {
+				if err := objectsIdentical(cut(t, o, wire.Path{"metadata", "labels"}), cut(t, back, wire.Path{"metadata", "labels"})); err != nil {
 					t.Error(err)
 				}
 			}
@@ -117,7 +117,7 @@ func TestPackRoundTripsRandomObjects(t *testing.T) {
 		}
 		if packed := p.Pack(o); packed != nil {
 			came++
-			if err := identical(o, unpacked(t, packed)); err != nil {
+			if err := objectsIdentical(o, unpacked(t, packed)); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -201,7 +201,7 @@ func TestOldDictionaryStaysReadable(t *testing.T) {
 		all = append(all, packer(t, k.some(t, uint64(i/10), 4+i/10)...).Pack(o))
 	}
 	for i, p := range all {
-		if err := identical(objects[i], unpacked(t, p)); err != nil {
+		if err := objectsIdentical(objects[i], unpacked(t, p)); err != nil {
 			t.Error(err)
 		}
 	}
@@ -215,7 +215,7 @@ func TestDictionarySizeIsLimited(t *testing.T) {
 	o := packables[2].some(t, 1, 1)[0]
 	if p := empty.Pack(o); p == nil {
 		t.Error("nothing is packed without a sample")
-	} else if err := identical(o, unpacked(t, p)); err != nil {
+	} else if err := objectsIdentical(o, unpacked(t, p)); err != nil {
 		t.Error(err)
 	}
 }
@@ -233,7 +233,7 @@ func TestConcurrentUnpack(t *testing.T) {
 			for i, p := range all {
 				o, err := p.Object()
 				if err == nil {
-					err = identical(objects[i], o)
+					err = objectsIdentical(objects[i], o)
 				}
 				if err != nil {
 					t.Error(err)
@@ -288,7 +288,7 @@ func FuzzPack(f *testing.F) {
 			}
 			back, err := packed.Object()
 			if err == nil {
-				err = identical(o, back)
+				err = objectsIdentical(o, back)
 			}
 			if err != nil {
 				t.Fatal(err)

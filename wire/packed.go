@@ -9,16 +9,16 @@ import (
 	"millrace/wire/internal/facet"
 )
 
-// Packed is a compressed Object, about a tenth of the size, whose identity and facets stay
-// readable. It is immutable and safe for concurrent use. The strings it returns keep the whole
-// Packed in memory, so clone any that must outlive it.
+// Packed is a compressed Object, about a tenth of the size. Its key, UID, resourceVersion and
+// extracted fields are readable without decompressing. It is immutable and safe for concurrent use.
+// The strings it returns keep the whole Packed in memory, so clone any that must outlive it.
 type Packed struct {
-	// data holds the namespace, name, UID, resourceVersion and compressed blob in one allocation.
-	data       string
-	dictionary *Dictionary
-	facets     *facetValues
-	bytesSaved uint32
-	plainSize  uint32
+	// data concatenates the namespace, name, UID, resourceVersion and compressed bytes.
+	data             string
+	dictionary       *Dictionary
+	extracted        *extractedFields
+	strippedBytes    uint32
+	uncompressedSize uint32
 
 	nameLen                          uint16
 	namespaceLen, uidLen, versionLen uint8
@@ -42,50 +42,52 @@ func (p *Packed) UID() types.UID { return types.UID(p.data[p.nameEnd():p.uidEnd(
 // ResourceVersion returns the object's resourceVersion.
 func (p *Packed) ResourceVersion() string { return p.data[p.uidEnd():p.versionEnd()] }
 
-// Facet is like Object.Facet, and does not decompress.
+// Facet returns an extracted field without decompressing. See Object.Facet.
 func (p *Packed) Facet(f Facet) (value string, known bool) {
-	return facet.FirstValue(p.facets.find(f, p.format))
+	return facet.FirstValue(p.extracted.find(f, p.format))
 }
 
-// Facets is like Object.Facets, and does not decompress.
+// Facets reads several extracted fields without decompressing. See Object.Facets.
 func (p *Packed) Facets(list []Facet, values []string) (known bool) {
-	return p.facets.firstValues(list, values, p.format)
+	return p.extracted.readFirstValues(list, values, p.format)
 }
 
-// FacetValues is like Object.FacetValues, and does not decompress.
+// FacetValues returns all values of an extracted field. See Object.FacetValues.
 func (p *Packed) FacetValues(f Facet) (values []string, known bool) {
-	return facet.AllValues(p.facets.find(f, p.format))
+	return facet.AllValues(p.extracted.find(f, p.format))
 }
 
 // Dictionary returns the dictionary that the object was compressed with.
 func (p *Packed) Dictionary() *Dictionary { return p.dictionary }
 
-// Size returns the memory in bytes, including shared facets but not the dictionary.
-func (p *Packed) Size() int { return int(unsafe.Sizeof(*p)) + len(p.data) + p.facets.size() }
+// Size returns the memory that p uses in bytes, including extracted fields but not the dictionary.
+func (p *Packed) Size() int { return int(unsafe.Sizeof(*p)) + len(p.data) + p.extracted.size() }
 
 // PlainSize returns the Size of the uncompressed Object.
-func (p *Packed) PlainSize() int { return int(p.plainSize) }
+func (p *Packed) PlainSize() int { return int(p.uncompressedSize) }
 
 // String returns the key and resourceVersion.
 func (p *Packed) String() string { return p.Key().String() + "@" + p.ResourceVersion() }
 
 var errIdentityMismatch = errors.New("another object came out")
 
-// Object decompresses p into an owned Object identical to the original. The blob has no checksum,
-// because it never leaves memory. Detected corruption returns a *DecodeError.
+// Object decompresses p into an owned Object identical to the original. It returns a *DecodeError
+// if it detects corruption. The data has no checksum, because it never leaves memory.
 func (p *Packed) Object() (*Object, error) {
-	o, err := p.dictionary.unpack(p.format, p.blob())
+	o, err := p.dictionary.decompress(p.format, p.compressedBytes())
 	if err == nil && (o.key != p.Key() || o.uid != p.UID() || o.resourceVersion != p.ResourceVersion()) {
 		err = errIdentityMismatch
 	}
 	if err != nil {
 		return nil, &DecodeError{Key: p.Key(), Type: "*wire.Object", Err: err}
 	}
-	p.restore(o)
+	p.restoreUnscannedFields(o)
 	return o, nil
 }
 
-func (p *Packed) blob() string { return p.data[p.versionEnd():] }
+func (p *Packed) compressedBytes() string { return p.data[p.versionEnd():] }
 
-// restore sets the fields of o that a scan of its bytes cannot recover.
-func (p *Packed) restore(o *Object) { o.bytesSaved, o.facets = p.bytesSaved, p.facets }
+// restoreUnscannedFields sets the fields of o that a scan of its bytes cannot recover.
+func (p *Packed) restoreUnscannedFields(o *Object) {
+	o.strippedBytes, o.extracted = p.strippedBytes, p.extracted
+}

@@ -8,8 +8,8 @@ import (
 	"millrace/wire/internal/fieldpath"
 )
 
-// Path is the sequence of field names from an object's root to a field. It applies to every item of
-// a list, so spec.containers.env names the env of each container.
+// Path is the sequence of field names from an object's root to a field. A path through a list
+// applies to every item, so spec.containers.env names the env of each container.
 type Path []string
 
 // ParsePath parses dot-separated field names. A name that contains dots needs brackets and quotes,
@@ -17,7 +17,7 @@ type Path []string
 func ParsePath(text string) (Path, error) {
 	var p Path
 	for rest := text; rest != ""; {
-		name, after, err := cutName(rest)
+		name, after, err := cutFieldName(rest)
 		if err != nil {
 			return nil, fmt.Errorf("parse path %q: %w", text, err)
 		}
@@ -29,8 +29,8 @@ func ParsePath(text string) (Path, error) {
 	return p, nil
 }
 
-// cutName consumes the first name and any dot that follows it.
-func cutName(text string) (name, rest string, err error) {
+// cutFieldName splits a path into its first field name and the rest, without the separating dot.
+func cutFieldName(text string) (name, rest string, err error) {
 	if inner, ok := strings.CutPrefix(text, `["`); ok {
 		name, rest, ok = strings.Cut(inner, `"]`)
 		if !ok {
@@ -74,7 +74,7 @@ func (p Path) String() string {
 	return b.String()
 }
 
-// internalPaths converts paths without allocating.
-func internalPaths(paths []Path) []fieldpath.Path {
+// toFieldPaths converts paths to the scanners' path type without allocating.
+func toFieldPaths(paths []Path) []fieldpath.Path {
 	return unsafe.Slice((*fieldpath.Path)(unsafe.SliceData(paths)), len(paths)) //nolint:gosec // The compiler checks that both types are []string.
 }

@@ -2,5 +2,5 @@
 
 package wire
 
-// poisonBorrowed makes race builds overwrite a borrowed Object when it expires.
+// poisonBorrowed makes race builds overwrite a borrowed Object at the next read, to expose misuse.
 const poisonBorrowed = true

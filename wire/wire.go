@@ -14,35 +14,37 @@ import (
 	"millrace/wire/internal/protoscan"
 )
 
-// Scanner turns wire bytes into Objects. Use one per resource, so that its objects share repeated
-// strings. The zero value works and has no facets. It is safe for concurrent use.
+// Scanner parses API server responses into Objects. Use one per resource, so that its objects share
+// repeated strings. The zero value is valid and extracts only metadata. It is safe for concurrent
+// use.
 type Scanner struct {
-	facetTree *facet.Tree // nil if there are no facets
-	kind      string      // required kind; empty accepts any kind
+	extractionTree *facet.Tree // paths of the extra fields to extract, or nil
+	requiredKind   string      // required kind; empty accepts any kind
 
 	mu             sync.Mutex // guards the fields below
 	interner       interner
-	internedFacets map[string]*facetValues // keyed by encoded values
+	internedFields map[string]*extractedFields // keyed by extractedFields.encoded
 }
 
-// NewScanner returns a Scanner that extracts the given facets from each object.
-func NewScanner(facets ...Facet) *Scanner { return &Scanner{facetTree: newFacetTree(facets)} }
+// NewScanner returns a Scanner that extracts the given fields from each object, besides metadata.
+func NewScanner(facets ...Facet) *Scanner { return &Scanner{extractionTree: newExtractionTree(facets)} }
 
 // Only restricts the Scanner to one kind, such as "Pod", and must be called before first use. An
-// object that declares another kind is a *ScanError, so it cannot pass for an empty Pod.
-func (s *Scanner) Only(kind string) { s.kind = kind }
+// object of another kind then causes a *ScanError. Otherwise it could decode as an empty Pod.
+func (s *Scanner) Only(kind string) { s.requiredKind = kind }
 
 // Scan reads one object in a single pass and does not retain raw. Protobuf must include the magic
 // number and envelope. An object without a name is accepted.
 //
-// Scan returns a *ScanError exactly when decoding into metav1.PartialObjectMetadata would fail, and
-// also for null, ErrMapEntry and ErrManyOwners.
+// Scan returns a *ScanError if decoding into metav1.PartialObjectMetadata would fail. The only
+// other inputs that it rejects are a JSON null and those described by ErrMapEntry and
+// ErrManyOwners.
 func Scan(f Format, raw []byte) (*Object, error) {
 	var noScanner *Scanner
 	return noScanner.Scan(f, raw)
 }
 
-// Scan is like the function Scan, but also extracts facets and shares repeated strings.
+// Scan is like the function Scan, but also extracts the Scanner's fields and interns strings.
 func (s *Scanner) Scan(f Format, raw []byte) (*Object, error) {
 	b := objectBuffer{scanner: s}
 	borrowed, err := b.scan(f, raw)
@@ -52,10 +54,10 @@ func (s *Scanner) Scan(f Format, raw []byte) (*Object, error) {
 	return borrowed.Own(), nil
 }
 
-// scan makes one pass over raw and returns an Object that borrows those bytes.
+// scan makes one pass over raw and returns an Object that points into raw.
 func (b *objectBuffer) scan(f Format, raw []byte) (*Object, error) {
 	l := jsonscan.NewLexer(raw)
-	in, m := &l.Buffer, b.scanner.newFields()
+	in, m := &l.Buffer, b.scanner.newScanResult()
 	switch f {
 	case JSON:
 		return b.borrowJSON(in, &m, l.ScanDocument(&m), jsonscan.TypeMeta{})
@@ -67,17 +69,17 @@ func (b *objectBuffer) scan(f Format, raw []byte) (*Object, error) {
 	}
 }
 
-// newFields returns an empty scan result that collects the facets of s, which may be nil.
-func (s *Scanner) newFields() metadata.Fields {
+// newScanResult returns an empty result that is set up to collect the facets of s. s may be nil.
+func (s *Scanner) newScanResult() metadata.Fields {
 	if s == nil {
 		return metadata.Fields{}
 	}
-	return metadata.Fields{Facets: facet.Collector{Tree: s.facetTree}}
+	return metadata.Fields{Facets: facet.Collector{Tree: s.extractionTree}}
 }
 
 // validate returns a *ScanError if the scan failed or found an object of the wrong kind.
 func (s *Scanner) validate(in *input.Buffer, m *metadata.Fields, kind []byte) error {
-	if s != nil && s.kind != "" && len(kind) > 0 && string(kind) != s.kind {
+	if s != nil && s.requiredKind != "" && len(kind) > 0 && string(kind) != s.requiredKind {
 		in.Reject(fmt.Errorf("%w: %.100q", errWrongKind, kind))
 	}
 	if in.Err != nil || in.Invalid != nil {
@@ -105,7 +107,7 @@ func Decode[T any](o *Object) (T, error) {
 	var into, zero T
 	var err error
 	if o.format == Protobuf {
-		err = o.unmarshal(&into, reflect.ValueOf(&into).Elem())
+		err = o.unmarshalProtobuf(&into, reflect.ValueOf(&into).Elem())
 	} else if custom, ok := any(&into).(interface{ DecodeJSON(raw []byte) error }); ok {
 		err = custom.DecodeJSON(o.Bytes())
 	} else {

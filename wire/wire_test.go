@@ -128,7 +128,7 @@ func TestInternerIsBoundedAndKeepsRepeatedStrings(t *testing.T) {
 }
 
 func TestDuplicateLabelKeepsLastValue(t *testing.T) {
-	for _, n := range []int{1, maxLinearLabels - 1, maxLinearLabels, 10 * maxLinearLabels} {
+	for _, n := range []int{1, maxLabelsForLinearSearch - 1, maxLabelsForLinearSearch, 10 * maxLabelsForLinearSearch} {
 		var b strings.Builder
 		for round := range 2 {
 			for i := range n {

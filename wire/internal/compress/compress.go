@@ -13,21 +13,23 @@ const (
 	// MaxDictionarySize is the most sample data that a Dictionary keeps. At half this
 	// size, compressed pods and TaskRuns take 9% more memory.
 	MaxDictionarySize = 224 << 10
-	// windowSize covers the dictionary and an unusually large object.
+	// windowSize is the zstd window, large enough for the dictionary plus an unusually large
+	// object.
 	windowSize = 512 << 10
-	// frameMagic starts every zstd frame. Blobs omit it to save four bytes each.
+	// frameMagic starts every zstd frame. Compress strips it to save four bytes per object.
 	frameMagic = "\x28\xb5\x2f\xfd"
 )
 
-// Dictionary is the raw bytes of sample objects; trained entropy tables would save at
-// most two more bytes per object. After Train it is safe for concurrent use.
+// Dictionary is a zstd dictionary that consists of the raw bytes of sample objects. It has no
+// entropy tables, which would save at most two bytes per object. After Train it is safe for
+// concurrent use.
 type Dictionary struct {
-	content []byte
-	decoder *zstd.Decoder
-	buffers sync.Pool // of *decodeBuffers
+	content    []byte
+	decoder    *zstd.Decoder
+	bufferPool sync.Pool // holds *decodeBuffers
 }
 
-type decodeBuffers struct{ frame, raw []byte }
+type decodeBuffers struct{ compressed, decompressed []byte }
 
 // Train fills the dictionary from samples, and overwrites the elements of that slice.
 // Decompress rejects results larger than maxSize.
@@ -35,7 +37,7 @@ func (d *Dictionary) Train(samples [][]byte, maxSize uint64) (err error) {
 	for i, sample := range samples {
 		samples[i] = sample[:min(len(sample), MaxDictionarySize)]
 	}
-	d.content = slices.Concat(chooseContent(samples)...)
+	d.content = slices.Concat(chooseDictionaryContent(samples)...)
 	d.decoder, err = zstd.NewReader(nil, zstd.WithDecoderDictRaw(0, d.content), zstd.WithDecoderMaxMemory(maxSize))
 	return err
 }
@@ -43,27 +45,28 @@ func (d *Dictionary) Train(samples [][]byte, maxSize uint64) (err error) {
 // Size returns the dictionary's memory in bytes, excluding its decoder.
 func (d *Dictionary) Size() int { return cap(d.content) }
 
-// Decompress passes the original bytes of a blob to read, which must not retain them.
+// Decompress decompresses blob and passes the result to read, which must not retain it.
 func (d *Dictionary) Decompress(blob string, read func(raw []byte) error) error {
-	b, _ := d.buffers.Get().(*decodeBuffers)
+	b, _ := d.bufferPool.Get().(*decodeBuffers)
 	if b == nil {
 		b = &decodeBuffers{}
 	}
-	defer d.buffers.Put(b)
-	b.frame = append(append(b.frame[:0], frameMagic...), blob...)
-	raw, err := d.decoder.DecodeAll(b.frame, b.raw[:0])
+	defer d.bufferPool.Put(b)
+	b.compressed = append(append(b.compressed[:0], frameMagic...), blob...)
+	raw, err := d.decoder.DecodeAll(b.compressed, b.decompressed[:0])
 	if err != nil {
 		return fmt.Errorf("unpack: %w", err)
 	}
-	b.raw = raw
+	b.decompressed = raw
 	return read(raw)
 }
 
 // Level trades compression time for size.
 type Level zstd.EncoderLevel
 
-// The compression levels. At zstd's levels default, better and best, a pod takes 742,
-// 719 and 719 bytes and 0.06, 0.1 and 2 ms, and the encoder takes 3, 9 and 72 MB.
+// The supported compression levels. Better compresses a pod to 719 bytes in 0.1 ms, with a 9 MB
+// encoder. zstd's default level takes 742 bytes, 0.06 ms and 3 MB. Its best level also takes 719
+// bytes, but 2 ms and 72 MB.
 const (
 	Fastest = Level(zstd.SpeedFastest)
 	Better  = Level(zstd.SpeedBetterCompression)
@@ -71,8 +74,8 @@ const (
 
 // Encoder compresses with one Dictionary. It is not safe for concurrent use.
 type Encoder struct {
-	encoder *zstd.Encoder
-	frame   []byte
+	encoder   *zstd.Encoder
+	outputBuf []byte
 }
 
 // NewEncoder returns an Encoder that uses d.
@@ -80,7 +83,7 @@ func (d *Dictionary) NewEncoder(level Level) (Encoder, error) {
 	e, err := zstd.NewWriter(nil,
 		zstd.WithEncoderDictRaw(0, d.content),
 		zstd.WithEncoderLevel(zstd.EncoderLevel(level)),
-		zstd.WithAllLitEntropyCompression(true), // Text that is not in the dictionary still compresses.
+		zstd.WithAllLitEntropyCompression(true), // Compress text that has no match in the dictionary too.
 		zstd.WithEncoderConcurrency(1),
 		zstd.WithLowerEncoderMem(true),
 		zstd.WithWindowSize(windowSize),
@@ -89,8 +92,8 @@ func (d *Dictionary) NewEncoder(level Level) (Encoder, error) {
 	return Encoder{encoder: e}, err
 }
 
-// Compress returns the blob for raw, valid until the next call.
+// Compress returns raw compressed. The result is valid until the next call.
 func (e *Encoder) Compress(raw []byte) []byte {
-	e.frame = e.encoder.EncodeAll(raw, e.frame[:0])
-	return e.frame[len(frameMagic):]
+	e.outputBuf = e.encoder.EncodeAll(raw, e.outputBuf[:0])
+	return e.outputBuf[len(frameMagic):]
 }

@@ -5,8 +5,9 @@ import (
 	"slices"
 )
 
-// chooseContent returns the dictionary's samples, best last, because near matches cost less.
-func chooseContent(samples [][]byte) [][]byte {
+// chooseDictionaryContent returns the samples to put in the dictionary. The most useful come last,
+// because zstd encodes a match near the end of the dictionary in fewer bits.
+func chooseDictionaryContent(samples [][]byte) [][]byte {
 	var chosen [][]byte
 	remaining := MaxDictionarySize
 	take := func(i int) {
@@ -25,22 +26,24 @@ func chooseContent(samples [][]byte) [][]byte {
 }
 
 const (
-	// gramSize is the length of a gram: the shortest shared substring worth a back-reference.
-	gramSize = 8
-	// gramSampleRate selects one gram in eight by hash, so all samples select the same grams.
-	gramSampleRate = 8
+	// ngramSize is the length of the substrings (n-grams) by which samples are compared. A shorter
+	// match would save little.
+	ngramSize = 8
+	// ngramSampleRate limits the comparison to one n-gram in eight. The choice is by hash, so every
+	// sample keeps the same n-grams.
+	ngramSampleRate = 8
 )
 
-// selectSamples greedily picks the sample with the most shared, uncovered grams per byte, and
-// returns the indexes in that order. Compared with evenly spaced samples, this makes compressed
-// pods 20% smaller and TaskRuns 10% smaller.
+// selectSamples returns the indexes of the most useful samples, best first. Each round picks the
+// sample with the most n-grams per byte that occur in other samples but in none picked so far.
+// Compared with evenly spaced samples, this makes compressed pods 20% smaller and TaskRuns 10%.
 func selectSamples(samples [][]byte, size int) []int {
-	grams, count := countGrams(samples)
+	grams, count := countNgrams(samples)
 	var chosen []int
 	for size > 0 {
 		best, bestScore := -1, 0.0
 		for i := range grams {
-			if score := sharedGramScore(grams[i], count) / float64(len(samples[i])); score > bestScore {
+			if score := sharedNgramScore(grams[i], count) / float64(len(samples[i])); score > bestScore {
 				best, bestScore = i, score
 			}
 		}
@@ -55,7 +58,7 @@ func selectSamples(samples [][]byte, size int) []int {
 	return chosen
 }
 
-func sharedGramScore(grams []int32, count []int32) float64 {
+func sharedNgramScore(grams []int32, count []int32) float64 {
 	var score int64
 	for _, g := range grams {
 		if n := count[g]; n > 1 {
@@ -65,15 +68,15 @@ func sharedGramScore(grams []int32, count []int32) float64 {
 	return float64(score)
 }
 
-// countGrams returns each sample's gram IDs, and the number of samples that contain each gram.
-func countGrams(samples [][]byte) (grams [][]int32, count []int32) {
+// countNgrams returns each sample's n-gram IDs, and how many samples contain each n-gram.
+func countNgrams(samples [][]byte) (grams [][]int32, count []int32) {
 	idByHash := map[uint64]int32{}
 	grams = make([][]int32, len(samples))
-	var lastSample []int32 // per gram, 1 + the index of the last sample that contained it
+	var lastSample []int32 // for each n-gram, 1 + the index of the last sample that contained it
 	for i, b := range samples {
-		for ; len(b) >= gramSize; b = b[1:] {
+		for ; len(b) >= ngramSize; b = b[1:] {
 			hash := binary.LittleEndian.Uint64(b) * 0x9e3779b185ebca87
-			if hash>>32%gramSampleRate != 0 {
+			if hash>>32%ngramSampleRate != 0 {
 				continue
 			}
 			n, known := idByHash[hash]

@@ -6,23 +6,23 @@ import (
 	"millrace/wire/internal/input"
 )
 
-// Collector gathers the facet values of the object being scanned.
+// Collector gathers the field values that are extracted from the object being scanned.
 type Collector struct {
-	Tree       *Tree // nil if there are no facets
-	Incomplete bool  // true if values were lost, which makes every facet unknown
+	Tree       *Tree // paths of the fields to extract, or nil
+	Incomplete bool  // true if some values were lost; Encode then writes none
 	values     []Value
 }
 
-// Value is one facet value: the position of a string, or a number.
+// Value is one extracted value: the position of a string, or a number.
 type Value struct {
-	facetIndex int
-	Text       input.Span
-	Type       ValueType // TypeString selects Text; other types select Number
-	Number     int64
+	pathIndex int
+	Text      input.Span
+	Type      ValueType // the value is in Text for TypeString, and otherwise in Number
+	Number    int64
 }
 
-// maxValues limits the values per object, since each needs at least one encoded byte.
-const maxValues = maxEncodedSize
+// maxValuesPerObject is the most values that can fit, since each takes at least one encoded byte.
+const maxValuesPerObject = maxEncodedSize
 
 // Reset prepares the Collector for the next object.
 func (c *Collector) Reset() { c.values, c.Incomplete = c.values[:0], false }
@@ -30,23 +30,24 @@ func (c *Collector) Reset() { c.values, c.Incomplete = c.values[:0], false }
 // Len returns the number of values collected so far.
 func (c *Collector) Len() int { return len(c.values) }
 
-// Add records value for each of the given facet indexes.
+// Add records value for each of the given fields, which are indexes into Tree.Paths.
 func (c *Collector) Add(facets []int, value Value) {
 	for _, f := range facets {
-		if len(c.values) == maxValues {
+		if len(c.values) == maxValuesPerObject {
 			c.Incomplete = true
 			return
 		}
-		value.facetIndex = f
+		value.pathIndex = f
 		c.values = append(c.values, value)
 	}
 }
 
-// Discard drops the values collected for the facets under n, from index scopeStart on.
+// Discard drops the values of the fields at or below n, so that a duplicate key can replace them.
+// It keeps the first scopeStart values, which were collected outside the current object.
 func (c *Collector) Discard(n *Node, scopeStart int) {
 	remaining := c.values[:scopeStart]
 	for _, collected := range c.values[scopeStart:] {
-		if !slices.Contains(n.subtreeFacets, collected.facetIndex) {
+		if !slices.Contains(n.subtreePathIndexes, collected.pathIndex) {
 			remaining = append(remaining, collected)
 		}
 	}

@@ -7,14 +7,15 @@ import (
 	"millrace/wire/internal/input"
 )
 
-// maxEncodedSize limits an object's facets, so a huge field value cannot bloat the cache.
+// maxEncodedSize limits an object's extracted values, so that a huge field cannot bloat the cache.
 const maxEncodedSize = 1 << 10
 
-// omittedMarker is the value count that marks a facet as too large to store.
+// omittedMarker is written in place of a field's value count if its values are too large to store.
 const omittedMarker = 1<<14 - 1
 
-// Encode appends, for each facet in Tree order, a value count and the length-prefixed values. It
-// omits a facet that does not fit, and appends nothing if c is Incomplete.
+// Encode appends the collected values to dst. For each field in Tree.Paths, it writes a count and
+// then the length-prefixed values. It omits a field that does not fit, and appends nothing if c is
+// Incomplete.
 func (c *Collector) Encode(dst []byte, in *input.Buffer) []byte {
 	if c.Tree == nil || c.Incomplete {
 		return dst
@@ -22,7 +23,7 @@ func (c *Collector) Encode(dst []byte, in *input.Buffer) []byte {
 	limit := len(dst) + maxEncodedSize
 	for i := range c.Tree.Paths {
 		start := len(dst)
-		if dst = c.encodeFacet(dst, i, in); len(dst) > limit {
+		if dst = c.encodeField(dst, i, in); len(dst) > limit {
 			dst = binary.AppendUvarint(dst[:start], omittedMarker)
 			limit += len(dst) - start // The marker does not count toward the limit.
 		}
@@ -30,19 +31,19 @@ func (c *Collector) Encode(dst []byte, in *input.Buffer) []byte {
 	return dst
 }
 
-func (c *Collector) encodeFacet(dst []byte, i int, in *input.Buffer) []byte {
+func (c *Collector) encodeField(dst []byte, i int, in *input.Buffer) []byte {
 	n := 0
 	for _, collected := range c.values {
-		if collected.facetIndex == i {
+		if collected.pathIndex == i {
 			n++
 		}
 	}
-	if n == 0 && c.Tree.isCount[i] {
+	if n == 0 && c.Tree.isCountPath[i] {
 		return append(dst, 1, 1, '0') // A missing list has zero items.
 	}
 	dst = binary.AppendUvarint(dst, uint64(n))
 	for _, collected := range c.values {
-		if collected.facetIndex == i {
+		if collected.pathIndex == i {
 			dst = collected.appendTo(dst, in)
 		}
 	}
@@ -56,12 +57,13 @@ func (v *Value) appendTo(dst []byte, in *input.Buffer) []byte {
 	}
 	encoded := in.Text(v.Text)
 	if len(encoded) > maxEncodedSize {
-		encoded = make([]byte, maxEncodedSize+1) // Exceed the limit without copying the whole value.
+		encoded = make([]byte, maxEncodedSize+1) // Encode will omit this value, so avoid copying all of it.
 	}
 	return append(binary.AppendUvarint(dst, uint64(len(encoded))), encoded...)
 }
 
-// Find returns the suffix of encoded that starts at def's values, and whether they are known.
+// Find returns the suffix of encoded that starts at the values of def. known is false if that field
+// was not extracted.
 func (t *Tree) Find(encoded string, def *Definition, protobuf bool) (values string, known bool) {
 	if t == nil || def == nil || encoded == "" {
 		return "", false
@@ -77,7 +79,7 @@ func (t *Tree) Find(encoded string, def *Definition, protobuf bool) (values stri
 	return encoded, n != omittedMarker
 }
 
-// OnlyProtobuf returns encoded with the facets that protobuf lacks marked as unknown.
+// OnlyProtobuf returns encoded with every field that a protobuf scan cannot extract set to unknown.
 func (t *Tree) OnlyProtobuf(encoded string) string {
 	var result []byte
 	for _, supported := range t.InProtobuf {
@@ -115,7 +117,7 @@ func AllValues(values string, known bool) ([]string, bool) {
 	return list, known
 }
 
-// CutFacet consumes one facet from encoded and returns its first value.
+// CutFacet splits off the first field in encoded. It returns that field's first value and the rest.
 func CutFacet(encoded string) (first string, known bool, rest string) {
 	n, rest := cutVarint(encoded)
 	if n == omittedMarker {
@@ -135,7 +137,7 @@ func cutValue(encoded string) (value, rest string) {
 	return rest[:n], rest[n:]
 }
 
-// cutVarint consumes a varint. The encoding needs at most two bytes for each.
+// cutVarint splits off a leading varint. No varint in this encoding is longer than two bytes.
 func cutVarint(encoded string) (n uint64, rest string) {
 	switch {
 	case encoded == "":

@@ -1,5 +1,6 @@
-// Package facet parses facet paths and stores the values that a scan extracts. A scanner
-// follows a Tree and adds values to a Collector, which encodes them into one string.
+// Package facet implements facets: fields that are extracted from each object when it arrives. A
+// scanner follows a Tree of field paths and adds the values to a Collector, which encodes them into
+// one string.
 package facet
 
 import (
@@ -12,7 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// Definition is a parsed facet path.
+// Definition is the parsed path of a field to extract.
 type Definition struct {
 	Path  string
 	steps []Step
@@ -21,30 +22,30 @@ type Definition struct {
 	valueType  ValueType
 }
 
-// Step is one segment of a facet path.
+// Step is one segment of a field path.
 type Step struct {
 	kind        stepKind
-	Name, Value string // field name; Value is set only for [name=value]
+	Name, Value string // Name is the field name; Value is set only for [name=value]
 	FieldNumber int32  // protobuf number of the field Name, or 0 if unknown
-	inMap       bool   // true if Name is a key in a protobuf map
+	isMapKey    bool   // true if Name is a key in a protobuf map
 }
 
 type stepKind uint8
 
 const (
-	stepMember       stepKind = iota // .name selects a field
+	stepField        stepKind = iota // .name selects a field
 	stepMatchingItem                 // [name=value] selects the first matching list item
 	stepEveryItem                    // [] selects every list item
-	stepCount                        // [#] counts the list items
+	stepCountItems                   // [#] counts the list items
 )
 
-// Parse parses a facet path in the syntax of wire.NewFacet.
+// Parse parses a field path in the syntax of wire.NewFacet.
 func Parse(path string) (*Definition, error) {
 	steps, err := parseSteps(path)
 	if err != nil {
 		return nil, err
 	}
-	// Every built-in kind has its metadata in the same protobuf field.
+	// A path under metadata works in protobuf for every built-in kind, so resolve it now.
 	resolved := &Definition{Path: path, steps: slices.Clone(steps)}
 	if resolved.ResolveProtobuf(reflect.TypeFor[metav1.PartialObjectMetadata]()) == nil {
 		return resolved, nil
@@ -53,16 +54,16 @@ func Parse(path string) (*Definition, error) {
 }
 
 var (
-	errNoName           = errors.New("no name where one has to be")
-	errRepeatedListStep = errors.New("[] more than once, or before [#]")
-	errCountNotLast     = errors.New("[#] is not at the end")
-	errEndsWithItem     = errors.New("it ends with an item, which is no value")
+	errMissingFieldName     = errors.New("no name where one has to be")
+	errRepeatedListStep     = errors.New("[] more than once, or before [#]")
+	errCountStepNotLast     = errors.New("[#] is not at the end")
+	errPathEndsWithListItem = errors.New("it ends with an item, which is no value")
 )
 
 func parseSteps(text string) ([]Step, error) {
 	var steps []Step
 	for rest, nameExpected := text, true; rest != ""; {
-		step, after, err := cutStep(rest, nameExpected)
+		step, after, err := parseFirstStep(rest, nameExpected)
 		if err != nil {
 			return nil, err
 		}
@@ -72,20 +73,20 @@ func parseSteps(text string) ([]Step, error) {
 			return nil, fmt.Errorf("want . or [ at %q", rest)
 		}
 		if nameExpected && rest == "" {
-			return nil, errNoName
+			return nil, errMissingFieldName
 		}
 	}
 	return steps, validateSteps(steps)
 }
 
-// cutStep parses the first step of text. A bare name is valid only at the start or after a dot.
-func cutStep(text string, nameExpected bool) (step Step, rest string, err error) {
+// parseFirstStep parses the first step of text. A bare name is valid only at the start or after a dot.
+func parseFirstStep(text string, nameExpected bool) (step Step, rest string, err error) {
 	if quoted, ok := strings.CutPrefix(text, `["`); ok {
 		name, rest, ok := strings.Cut(quoted, `"]`)
 		if !ok || name == "" {
 			return step, "", fmt.Errorf(`want a name and "] behind %q`, `["`)
 		}
-		return Step{kind: stepMember, Name: name}, rest, nil
+		return Step{kind: stepField, Name: name}, rest, nil
 	}
 	if nameExpected {
 		end := strings.IndexAny(text, ".[")
@@ -93,9 +94,9 @@ func cutStep(text string, nameExpected bool) (step Step, rest string, err error)
 			end = len(text)
 		}
 		if end == 0 {
-			return step, "", errNoName
+			return step, "", errMissingFieldName
 		}
-		return Step{kind: stepMember, Name: text[:end]}, text[end:], nil
+		return Step{kind: stepField, Name: text[:end]}, text[end:], nil
 	}
 	inner, rest, ok := strings.Cut(text[1:], "]")
 	if !ok {
@@ -105,7 +106,7 @@ func cutStep(text string, nameExpected bool) (step Step, rest string, err error)
 	case inner == "":
 		step.kind = stepEveryItem
 	case inner == "#":
-		step.kind = stepCount
+		step.kind = stepCountItems
 	case isItem && name != "":
 		step = Step{kind: stepMatchingItem, Name: name, Value: value}
 	default:
@@ -115,22 +116,22 @@ func cutStep(text string, nameExpected bool) (step Step, rest string, err error)
 }
 
 func validateSteps(steps []Step) error {
-	if len(steps) == 0 || steps[0].kind != stepMember {
-		return errNoName
+	if len(steps) == 0 || steps[0].kind != stepField {
+		return errMissingFieldName
 	}
 	listSteps := 0
 	for i, s := range steps {
 		last := i == len(steps)-1
-		if s.kind == stepEveryItem || s.kind == stepCount {
+		if s.kind == stepEveryItem || s.kind == stepCountItems {
 			listSteps++
 		}
 		switch {
 		case listSteps > 1:
 			return errRepeatedListStep
-		case s.kind == stepCount && !last:
-			return errCountNotLast
+		case s.kind == stepCountItems && !last:
+			return errCountStepNotLast
 		case s.kind == stepMatchingItem && last:
-			return errEndsWithItem
+			return errPathEndsWithListItem
 		}
 	}
 	return nil

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// ValueType is the protobuf type of a facet's value.
+// ValueType is the protobuf type of an extracted value.
 type ValueType uint8
 
 // The supported value types.
@@ -34,11 +34,11 @@ func (d *Definition) ResolveProtobuf(t reflect.Type) error {
 		if t.Kind() == reflect.Pointer {
 			t = t.Elem()
 		}
-		if s.kind == stepMember && t.Kind() == reflect.Map && t.Elem().Kind() == reflect.String {
-			s.inMap, d.valueType, t = true, 0, t.Elem()
+		if s.kind == stepField && t.Kind() == reflect.Map && t.Elem().Kind() == reflect.String {
+			s.isMapKey, d.valueType, t = true, 0, t.Elem()
 			continue
 		}
-		inList := s.kind != stepMember
+		inList := s.kind != stepField
 		if inList != (t.Kind() == reflect.Slice) || t.Kind() == reflect.Slice && t.Elem().Kind() == reflect.Uint8 {
 			return fmt.Errorf("%s is no place for the step %d", t, i+1)
 		}
@@ -46,7 +46,7 @@ func (d *Definition) ResolveProtobuf(t reflect.Type) error {
 			t = t.Elem()
 			d.valueType = 0
 		}
-		if s.kind == stepEveryItem || s.kind == stepCount {
+		if s.kind == stepEveryItem || s.kind == stepCountItems {
 			continue
 		}
 		field, number, err := protobufField(t, s.Name)
@@ -54,7 +54,7 @@ func (d *Definition) ResolveProtobuf(t reflect.Type) error {
 			return err
 		}
 		s.FieldNumber = number
-		if s.kind == stepMember {
+		if s.kind == stepField {
 			t = field.Type
 			d.valueType = 0
 			if _, options, _ := strings.Cut(field.Tag.Get("json"), ","); t.Kind() != reflect.Pointer && strings.Contains(options, "omitempty") {
@@ -65,7 +65,7 @@ func (d *Definition) ResolveProtobuf(t reflect.Type) error {
 		}
 	}
 	d.InProtobuf = true
-	if d.steps[len(d.steps)-1].kind == stepCount {
+	if d.steps[len(d.steps)-1].kind == stepCountItems {
 		return nil
 	}
 	return d.setValueType(t)

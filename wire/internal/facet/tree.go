@@ -2,27 +2,27 @@ package facet
 
 import "slices"
 
-// Tree is a prefix tree of facet paths, so that a scan visits a shared prefix once.
+// Tree is a prefix tree of the field paths to extract, so that a scan visits a shared prefix once.
 type Tree struct {
-	Root    Node
-	Paths   []string // facet paths in encoding order; a facet's index refers to this slice
-	isCount []bool   // per facet, whether the path ends in [#]
-	// InProtobuf records, per facet, whether a protobuf scan can extract it.
-	InProtobuf    []bool
-	anyInProtobuf bool
+	Root        Node
+	Paths       []string // field paths in encoding order; a field is identified by its index here
+	isCountPath []bool   // for each path, whether it ends in [#]
+	// InProtobuf records, for each path, whether a protobuf scan can extract it.
+	InProtobuf        []bool
+	anyPathInProtobuf bool
 }
 
-// Node is a position in an object that lies on at least one facet path.
+// Node is a position in an object that lies on at least one path of the Tree.
 type Node struct {
-	ValueFacets []int // indexes of the facets that take this node's value
-	CountFacets []int // indexes of the facets that count this list's items
+	ValueFacets []int // indexes of the paths that end at this node
+	CountFacets []int // indexes of the paths that count this list's items
 	// Members, Items and EveryItem are the children for .name, [name=value] and [] steps.
-	Members       []Edge
-	Items         []Edge
-	EveryItem     *Node
-	subtreeFacets []int // indexes of the facets at or below this node
-	Type          ValueType
-	IsMap         bool // true if Members are the keys of a protobuf map
+	Members            []Edge
+	Items              []Edge
+	EveryItem          *Node
+	subtreePathIndexes []int // indexes of the paths that reach this node
+	Type               ValueType
+	IsMap              bool // true if Members are the keys of a protobuf map
 }
 
 // Edge links a Node to a child.
@@ -32,14 +32,14 @@ type Edge struct {
 	Child *Node
 }
 
-// NewTree merges facets into a Tree. It skips nil and duplicate definitions.
+// NewTree merges field paths into a Tree. It skips nil and duplicate definitions.
 func NewTree(defs []*Definition) *Tree {
 	t := &Tree{}
 	for _, def := range defs {
 		if def == nil || slices.Contains(t.Paths, def.Path) {
 			continue
 		}
-		// Of two facets with the same path, prefer the one that works in protobuf.
+		// If two definitions have the same path, prefer the one that works in protobuf.
 		if i := slices.IndexFunc(defs, func(d *Definition) bool { return d != nil && d.Path == def.Path && d.InProtobuf }); i >= 0 {
 			def = defs[i]
 		}
@@ -52,27 +52,27 @@ func (t *Tree) add(def *Definition) {
 	i := len(t.Paths)
 	n := &t.Root
 	for _, s := range def.steps {
-		if s.kind == stepCount {
+		if s.kind == stepCountItems {
 			n.CountFacets = append(n.CountFacets, i)
 			break
 		}
-		n.IsMap = n.IsMap || s.inMap
-		n = n.child(s)
-		n.subtreeFacets = append(n.subtreeFacets, i)
+		n.IsMap = n.IsMap || s.isMapKey
+		n = n.getOrAddChild(s)
+		n.subtreePathIndexes = append(n.subtreePathIndexes, i)
 	}
 	last := def.steps[len(def.steps)-1].kind
-	if last != stepCount {
+	if last != stepCountItems {
 		n.ValueFacets = append(n.ValueFacets, i)
 		n.Type = max(n.Type, def.valueType)
 	}
 	t.Paths = append(t.Paths, def.Path)
-	t.isCount = append(t.isCount, last == stepCount)
+	t.isCountPath = append(t.isCountPath, last == stepCountItems)
 	t.InProtobuf = append(t.InProtobuf, def.InProtobuf)
-	t.anyInProtobuf = t.anyInProtobuf || def.InProtobuf
+	t.anyPathInProtobuf = t.anyPathInProtobuf || def.InProtobuf
 }
 
-// child returns the child for step s, creating it if needed.
-func (n *Node) child(s Step) *Node {
+// getOrAddChild returns the child for step s, creating it if needed.
+func (n *Node) getOrAddChild(s Step) *Node {
 	edges := &n.Members
 	switch s.kind {
 	case stepEveryItem:
@@ -95,8 +95,8 @@ func (n *Node) child(s Step) *Node {
 	return child
 }
 
-// HasProtobufFacets reports whether a protobuf scan can extract any facet. t may be nil.
-func (t *Tree) HasProtobufFacets() bool { return t != nil && t.anyInProtobuf }
+// HasProtobufFacets reports whether a protobuf scan can extract any of the fields. t may be nil.
+func (t *Tree) HasProtobufFacets() bool { return t != nil && t.anyPathInProtobuf }
 
 // Member returns the node for a top-level JSON field, or nil. t may be nil.
 func (t *Tree) Member(name []byte) *Node {
@@ -126,5 +126,5 @@ func (n *Node) Field(number int32) *Node {
 	return nil
 }
 
-// IsList reports whether any facet treats this node as a list.
+// IsList reports whether any path treats this node as a list.
 func (n *Node) IsList() bool { return n.EveryItem != nil || len(n.Items)+len(n.CountFacets) > 0 }

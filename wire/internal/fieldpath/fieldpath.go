@@ -9,7 +9,7 @@ import (
 // Path is the sequence of field names from an object's root to a field.
 type Path []string
 
-// List holds the paths that a scanner matches. A Set selects from it without allocating.
+// List holds the paths that a scanner matches. A Set represents a subset of a List.
 type List []Path
 
 // Set is a bitmask with one bit for each path in a List.
@@ -21,8 +21,8 @@ const MaxPaths = 64
 // FirstN returns the Set of the first n paths.
 func FirstN(n int) Set { return 1<<n - 1 }
 
-// Descend returns the active paths that continue below the field name at the given nesting level,
-// and whether any path ends at that field.
+// Descend matches the field name against the element at index level of each active path. It returns
+// the matching paths that go deeper, and whether any path ends at this field.
 func (list List) Descend(active Set, level int, name []byte) (rest Set, ends bool) {
 	for ; active != 0; active &= active - 1 {
 		i := bits.TrailingZeros64(uint64(active))
@@ -38,7 +38,8 @@ func (list List) Descend(active Set, level int, name []byte) (rest Set, ends boo
 	return rest, false
 }
 
-// Suffixes is like List.Descend, but returns the rest of each path and has no size limit.
+// Suffixes returns the remainder of each path that starts with name, and whether any path ends
+// there. Unlike List.Descend, it allocates and accepts any number of paths.
 func Suffixes(paths []Path, name []byte) (rest []Path, ends bool) {
 	for _, p := range paths {
 		if len(p) == 0 || p[0] != string(name) {
@@ -53,7 +54,7 @@ func Suffixes(paths []Path, name []byte) (rest []Path, ends bool) {
 }
 
 // alwaysIgnored holds the fields that change with every write.
-var alwaysIgnored = [...]Path{{"metadata", "managedFields"}, {"metadata", "resourceVersion"}} //nolint:gochecknoglobals // Read-only.
+var alwaysIgnored = [...]Path{{"metadata", "managedFields"}, {"metadata", "resourceVersion"}} //nolint:gochecknoglobals // The array is never modified.
 
 // Ignored lists the paths that a comparison skips, besides managedFields and resourceVersion.
 type Ignored []Path
@@ -64,7 +65,7 @@ func (extra Ignored) All() (Set, bool) {
 	return FirstN(n), n <= MaxPaths
 }
 
-// Descend is List.Descend over all ignored paths.
+// Descend is like List.Descend, for the paths in alwaysIgnored followed by those in extra.
 func (extra Ignored) Descend(active Set, level int, name []byte) (rest Set, ends bool) {
 	const n = len(alwaysIgnored)
 	rest, ends = List(alwaysIgnored[:]).Descend(active&FirstN(n), level, name)
@@ -72,7 +73,7 @@ func (extra Ignored) Descend(active Set, level int, name []byte) (rest Set, ends
 	return rest | extraRest<<n, ends || extraEnds
 }
 
-// Paths returns all ignored paths. Cloning them lets the caller's paths stay on the stack.
+// Paths returns all ignored paths. It clones them so that the caller's do not escape to the heap.
 func (extra Ignored) Paths() []Path {
 	all := alwaysIgnored[:]
 	for _, p := range extra {

@@ -1,5 +1,5 @@
-// Package input is the read buffer that the JSON and protobuf scanners share. It reads
-// on demand, even in the middle of a token, so each frame is scanned exactly once.
+// Package input is the read buffer that the JSON and protobuf scanners share. It reads on demand,
+// even in the middle of a token, so each object is scanned exactly once.
 package input
 
 import (
@@ -12,21 +12,21 @@ import (
 
 // Buffer holds the bytes being scanned, the scan position and the errors found so far.
 type Buffer struct {
-	Data []byte // from the start of the current value to the last byte read
+	Data []byte // the input from the start of the current value to the last byte read
 	Pos  int    // offset of the next byte to scan
-	// Err stops the scan: a *SyntaxError, io.EOF, ErrTooLarge or the reader's error.
-	// Scan methods do nothing once it is set, so callers check it only at the end.
+	// Err is the error that stopped the scan: a *SyntaxError, io.EOF, ErrTooLarge or the reader's
+	// error. Scan methods do nothing once it is set, so callers check it only at the end.
 	Err error
 	// Invalid is the first error that affects only the current value, such as a field
 	// of the wrong type. The scan continues.
 	Invalid error
 
-	stream   *stream // nil if Data is the complete input
-	unquoted []byte  // scratch space for Text
+	reader      *bufferedReader // nil if Data is the complete input
+	unescapeBuf []byte          // scratch space for Text
 }
 
 // FromReader returns a Buffer that reads from r on demand.
-func FromReader(r io.Reader) Buffer { return Buffer{stream: &stream{src: r}} }
+func FromReader(r io.Reader) Buffer { return Buffer{reader: &bufferedReader{src: r}} }
 
 // Range is the byte range [From, To).
 type Range struct{ From, To int }
@@ -42,7 +42,7 @@ func (s Span) Empty() bool { return s.From == s.To }
 
 // SyntaxError reports malformed input. Package wire converts it to a wire.SyntaxError.
 type SyntaxError struct {
-	Protobuf bool // false for JSON
+	Protobuf bool // true for protobuf input, false for JSON
 	Offset   int
 	Problem  string
 }
@@ -53,7 +53,7 @@ func (e *SyntaxError) Error() string { return fmt.Sprintf("byte %d: %s", e.Offse
 func (b *Buffer) Begin() {
 	b.Data = b.Data[b.Pos:]
 	b.Pos, b.Invalid = 0, nil
-	b.unquoted = Reuse(b.unquoted)
+	b.unescapeBuf = Reuse(b.unescapeBuf)
 }
 
 // Fill appends more input to Data. If there is none, it sets Err and returns false.
@@ -61,11 +61,11 @@ func (b *Buffer) Fill() bool {
 	if b.Err != nil {
 		return false
 	}
-	if b.stream == nil {
+	if b.reader == nil {
 		b.Err = io.EOF
 		return false
 	}
-	b.Data, b.Err = b.stream.read(b.Data)
+	b.Data, b.Err = b.reader.readMore(b.Data)
 	return b.Err == nil
 }
 
@@ -85,13 +85,13 @@ func (b *Buffer) Text(s Span) []byte {
 	if !s.Escaped {
 		return b.Data[s.From:s.To]
 	}
-	b.unquoted = AppendUnquoted(b.unquoted[:0], b.Data[s.From:s.To])
-	return b.unquoted
+	b.unescapeBuf = AppendUnquoted(b.unescapeBuf[:0], b.Data[s.From:s.To])
+	return b.unescapeBuf
 }
 
 // Release drops the bytes before Pos, and lets an oversized read buffer shrink.
 func (b *Buffer) Release() {
-	b.Data = b.stream.shrink(b.Pos, b.Data[b.Pos:])
+	b.Data = b.reader.maybeShrink(b.Pos, b.Data[b.Pos:])
 	b.Pos = 0
 }
 
@@ -109,7 +109,7 @@ func (b *Buffer) FailProtobuf(problem string) {
 	}
 }
 
-// Reject sets Invalid to err, unless it is already set.
+// Reject records err as the reason that the current value is invalid. The first error wins.
 func (b *Buffer) Reject(err error) {
 	if b.Invalid == nil {
 		b.Invalid = err
@@ -124,7 +124,7 @@ func UnexpectedEOF(err error) error {
 	return err
 }
 
-// maxReusedCap keeps one oversized object from pinning large scratch slices.
+// maxReusedCap is the largest scratch slice to reuse, so that one huge object's memory is freed.
 const maxReusedCap = 1024
 
 // Reuse returns s emptied for reuse, or nil if it is too large to keep.

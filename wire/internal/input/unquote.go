@@ -12,7 +12,7 @@ func AppendUnquoted(dst, s []byte) []byte {
 		var n int
 		switch c := s[0]; {
 		case c == '\\' && s[1] == 'u':
-			dst, n = appendUnicode(dst, s)
+			dst, n = appendUnicodeEscape(dst, s)
 		case c == '\\':
 			dst, n = append(dst, unescape(s[1])), 2
 		case c < utf8.RuneSelf:
@@ -27,8 +27,8 @@ func AppendUnquoted(dst, s []byte) []byte {
 	return dst
 }
 
-// appendUnicode decodes the \u escape or surrogate pair that starts s, and returns its length.
-func appendUnicode(dst, s []byte) ([]byte, int) {
+// appendUnicodeEscape decodes the \u escape or surrogate pair that starts s, and returns its length.
+func appendUnicodeEscape(dst, s []byte) ([]byte, int) {
 	r, _ := ParseHex4(s[2:])
 	if !utf16.IsSurrogate(r) {
 		return utf8.AppendRune(dst, r), 6

@@ -65,7 +65,7 @@ func membersDiffer(a, b []objectMember, ignored []fieldpath.Path, depth int) boo
 	return false
 }
 
-// compareFirstNames orders the heads of two lists. An empty list sorts last.
+// compareFirstNames compares the names of the first members of a and b. An empty list sorts last.
 func compareFirstNames(a, b []objectMember) int {
 	switch {
 	case len(a) == 0:
@@ -77,7 +77,7 @@ func compareFirstNames(a, b []objectMember) int {
 	}
 }
 
-// memberDiffers compares one member. A zero objectMember means that the member is absent.
+// memberDiffers compares two versions of an object member. A zero objectMember means absent.
 func memberDiffers(a, b objectMember, ignored []fieldpath.Path, depth int) bool {
 	name := a.name
 	if a.value == nil {
@@ -88,21 +88,21 @@ func memberDiffers(a, b objectMember, ignored []fieldpath.Path, depth int) bool 
 	case ends:
 		return false
 	case a.value == nil:
-		return !hasOnlyIgnored(b.value, rest, depth)
+		return !hasOnlyIgnoredFields(b.value, rest, depth)
 	case b.value == nil:
-		return !hasOnlyIgnored(a.value, rest, depth)
+		return !hasOnlyIgnoredFields(a.value, rest, depth)
 	default:
 		return valuesDiffer(a.value, b.value, rest, depth)
 	}
 }
 
-func hasOnlyIgnored(value []byte, ignored []fieldpath.Path, depth int) bool {
+func hasOnlyIgnoredFields(value []byte, ignored []fieldpath.Path, depth int) bool {
 	if len(ignored) == 0 || value[0] != '{' || depth > maxCompareDepth {
 		return false
 	}
 	for _, m := range sortedMembers(value) {
 		rest, ends := fieldpath.Suffixes(ignored, m.name)
-		if !ends && !hasOnlyIgnored(m.value, rest, depth+1) {
+		if !ends && !hasOnlyIgnoredFields(m.value, rest, depth+1) {
 			return false
 		}
 	}
@@ -111,17 +111,17 @@ func hasOnlyIgnored(value []byte, ignored []fieldpath.Path, depth int) bool {
 
 type objectMember struct{ name, value []byte }
 
-// sortedMembers returns an object's members sorted by name. The last duplicate wins.
+// sortedMembers returns an object's members sorted by name. Of duplicate names, it keeps the last.
 func sortedMembers(object []byte) []objectMember {
 	l := NewLexer(object)
 	var members []objectMember
-	for more := l.enter('{'); more; more = l.nextElement('{') {
+	for more := l.enterContainer('{'); more; more = l.nextElement('{') {
 		key := l.readKey()
 		name := l.Text(key)
 		if key.Escaped {
 			name = bytes.Clone(name)
 		}
-		members = append(members, objectMember{name, l.rawValue()})
+		members = append(members, objectMember{name, l.readRawValue()})
 	}
 	slices.SortStableFunc(members, func(x, y objectMember) int { return bytes.Compare(x.name, y.name) })
 	return dropDuplicateNames(members)
@@ -141,8 +141,8 @@ func dropDuplicateNames(members []objectMember) []objectMember {
 func splitArray(list []byte) [][]byte {
 	l := NewLexer(list)
 	var values [][]byte
-	for more := l.enter('['); more; more = l.nextElement('[') {
-		values = append(values, l.rawValue())
+	for more := l.enterContainer('['); more; more = l.nextElement('[') {
+		values = append(values, l.readRawValue())
 	}
 	return values
 }

@@ -1,6 +1,6 @@
 package jsonscan
 
-// cursor is a faster Lexer for JSON that is already validated. It does no error checking.
+// cursor reads JSON that has already been validated. It skips error checks, so it outruns a Lexer.
 type cursor struct {
 	data []byte
 	pos  int
@@ -13,9 +13,9 @@ func (c *cursor) peek() byte {
 	return c.data[c.pos]
 }
 
-// enter consumes an opening bracket. For an empty container it also consumes the closing bracket
-// and returns false.
-func (c *cursor) enter() bool {
+// enterContainer consumes an opening bracket. For an empty object or array it also consumes the
+// closing bracket and returns false.
+func (c *cursor) enterContainer() bool {
 	c.pos++
 	if isCloseBracket(c.peek()) {
 		c.pos++
@@ -34,7 +34,7 @@ func (c *cursor) nextElement() bool {
 // skipElements skips the rest of an array, if more is true.
 func (c *cursor) skipElements(more bool) {
 	for more {
-		c.rawValue()
+		c.readRawValue()
 		more = c.nextElement()
 	}
 }
@@ -43,7 +43,7 @@ func (c *cursor) skipElements(more bool) {
 func (c *cursor) readName() (name []byte, isPlain bool) {
 	c.peek()
 	from := c.pos + 1
-	to := indexSpecial(c.data, from)
+	to := indexQuoteOrEscape(c.data, from)
 	if c.data[to] != '"' {
 		return nil, false
 	}
@@ -53,7 +53,7 @@ func (c *cursor) readName() (name []byte, isPlain bool) {
 	return c.data[from:to], true
 }
 
-func (c *cursor) rawValue() []byte {
+func (c *cursor) readRawValue() []byte {
 	first := c.peek()
 	from := c.pos
 	switch {
@@ -72,7 +72,7 @@ func (c *cursor) rawValue() []byte {
 // endOfString returns the offset after the closing quote of the string whose text starts at i.
 func endOfString(data []byte, i int) int {
 	for {
-		i = indexSpecial(data, i)
+		i = indexQuoteOrEscape(data, i)
 		switch data[i] {
 		case '"':
 			return i + 1

@@ -11,22 +11,22 @@ import (
 type Cutter struct {
 	Lexer
 
-	paths         fieldpath.List
-	removed       []input.Range // sorted and disjoint
-	managedFields input.Range
+	paths              fieldpath.List
+	removedRanges      []input.Range // sorted and disjoint
+	managedFieldsRange input.Range
 }
 
-// Find returns the ranges of the fields at paths, valid until the next call. A nonzero
-// metadataAt is the offset of the metadata value, and limits the search to that value.
-// managedFields is the range of that field's value, if known, to avoid scanning it again.
+// Find returns the byte ranges of the fields at paths, valid until the next call. If metadataAt is
+// not zero, only the metadata value at that offset is searched. managedFields is the byte range of
+// metadata.managedFields, if known, which avoids scanning it again.
 func (c *Cutter) Find(data []byte, paths fieldpath.List, metadataAt int, managedFields input.Range) ([]input.Range, error) {
-	*c = Cutter{Lexer: NewLexer(data), paths: paths, removed: input.Reuse(c.removed), managedFields: managedFields}
+	*c = Cutter{Lexer: NewLexer(data), paths: paths, removedRanges: input.Reuse(c.removedRanges), managedFieldsRange: managedFields}
 	level := 0
 	if metadataAt > 0 {
 		c.Pos, level = metadataAt, 1
 	}
 	c.walkValue(fieldpath.FirstN(len(paths)), level)
-	return c.removed, c.Err
+	return c.removedRanges, c.Err
 }
 
 func (c *Cutter) walkValue(active fieldpath.Set, level int) {
@@ -34,7 +34,7 @@ func (c *Cutter) walkValue(active fieldpath.Set, level int) {
 	case '{':
 		c.walkObject(active, level)
 	case '[':
-		for more := c.enter('['); more; more = c.nextElement('[') {
+		for more := c.enterContainer('['); more; more = c.nextElement('[') {
 			c.walkValue(active, level)
 		}
 	default:
@@ -42,12 +42,12 @@ func (c *Cutter) walkValue(active fieldpath.Set, level int) {
 	}
 }
 
-// walkObject removes each matching member with one comma: the preceding comma if an earlier member
-// is kept, and otherwise the following comma.
+// walkObject records the ranges of the members to remove. Each range includes one comma: the
+// preceding comma if an earlier member is kept, and otherwise the following comma.
 func (c *Cutter) walkObject(active fieldpath.Set, level int) {
 	keptEarlier := false
 	comma := 0 // offset of the comma before the current member
-	for more := c.enter('{'); more; {
+	for more := c.enterContainer('{'); more; {
 		c.peek()
 		from := c.Pos
 		remove := c.walkMember(active, level)
@@ -60,11 +60,11 @@ func (c *Cutter) walkObject(active fieldpath.Set, level int) {
 		case !remove:
 			keptEarlier = true
 		case keptEarlier:
-			c.removed = append(c.removed, input.Range{From: comma, To: to})
+			c.removedRanges = append(c.removedRanges, input.Range{From: comma, To: to})
 		case more:
-			c.removed = append(c.removed, input.Range{From: from, To: c.Pos})
+			c.removedRanges = append(c.removedRanges, input.Range{From: from, To: c.Pos})
 		default:
-			c.removed = append(c.removed, input.Range{From: from, To: to})
+			c.removedRanges = append(c.removedRanges, input.Range{From: from, To: to})
 		}
 		comma = nextComma
 	}
@@ -76,8 +76,8 @@ func (c *Cutter) walkMember(active fieldpath.Set, level int) bool {
 	switch {
 	case !remove && rest != 0:
 		c.walkValue(rest, level+1)
-	case c.peek() != 0 && c.Pos == c.managedFields.From:
-		c.Pos = c.managedFields.To
+	case c.peek() != 0 && c.Pos == c.managedFieldsRange.From:
+		c.Pos = c.managedFieldsRange.To
 	default:
 		c.skipValue()
 	}

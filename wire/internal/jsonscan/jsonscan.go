@@ -1,6 +1,6 @@
-// Package jsonscan reads Kubernetes objects in JSON without decoding them. A Lexer
-// validates the syntax and extracts metadata and facets in one pass. Cutter, Annotation
-// and the comparison functions work on objects that a Lexer has already validated.
+// Package jsonscan reads Kubernetes objects in JSON without decoding them. In one pass, a Lexer
+// validates the syntax and extracts the metadata and any requested fields (facets). Cutter,
+// Annotation and the comparison functions work on objects that a Lexer has already validated.
 package jsonscan
 
 import (
@@ -38,10 +38,10 @@ func (l *Lexer) ScanEvent(m *metadata.Fields) (eventType input.Span, object inpu
 	if !l.expectBracket('{', "an object with type and object") {
 		return eventType, object
 	}
-	for more := l.enter('{'); more; more = l.nextElement('{') {
+	for more := l.enterContainer('{'); more; more = l.nextElement('{') {
 		switch string(l.Text(l.readKey())) {
 		case "type":
-			l.stringField(&eventType)
+			l.readStringField(&eventType)
 		case "object":
 			object = l.scanObjectRange(m)
 		default:
@@ -51,8 +51,8 @@ func (l *Lexer) ScanEvent(m *metadata.Fields) (eventType input.Span, object inpu
 	return eventType, object
 }
 
-// SkipLine moves past the next newline. The API server ends each event with a newline,
-// and a JSON string cannot contain one.
+// SkipLine moves past the next newline, which is the end of the current watch event. The API server
+// ends each event with a newline, and a JSON string cannot contain one.
 func (l *Lexer) SkipLine() {
 	for {
 		if i := bytes.IndexByte(l.Data[l.Pos:], '\n'); i >= 0 {

@@ -13,17 +13,17 @@ const maxDepth = 10000
 type Lexer struct {
 	input.Buffer
 
-	depth       int      // number of open objects and arrays
-	brackets    []byte   // stack of open brackets in skipValue
-	bracketsBuf [24]byte // initial storage for brackets
+	depth           int      // number of open objects and arrays
+	openBrackets    []byte   // stack of open brackets in skipValue
+	openBracketsBuf [24]byte // initial storage for brackets
 }
 
 // NewLexer returns a Lexer for input that is completely in memory.
 func NewLexer(data []byte) Lexer { return Lexer{Buffer: input.Buffer{Data: data}} }
 
-// rejectType skips a value of the wrong type and marks the current object invalid.
-func (l *Lexer) rejectType(want string) {
-	if l.Invalid == nil { // Format only the first error.
+// rejectWrongType skips a value of the wrong type and marks the current object invalid.
+func (l *Lexer) rejectWrongType(want string) {
+	if l.Invalid == nil { // Only the first error is kept, so do not format later ones.
 		l.Invalid = fmt.Errorf("byte %d: want %s", l.Pos, want)
 	}
 	l.skipValue()
@@ -51,8 +51,8 @@ func (l *Lexer) peekSlow() byte {
 	return 0
 }
 
-// enter consumes an opening bracket and reports whether the object or array has elements.
-func (l *Lexer) enter(bracket byte) bool {
+// enterContainer consumes an opening bracket and reports whether the object or array has elements.
+func (l *Lexer) enterContainer(bracket byte) bool {
 	if l.peek() != bracket {
 		l.FailJSON("want " + string(bracket))
 		return false
@@ -108,7 +108,7 @@ func (l *Lexer) readString() input.Span {
 	s := input.Span{From: i}
 	for {
 		data := l.Data
-		for i = indexSpecial(data, i); i < len(data); i = indexSpecial(data, i) {
+		for i = indexQuoteOrEscape(data, i); i < len(data); i = indexQuoteOrEscape(data, i) {
 			switch c := data[i]; {
 			case c == '"':
 				s.To, l.Pos = i, i+1
@@ -184,23 +184,23 @@ func (l *Lexer) skipLiteral(w string) {
 // readNumber consumes a number in the grammar of RFC 8259.
 func (l *Lexer) readNumber() input.Span {
 	s := input.Span{From: l.Pos}
-	l.acceptByte('-', '-')
-	if !l.acceptByte('0', '0') {
+	l.consumeEitherByte('-', '-')
+	if !l.consumeEitherByte('0', '0') {
 		l.skipDigits()
 	}
-	if l.acceptByte('.', '.') {
+	if l.consumeEitherByte('.', '.') {
 		l.skipDigits()
 	}
-	if l.acceptByte('e', 'E') {
-		_ = l.acceptByte('+', '-')
+	if l.consumeEitherByte('e', 'E') {
+		_ = l.consumeEitherByte('+', '-')
 		l.skipDigits()
 	}
 	s.To = l.Pos
 	return s
 }
 
-// acceptByte consumes the next byte if it is a or b.
-func (l *Lexer) acceptByte(a, b byte) bool {
+// consumeEitherByte consumes the next byte if it is a or b.
+func (l *Lexer) consumeEitherByte(a, b byte) bool {
 	if !l.Ensure(l.Pos + 1) {
 		return false
 	}
@@ -223,8 +223,8 @@ func (l *Lexer) skipDigits() {
 
 func isDigit(c byte) bool { return '0' <= c && c <= '9' }
 
-// rawValue consumes one value and returns its bytes.
-func (l *Lexer) rawValue() []byte {
+// readRawValue consumes one value and returns its bytes.
+func (l *Lexer) readRawValue() []byte {
 	l.peek()
 	from := l.Pos
 	l.skipValue()

@@ -14,7 +14,7 @@ func (l *Lexer) ScanList(list *metadata.List, m *metadata.Fields, onItem func(ob
 	if !l.expectBracket('{', "a list") {
 		return
 	}
-	for more := l.enter('{'); more; more = l.nextElement('{') {
+	for more := l.enterContainer('{'); more; more = l.nextElement('{') {
 		switch string(l.Text(l.readKey())) {
 		case "kind":
 			l.copyStringField(&list.Kind)
@@ -30,26 +30,27 @@ func (l *Lexer) ScanList(list *metadata.List, m *metadata.Fields, onItem func(ob
 	}
 }
 
-// copyStringField copies a string, because a Span would not outlive the next item.
+// copyStringField reads a string into dst. It copies the bytes, because the next list item
+// overwrites the read buffer.
 func (l *Lexer) copyStringField(dst *string) {
 	var s input.Span
-	if l.stringField(&s); l.Err == nil && s.To > 0 {
+	if l.readStringField(&s); l.Err == nil && s.To > 0 {
 		*dst = string(l.Text(s))
 	}
 }
 
 func (l *Lexer) scanListMeta(list *metadata.List) {
-	if l.acceptNull() || !l.expectBracket('{', "an object for metadata") {
+	if l.consumeIfNull() || !l.expectBracket('{', "an object for metadata") {
 		return
 	}
-	for more := l.enter('{'); more; more = l.nextElement('{') {
+	for more := l.enterContainer('{'); more; more = l.nextElement('{') {
 		switch string(l.Text(l.readKey())) {
 		case "resourceVersion":
 			l.copyStringField(&list.ResourceVersion)
 		case "continue":
 			l.copyStringField(&list.Continue)
 		case "remainingItemCount":
-			l.intField(&list.RemainingItemCount)
+			l.readIntField(&list.RemainingItemCount)
 		default:
 			l.skipValue()
 		}
@@ -58,12 +59,12 @@ func (l *Lexer) scanListMeta(list *metadata.List) {
 
 func (l *Lexer) scanItems(list *metadata.List, m *metadata.Fields, onItem func(input.Range, TypeMeta)) {
 	list.HasItems = true
-	if l.acceptNull() || !l.expectBracket('[', "a list for items") {
+	if l.consumeIfNull() || !l.expectBracket('[', "a list for items") {
 		return
 	}
 	listInvalid := l.Invalid // An invalid item must not invalidate the list.
 	t := itemTypeMeta(list.Kind, list.APIVersion)
-	for more := l.enter('['); more; more = l.nextElement('[') {
+	for more := l.enterContainer('['); more; more = l.nextElement('[') {
 		l.Release()
 		l.Begin()
 		if object := l.scanObjectRange(m); l.Err == nil {
@@ -73,11 +74,13 @@ func (l *Lexer) scanItems(list *metadata.List, m *metadata.Fields, onItem func(i
 	l.Invalid = listInvalid
 }
 
-// TypeMeta holds encoded kind and apiVersion members for list items. Built-in kinds have them in a
-// watch but not in a list, so adding them makes both forms equal.
+// TypeMeta holds the JSON-encoded kind and apiVersion to add to list items. The server omits them
+// from list items of built-in kinds, but includes them in watch events. Adding them gives an object
+// the same bytes from either source.
 type TypeMeta struct{ kind, apiVersion string }
 
-// itemTypeMeta derives Pod from PodList. It returns the zero value for a generic List.
+// itemTypeMeta returns the TypeMeta of a list's items, such as Pod for a PodList. It returns the
+// zero value for a generic List.
 func itemTypeMeta(listKind, apiVersion string) TypeMeta {
 	kind, ok := strings.CutSuffix(listKind, "List")
 	if !ok || kind == "" || apiVersion == "" {
@@ -101,8 +104,9 @@ func encodeMember(name, value string) string {
 	return string(append(b, `",`...))
 }
 
-// AppendPrefix appends an opening brace and the members of t that the object lacks, to replace the
-// object's own brace. It appends nothing if the object has both members.
+// AppendPrefix appends an opening brace, followed by the kind and apiVersion if the object lacks
+// them. The result replaces the object's own opening brace. If the object has both fields,
+// AppendPrefix appends nothing.
 func (t TypeMeta) AppendPrefix(dst []byte, m *metadata.Fields, object []byte) []byte {
 	lacksKind := m.Kind.To == 0 && t.kind != ""
 	lacksVersion := m.APIVersion.To == 0 && t.apiVersion != ""

@@ -6,38 +6,38 @@ import (
 	"millrace/wire/internal/metadata"
 )
 
-// scanObject fills m from one API object. It matches the standard decoder for
-// PartialObjectMetadata: the last duplicate key wins, duplicate maps and owners merge, null leaves
-// a string unchanged and empties a map, and any field of the wrong type is an error.
+// scanObject fills m from one API object. It follows the standard decoder for
+// PartialObjectMetadata. The last duplicate key wins, except that duplicate maps and owners merge.
+// A null leaves a string unchanged and empties a map. A field of the wrong type is an error.
 func (l *Lexer) scanObject(m *metadata.Fields) {
 	m.Reset()
 	if !l.expectBracket('{', "an object") {
 		return
 	}
-	for more := l.enter('{'); more; more = l.nextElement('{') {
+	for more := l.enterContainer('{'); more; more = l.nextElement('{') {
 		key := l.Text(l.readKey())
 		node, from := m.Facets.Tree.Member(key), l.Pos
 		switch string(key) {
 		case "metadata":
 			l.scanMetadata(m)
 		case "kind":
-			l.stringField(&m.Kind)
+			l.readStringField(&m.Kind)
 		case "apiVersion":
-			l.stringField(&m.APIVersion)
+			l.readStringField(&m.APIVersion)
 		default:
-			l.collectMember(&m.Facets, node, 0)
+			l.extractFromMember(&m.Facets, node, 0)
 			continue
 		}
-		l.rescanForFacets(&m.Facets, node, from)
+		l.rescanToExtract(&m.Facets, node, from)
 	}
 }
 
 func (l *Lexer) scanMetadata(m *metadata.Fields) {
-	if l.acceptNull() || !l.expectBracket('{', "an object for metadata") {
+	if l.consumeIfNull() || !l.expectBracket('{', "an object for metadata") {
 		return
 	}
 	m.From = l.Pos
-	for more := l.enter('{'); more; more = l.nextElement('{') {
+	for more := l.enterContainer('{'); more; more = l.nextElement('{') {
 		l.scanMetadataField(m, l.readKey())
 	}
 	m.To = l.Pos
@@ -46,30 +46,30 @@ func (l *Lexer) scanMetadata(m *metadata.Fields) {
 	}
 }
 
-// scanMetadataField handles every ObjectMeta field. Unused fields are only type-checked.
+// scanMetadataField reads one ObjectMeta field. Fields that m does not store are only type-checked.
 func (l *Lexer) scanMetadataField(m *metadata.Fields, key input.Span) {
 	var unused input.Span
 	var number int64
 	var flag bool
 	switch string(l.Text(key)) {
 	case "name":
-		l.stringField(&m.Name)
+		l.readStringField(&m.Name)
 	case "namespace":
-		l.stringField(&m.Namespace)
+		l.readStringField(&m.Namespace)
 	case "generateName", "selfLink":
-		l.stringField(&unused)
+		l.readStringField(&unused)
 	case "uid":
-		l.stringField(&m.UID)
+		l.readStringField(&m.UID)
 	case "resourceVersion":
-		l.stringField(&m.ResourceVersion)
+		l.readStringField(&m.ResourceVersion)
 	case "generation":
-		l.intField(&m.Generation)
+		l.readIntField(&m.Generation)
 	case "creationTimestamp":
-		l.timeField(&flag)
+		l.readTimeField(&flag)
 	case "deletionTimestamp":
-		l.timeField(&m.Deleting)
+		l.readTimeField(&m.Deleting)
 	case "deletionGracePeriodSeconds":
-		l.intField(&number)
+		l.readIntField(&number)
 	case "labels":
 		l.scanLabels(m)
 	case "annotations":
@@ -89,43 +89,43 @@ func (l *Lexer) scanMetadataField(m *metadata.Fields, key input.Span) {
 }
 
 func (l *Lexer) scanLabels(m *metadata.Fields) {
-	if l.acceptNull() {
+	if l.consumeIfNull() {
 		m.Labels = m.Labels[:0]
 		return
 	}
 	if !l.expectBracket('{', "an object for labels") {
 		return
 	}
-	for more := l.enter('{'); more; more = l.nextElement('{') {
+	for more := l.enterContainer('{'); more; more = l.nextElement('{') {
 		label := metadata.MapEntry{Key: l.readKey()}
-		l.stringField(&label.Value)
+		l.readStringField(&label.Value)
 		m.Labels = append(m.Labels, label)
 	}
 }
 
 func (l *Lexer) checkAnnotations() {
-	if l.acceptNull() || !l.expectBracket('{', "an object for annotations") {
+	if l.consumeIfNull() || !l.expectBracket('{', "an object for annotations") {
 		return
 	}
-	for more := l.enter('{'); more; more = l.nextElement('{') {
+	for more := l.enterContainer('{'); more; more = l.nextElement('{') {
 		var unused input.Span
 		l.readKey()
-		l.stringField(&unused)
+		l.readStringField(&unused)
 	}
 }
 
 func (l *Lexer) checkFinalizers() {
-	if l.acceptNull() || !l.expectBracket('[', "a list for finalizers") {
+	if l.consumeIfNull() || !l.expectBracket('[', "a list for finalizers") {
 		return
 	}
-	for more := l.enter('['); more; more = l.nextElement('[') {
+	for more := l.enterContainer('['); more; more = l.nextElement('[') {
 		var unused input.Span
-		l.stringField(&unused)
+		l.readStringField(&unused)
 	}
 }
 
 func (l *Lexer) scanOwners(m *metadata.Fields) {
-	if l.acceptNull() {
+	if l.consumeIfNull() {
 		m.ClearOwners()
 		return
 	}
@@ -133,7 +133,7 @@ func (l *Lexer) scanOwners(m *metadata.Fields) {
 		return
 	}
 	n := 0
-	for more := l.enter('['); more; more = l.nextElement('[') {
+	for more := l.enterContainer('['); more; more = l.nextElement('[') {
 		if n == metadata.MaxOwners {
 			l.Reject(metadata.ErrManyOwners)
 			l.skipValue()
@@ -150,24 +150,24 @@ func (l *Lexer) scanOwners(m *metadata.Fields) {
 }
 
 func (l *Lexer) scanOwner(o *metadata.OwnerReference) {
-	if l.acceptNull() || !l.expectBracket('{', "an object for an owner") {
+	if l.consumeIfNull() || !l.expectBracket('{', "an object for an owner") {
 		return
 	}
-	for more := l.enter('{'); more; more = l.nextElement('{') {
+	for more := l.enterContainer('{'); more; more = l.nextElement('{') {
 		var flag bool
 		switch string(l.Text(l.readKey())) {
 		case "apiVersion":
-			l.stringField(&o.APIVersion)
+			l.readStringField(&o.APIVersion)
 		case "kind":
-			l.stringField(&o.Kind)
+			l.readStringField(&o.Kind)
 		case "name":
-			l.stringField(&o.Name)
+			l.readStringField(&o.Name)
 		case "uid":
-			l.stringField(&o.UID)
+			l.readStringField(&o.UID)
 		case "controller":
-			l.boolField(&o.Controller)
+			l.readBoolField(&o.Controller)
 		case "blockOwnerDeletion":
-			l.boolField(&flag)
+			l.readBoolField(&flag)
 		default:
 			l.skipValue()
 		}
@@ -175,26 +175,26 @@ func (l *Lexer) scanOwner(o *metadata.OwnerReference) {
 }
 
 func (l *Lexer) checkManagedFields() {
-	if l.acceptNull() || !l.expectBracket('[', "a list for managedFields") {
+	if l.consumeIfNull() || !l.expectBracket('[', "a list for managedFields") {
 		return
 	}
-	for more := l.enter('['); more; more = l.nextElement('[') {
+	for more := l.enterContainer('['); more; more = l.nextElement('[') {
 		l.checkManagedFieldsEntry()
 	}
 }
 
 func (l *Lexer) checkManagedFieldsEntry() {
-	if l.acceptNull() || !l.expectBracket('{', "an object for a manager") {
+	if l.consumeIfNull() || !l.expectBracket('{', "an object for a manager") {
 		return
 	}
-	for more := l.enter('{'); more; more = l.nextElement('{') {
+	for more := l.enterContainer('{'); more; more = l.nextElement('{') {
 		var unused input.Span
 		var flag bool
 		switch string(l.Text(l.readKey())) {
 		case "manager", "operation", "apiVersion", "fieldsType", "subresource":
-			l.stringField(&unused)
+			l.readStringField(&unused)
 		case "time":
-			l.timeField(&flag)
+			l.readTimeField(&flag)
 		default:
 			l.skipValue()
 		}
@@ -210,7 +210,8 @@ func Annotation(object []byte, key string) (string, bool) {
 	return string(unquote(value)), true
 }
 
-// lookupPath returns the value at p. The last duplicate wins, and arrays are not searched.
+// lookupPath returns the JSON value at path p. The last duplicate key wins. Arrays are not
+// searched.
 func lookupPath(data []byte, p fieldpath.Path) (value []byte, ok bool) {
 	l := NewLexer(data)
 	if len(p) == 0 {
@@ -219,9 +220,9 @@ func lookupPath(data []byte, p fieldpath.Path) (value []byte, ok bool) {
 	if l.peek() != '{' {
 		return nil, false
 	}
-	for more := l.enter('{'); more; more = l.nextElement('{') {
+	for more := l.enterContainer('{'); more; more = l.nextElement('{') {
 		matches := string(l.Text(l.readKey())) == p[0]
-		inner := l.rawValue()
+		inner := l.readRawValue()
 		if !matches {
 			continue
 		}

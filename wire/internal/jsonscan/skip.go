@@ -17,21 +17,22 @@ const (
 // skipValue validates and skips one value; a scan spends most of its time here. It does not
 // recurse, so deep nesting cannot grow the stack.
 func (l *Lexer) skipValue() {
-	if l.brackets == nil {
-		l.brackets = l.bracketsBuf[:0]
+	if l.openBrackets == nil {
+		l.openBrackets = l.openBracketsBuf[:0]
 	}
-	brackets := l.brackets[:0]
+	brackets := l.openBrackets[:0]
 	for want := wantValue; l.Err == nil; {
 		l.Pos, brackets, want = skipFast(l.Data, l.Pos, brackets, want, maxDepth-l.depth)
 		if want == wantSeparator && len(brackets) == 0 {
-			l.brackets = brackets
+			l.openBrackets = brackets
 			return
 		}
 		brackets, want = l.skipToken(brackets, want)
 	}
 }
 
-// skipToken is the slow path, which handles all of JSON, reads more input and reports errors.
+// skipToken skips one token. It is the slow path of skipValue: it handles all JSON syntax, reads
+// more input and reports errors.
 func (l *Lexer) skipToken(brackets []byte, want expectedToken) ([]byte, expectedToken) {
 	c := l.peek()
 	switch {
@@ -50,7 +51,7 @@ func (l *Lexer) skipToken(brackets []byte, want expectedToken) ([]byte, expected
 	return brackets, wantSeparator
 }
 
-// skipOpenBracket also consumes the closing bracket of an empty object or array.
+// skipOpenBracket consumes an opening bracket, and also the closing one if it follows directly.
 func (l *Lexer) skipOpenBracket(brackets []byte, bracket byte) ([]byte, expectedToken) {
 	if l.depth+len(brackets) >= maxDepth {
 		l.FailJSON("too deep")
@@ -61,11 +62,11 @@ func (l *Lexer) skipOpenBracket(brackets []byte, bracket byte) ([]byte, expected
 		l.Pos++
 		return brackets, wantSeparator
 	}
-	return append(brackets, bracket), expectedInside(bracket)
+	return append(brackets, bracket), expectedTokenInside(bracket)
 }
 
-// expectedInside returns the token expected after the given opening bracket or a comma.
-func expectedInside(bracket byte) expectedToken {
+// expectedTokenInside returns the token expected after the given opening bracket or a comma.
+func expectedTokenInside(bracket byte) expectedToken {
 	if bracket == '{' {
 		return wantName
 	}
@@ -77,7 +78,7 @@ func (l *Lexer) skipSeparator(brackets []byte) ([]byte, expectedToken) {
 	switch l.peek() {
 	case ',':
 		l.Pos++
-		return brackets, expectedInside(open)
+		return brackets, expectedTokenInside(open)
 	case closingBracket(open):
 		l.Pos++
 		return brackets[:len(brackets)-1], wantSeparator
@@ -87,9 +88,9 @@ func (l *Lexer) skipSeparator(brackets []byte) ([]byte, expectedToken) {
 	}
 }
 
-// skipFast skips the compact JSON that API servers write. It stops at any token that needs
-// skipToken, such as whitespace, a fraction or an error. Each fastSkip function returns the offset
-// after its token, or 0 if the token needs skipToken.
+// skipFast is the fast path of skipValue, for the compact JSON that API servers write. It stops at
+// anything that needs skipToken, such as whitespace, a fraction or an error. Each fastSkip function
+// returns the offset after its token, or 0 if the token needs skipToken.
 func skipFast(data []byte, i int, brackets []byte, want expectedToken, depthLimit int) (int, []byte, expectedToken) {
 	for i < len(data) {
 		c := data[i]
@@ -101,7 +102,7 @@ func skipFast(data []byte, i int, brackets []byte, want expectedToken, depthLimi
 			}
 			switch open := brackets[len(brackets)-1]; c {
 			case ',':
-				i, want = i+1, expectedInside(open)
+				i, want = i+1, expectedTokenInside(open)
 				continue
 			case closingBracket(open):
 				i, brackets = i+1, brackets[:len(brackets)-1]
@@ -118,7 +119,7 @@ func skipFast(data []byte, i int, brackets []byte, want expectedToken, depthLimi
 			end = fastSkipScalar(data, i)
 		case len(brackets) < depthLimit && i+1 < len(data) && data[i+1] > ' ':
 			if data[i+1] != closingBracket(c) {
-				i, brackets, want = i+1, append(brackets, c), expectedInside(c)
+				i, brackets, want = i+1, append(brackets, c), expectedTokenInside(c)
 				continue
 			}
 			end = i + 2
@@ -144,7 +145,7 @@ func fastSkipName(data []byte, i int) int {
 
 func fastSkipString(data []byte, i int) int {
 	for i+8 <= len(data) {
-		found := specialMask(binary.LittleEndian.Uint64(data[i:]))
+		found := quoteOrEscapeMask(binary.LittleEndian.Uint64(data[i:]))
 		if found == 0 {
 			i += 8
 			continue
@@ -155,7 +156,7 @@ func fastSkipString(data []byte, i int) int {
 			return i + 1
 		case c >= 0x80:
 			i++
-		case c == '\\' && i+1 < len(data) && isShortEscape(data[i+1]):
+		case c == '\\' && i+1 < len(data) && isSingleCharEscape(data[i+1]):
 			i += 2
 		default:
 			return 0
@@ -164,8 +165,8 @@ func fastSkipString(data []byte, i int) int {
 	return 0
 }
 
-// isShortEscape reports whether a backslash followed by c is a complete escape sequence.
-func isShortEscape(c byte) bool {
+// isSingleCharEscape reports whether a backslash followed by c is a complete escape sequence.
+func isSingleCharEscape(c byte) bool {
 	switch c {
 	case '"', '\\', '/', 'b', 'f', 'n', 'r', 't':
 		return true

@@ -7,7 +7,7 @@ import (
 	"millrace/wire/internal/input"
 )
 
-func (l *Lexer) acceptNull() bool {
+func (l *Lexer) consumeIfNull() bool {
 	if l.peek() != 'n' {
 		return false
 	}
@@ -15,32 +15,33 @@ func (l *Lexer) acceptNull() bool {
 	return true
 }
 
-// expectBracket reports whether bracket comes next. If not, it rejects and skips the value.
+// expectBracket reports whether bracket comes next. If not, it skips the value and marks the
+// current object invalid.
 func (l *Lexer) expectBracket(bracket byte, want string) bool {
 	if l.peek() == bracket {
 		return true
 	}
-	l.rejectType(want)
+	l.rejectWrongType(want)
 	return false
 }
 
-// stringField reads a string. A null leaves dst unchanged.
-func (l *Lexer) stringField(dst *input.Span) {
+// readStringField reads a string. A null leaves dst unchanged.
+func (l *Lexer) readStringField(dst *input.Span) {
 	switch {
-	case l.acceptNull():
+	case l.consumeIfNull():
 	case l.peek() == '"':
 		*dst = l.readString()
 	default:
-		l.rejectType("a string")
+		l.rejectWrongType("a string")
 	}
 }
 
-func (l *Lexer) intField(dst *int64) {
-	if l.acceptNull() {
+func (l *Lexer) readIntField(dst *int64) {
+	if l.consumeIfNull() {
 		return
 	}
 	if c := l.peek(); c != '-' && !isDigit(c) {
-		l.rejectType("a number")
+		l.rejectWrongType("a number")
 		return
 	}
 	s := l.readNumber()
@@ -51,8 +52,8 @@ func (l *Lexer) intField(dst *int64) {
 	*dst = n
 }
 
-// boolField reads an optional boolean. A null sets dst to false.
-func (l *Lexer) boolField(dst *bool) {
+// readBoolField reads an optional boolean. A null sets dst to false.
+func (l *Lexer) readBoolField(dst *bool) {
 	switch l.peek() {
 	case 'n':
 		l.skipLiteral("null")
@@ -64,18 +65,18 @@ func (l *Lexer) boolField(dst *bool) {
 		l.skipLiteral("false")
 		*dst = false
 	default:
-		l.rejectType("true or false")
+		l.rejectWrongType("true or false")
 	}
 }
 
-// timeField validates a timestamp and records in dst whether it is non-null.
-func (l *Lexer) timeField(dst *bool) {
-	if l.acceptNull() {
+// readTimeField validates a timestamp and records in dst whether it is non-null.
+func (l *Lexer) readTimeField(dst *bool) {
+	if l.consumeIfNull() {
 		*dst = false
 		return
 	}
 	if l.peek() != '"' {
-		l.rejectType("a time")
+		l.rejectWrongType("a time")
 		return
 	}
 	s := l.readString()

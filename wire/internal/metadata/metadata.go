@@ -19,9 +19,9 @@ type Fields struct {
 	Owners     []OwnerReference
 	Facets     facet.Collector
 
-	From, To      int         // range of the JSON "metadata" value; zero unless Occurrences is 1
-	Occurrences   int         // number of "metadata" members
-	ManagedFields input.Range // range of the last JSON "managedFields" value
+	From, To      int         // byte range of the JSON "metadata" value; zero unless Occurrences is 1
+	Occurrences   int         // number of "metadata" keys in the JSON object
+	ManagedFields input.Range // byte range of the last JSON "managedFields" value
 }
 
 // MapEntry locates one label or annotation.
@@ -41,10 +41,11 @@ func (m *Fields) Reset() {
 }
 
 const (
-	// MaxOwners is more valid owner references than fit in an etcd object. The limit bounds memory,
-	// because each three-byte "{}," would take about 70 bytes.
+	// MaxOwners limits an object's owner references. etcd cannot store this many valid ones. The
+	// limit bounds memory, because each empty reference takes 3 bytes of JSON but about 70 bytes
+	// here.
 	MaxOwners = 1 << 15
-	// maxReusedOwners keeps later objects from paying to zero one unusually large slice.
+	// maxReusedOwners is the largest Owners slice to reuse, since it is zeroed for every object.
 	maxReusedOwners = 16
 )
 
@@ -61,7 +62,8 @@ func (m *Fields) ClearOwners() {
 	m.Owners = m.Owners[:0]
 }
 
-// GrowOwners adds one element. Like the standard decoder, it does not zero reused capacity.
+// GrowOwners extends Owners by one element. It does not zero a reused element, so that duplicate
+// ownerReferences keys merge as they do in the standard decoder.
 func (m *Fields) GrowOwners() {
 	if n := len(m.Owners); n < cap(m.Owners) {
 		m.Owners = m.Owners[:n+1]

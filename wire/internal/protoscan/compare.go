@@ -6,50 +6,51 @@ import (
 	"millrace/wire/internal/fieldpath"
 )
 
-// Differ reports whether two object bodies of one kind differ outside the ignored paths.
-// It walks both in step and does not allocate.
+// Differ reports whether two object bodies of one kind differ outside the ignored paths. It
+// compares them field by field and does not allocate.
 func Differ(apiVersion, kind, a, b []byte, ignored fieldpath.Ignored) bool {
 	all, ok := ignored.All()
 	if !ok {
 		return true
 	}
-	w := comparer{ignored}
-	return w.messagesDiffer(newMessage(a), newMessage(b), objectType(apiVersion, kind), all, 0)
+	w := messageComparer{ignored}
+	return w.messagesDiffer(newMessageReader(a), newMessageReader(b), messageTypeForKind(apiVersion, kind), all, 0)
 }
 
-type comparer struct{ ignored fieldpath.Ignored }
+type messageComparer struct{ ignoredPaths fieldpath.Ignored }
 
 type comparedField struct {
-	number       int32
-	raw          []byte // tag and value
-	messageType  messageType
-	ignoredBelow fieldpath.Set // ignored paths that continue into this field
-	inner        message       // set only if ignoredBelow is not empty
+	number          int32
+	raw             []byte // the field's encoded tag and value
+	messageType     messageType
+	ignoredSubpaths fieldpath.Set // ignored paths that continue into this field
+	nestedMessage   messageReader // the nested message; set only if ignoredSubpaths is not empty
 }
 
-func (w *comparer) messagesDiffer(a, b message, s messageType, active fieldpath.Set, level int) bool {
+func (w *messageComparer) messagesDiffer(a, b messageReader, s messageType, active fieldpath.Set, level int) bool {
 	for {
-		x, more := w.nextCompared(&a, s, active, level)
-		y, other := w.nextCompared(&b, s, active, level)
+		x, more := w.nextFieldToCompare(&a, s, active, level)
+		y, other := w.nextFieldToCompare(&b, s, active, level)
 		switch {
 		case !more && !other:
 			return false
-		case x.number != y.number: // The number is 0 at the end of a message.
+		case x.number != y.number: // An exhausted message yields field number 0.
 			return true
 		case bytes.Equal(x.raw, y.raw):
-		case x.ignoredBelow == 0 || w.messagesDiffer(x.inner, y.inner, x.messageType, x.ignoredBelow, level+1):
+		case x.ignoredSubpaths == 0 || w.messagesDiffer(x.nestedMessage, y.nestedMessage, x.messageType, x.ignoredSubpaths, level+1):
 			return true
 		}
 	}
 }
 
-// nextCompared is nextNotIgnored, but also skips metadata that has only ignored fields.
-func (w *comparer) nextCompared(m *message, s messageType, active fieldpath.Set, level int) (comparedField, bool) {
+// nextFieldToCompare returns the next field that is not ignored. It also skips an ObjectMeta that
+// has only ignored fields.
+func (w *messageComparer) nextFieldToCompare(m *messageReader, s messageType, active fieldpath.Set, level int) (comparedField, bool) {
 	for {
-		c, ok := w.nextNotIgnored(m, s, active, level)
-		if ok && c.messageType == objectMeta && c.ignoredBelow != 0 {
-			inner := c.inner
-			if _, more := w.nextNotIgnored(&inner, objectMeta, c.ignoredBelow, level+1); !more {
+		c, ok := w.nextUnignoredField(m, s, active, level)
+		if ok && c.messageType == objectMetaMessage && c.ignoredSubpaths != 0 {
+			inner := c.nestedMessage
+			if _, more := w.nextUnignoredField(&inner, objectMetaMessage, c.ignoredSubpaths, level+1); !more {
 				continue
 			}
 		}
@@ -57,30 +58,30 @@ func (w *comparer) nextCompared(m *message, s messageType, active fieldpath.Set,
 	}
 }
 
-// nextNotIgnored returns the next field or map entry that is not ignored.
-func (w *comparer) nextNotIgnored(m *message, s messageType, active fieldpath.Set, level int) (comparedField, bool) {
+// nextUnignoredField returns the next field or map entry that is not ignored.
+func (w *messageComparer) nextUnignoredField(m *messageReader, s messageType, active fieldpath.Set, level int) (comparedField, bool) {
 	for {
 		from := m.pos
 		n, k, ok := m.nextField()
 		if !ok {
 			return comparedField{}, false
 		}
-		f := s.field(n)
+		f := s.fieldByNumber(n)
 		c := comparedField{number: n, messageType: f.messageType}
 		ignored := false
 		if f.name != "" {
-			c.ignoredBelow, ignored = w.ignored.Descend(active, level, []byte(f.name))
+			c.ignoredSubpaths, ignored = w.ignoredPaths.Descend(active, level, []byte(f.name))
 		}
 		switch {
-		case f.messageType == mapEntry && c.ignoredBelow != 0:
-			e := m.mapEntryField(k)
-			_, ignored = w.ignored.Descend(c.ignoredBelow, level+1, m.data[e.Key.From:e.Key.To])
-			c.ignoredBelow = 0
-		case f.messageType.hasNamedFields() && c.ignoredBelow != 0:
-			c.inner = m.messageField(k)
+		case f.messageType == mapEntryMessage && c.ignoredSubpaths != 0:
+			e := m.readMapEntry(k)
+			_, ignored = w.ignoredPaths.Descend(c.ignoredSubpaths, level+1, m.data[e.Key.From:e.Key.To])
+			c.ignoredSubpaths = 0
+		case f.messageType.hasNamedFields() && c.ignoredSubpaths != 0:
+			c.nestedMessage = m.readMessageField(k)
 		default:
 			m.skipField(k)
-			c.ignoredBelow = 0
+			c.ignoredSubpaths = 0
 		}
 		if !ignored {
 			c.raw = m.data[from:m.pos]

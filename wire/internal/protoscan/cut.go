@@ -9,27 +9,27 @@ import (
 
 // CanResolve reports whether the field numbers along a path are known for this kind.
 func CanResolve(apiVersion, kind []byte, p fieldpath.Path) bool {
-	return objectType(apiVersion, kind).canResolve(p)
+	return messageTypeForKind(apiVersion, kind).canResolve(p)
 }
 
 // Cutter strips fields and corrects the lengths of the enclosing messages. It can be reused.
 type Cutter struct {
 	data  []byte
 	paths fieldpath.List
-	edits []edit // sorted and disjoint
+	edits []byteEdit // sorted and disjoint
 }
 
-// edit deletes a byte range, or replaces it with a new length prefix.
-type edit struct {
+// byteEdit deletes a byte range, or replaces it with a new length prefix.
+type byteEdit struct {
 	input.Range
-	length int // the new length, or -1 to delete the range
+	newLength int // the new length, or -1 to delete the range
 }
 
 // Cut returns a copy of an object, with its envelope, that lacks the fields at paths.
 // It returns nil if the object has none of those fields.
 func (c *Cutter) Cut(apiVersion, kind, body []byte, paths fieldpath.List) []byte {
 	c.data, c.paths, c.edits = body, paths, input.Reuse(c.edits)
-	saved := c.walkFields(input.Span{To: len(body)}, objectType(apiVersion, kind), fieldpath.FirstN(len(paths)), 0)
+	saved := c.walkFields(input.Span{To: len(body)}, messageTypeForKind(apiVersion, kind), fieldpath.FirstN(len(paths)), 0)
 	if saved == 0 {
 		return nil
 	}
@@ -41,8 +41,8 @@ func (c *Cutter) Cut(apiVersion, kind, body []byte, paths fieldpath.List) []byte
 	pos := 0
 	for _, e := range c.edits {
 		b.Write(body[pos:e.From])
-		if e.length >= 0 {
-			b.Write(appendVarint(buf[:0], uint64(e.length)))
+		if e.newLength >= 0 {
+			b.Write(appendVarint(buf[:0], uint64(e.newLength)))
 		}
 		pos = e.To
 	}
@@ -50,46 +50,46 @@ func (c *Cutter) Cut(apiVersion, kind, body []byte, paths fieldpath.List) []byte
 	return input.BuilderBytes(&b)
 }
 
-// walkNested records the edits for the length-prefixed message in [from, to), and returns the
+// walkNestedMessage records the edits for the length-prefixed message in [from, to), and returns the
 // number of bytes saved, including in the length prefix.
-func (c *Cutter) walkNested(from, to int, s messageType, active fieldpath.Set, level int) (saved int) {
-	w := message{data: c.data, pos: from, end: to}
+func (c *Cutter) walkNestedMessage(from, to int, s messageType, active fieldpath.Set, level int) (saved int) {
+	w := messageReader{data: c.data, pos: from, end: to}
 	body := w.readBytes()
 	editIndex := len(c.edits)
-	c.edits = append(c.edits, edit{Range: input.Range{From: from, To: body.From}})
+	c.edits = append(c.edits, byteEdit{Range: input.Range{From: from, To: body.From}})
 	saved = c.walkFields(body, s, active, level)
 	if saved == 0 {
 		c.edits = c.edits[:editIndex]
 		return 0
 	}
 	length := body.To - body.From - saved
-	c.edits[editIndex].length = length
+	c.edits[editIndex].newLength = length
 	return saved + body.From - from - sizeOfVarint(uint64(length))
 }
 
 func (c *Cutter) walkFields(body input.Span, s messageType, active fieldpath.Set, level int) (saved int) {
-	w := message{data: c.data, pos: body.From, end: body.To}
+	w := messageReader{data: c.data, pos: body.From, end: body.To}
 	for from := w.pos; ; from = w.pos {
 		n, k, ok := w.nextField()
 		if !ok {
 			return saved
 		}
 		value := w.pos
-		f := s.field(n)
+		f := s.fieldByNumber(n)
 		rest, remove := c.paths.Descend(active, level, []byte(f.name))
 		switch {
-		case f.messageType == mapEntry && rest != 0:
-			e := w.mapEntryField(k)
+		case f.messageType == mapEntryMessage && rest != 0:
+			e := w.readMapEntry(k)
 			_, remove = c.paths.Descend(rest, level+1, c.data[e.Key.From:e.Key.To])
 		default:
 			w.skipField(k)
 		}
 		switch {
 		case remove && f.name != "":
-			c.edits = append(c.edits, edit{input.Range{From: from, To: w.pos}, -1})
+			c.edits = append(c.edits, byteEdit{input.Range{From: from, To: w.pos}, -1})
 			saved += w.pos - from
 		case rest != 0 && f.messageType.hasNamedFields():
-			saved += c.walkNested(value, w.pos, f.messageType, rest, level+1)
+			saved += c.walkNestedMessage(value, w.pos, f.messageType, rest, level+1)
 		}
 	}
 }

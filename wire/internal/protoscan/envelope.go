@@ -14,11 +14,11 @@ var errMissingMagic = errors.New("no magic number of Kubernetes protobuf at its 
 // Field numbers of runtime.Unknown and its TypeMeta. Like the standard decoder, this package
 // ignores contentEncoding (3) and contentType (4).
 const (
-	typeMetaField = 1
-	rawField      = 2
+	typeMetaFieldNumber = 1
+	rawFieldNumber      = 2
 
-	apiVersionField = 1
-	kindField       = 2
+	apiVersionFieldNumber = 1
+	kindFieldNumber       = 2
 )
 
 // Envelope locates the type and the body of an object in a runtime.Unknown.
@@ -26,7 +26,7 @@ type Envelope struct{ APIVersion, Kind, Body input.Span }
 
 // OpenEnvelope parses the envelope in the given span of data.
 func OpenEnvelope(data []byte, span input.Span) (Envelope, error) {
-	w := message{data: data, pos: span.From, end: span.To}
+	w := messageReader{data: data, pos: span.From, end: span.To}
 	var e Envelope
 	if w.end-w.pos <= len(magicPrefix) || string(w.data[w.pos:w.pos+len(magicPrefix)]) != magicPrefix {
 		return e, errMissingMagic
@@ -35,14 +35,14 @@ func OpenEnvelope(data []byte, span input.Span) (Envelope, error) {
 	e.Body = input.Span{From: w.end, To: w.end} // A missing body is empty.
 	for n, k, ok := w.nextField(); ok; n, k, ok = w.nextField() {
 		switch n {
-		case typeMetaField:
-			inner := w.messageField(k)
+		case typeMetaFieldNumber:
+			inner := w.readMessageField(k)
 			e.scanTypeMeta(&inner)
 			w.err = inner.err
-		case rawField:
-			e.Body = w.bytesField(k)
+		case rawFieldNumber:
+			e.Body = w.readBytesField(k)
 		case 3, 4:
-			w.bytesField(k)
+			w.readBytesField(k)
 		default:
 			w.skipField(k)
 		}
@@ -50,13 +50,13 @@ func OpenEnvelope(data []byte, span input.Span) (Envelope, error) {
 	return e, w.err
 }
 
-func (e *Envelope) scanTypeMeta(w *message) {
+func (e *Envelope) scanTypeMeta(w *messageReader) {
 	for n, k, ok := w.nextField(); ok; n, k, ok = w.nextField() {
 		switch n {
-		case apiVersionField:
-			e.APIVersion = w.bytesField(k)
-		case kindField:
-			e.Kind = w.bytesField(k)
+		case apiVersionFieldNumber:
+			e.APIVersion = w.readBytesField(k)
+		case kindFieldNumber:
+			e.Kind = w.readBytesField(k)
 		default:
 			w.skipField(k)
 		}
@@ -68,10 +68,10 @@ func (e *Envelope) scanTypeMeta(w *message) {
 func AppendEnvelope(b, apiVersion, kind []byte, bodySize int) []byte {
 	typeMetaSize := 2 + sizeOfVarint(uint64(len(apiVersion))) + len(apiVersion) + sizeOfVarint(uint64(len(kind))) + len(kind)
 	b = append(b, magicPrefix...)
-	b = appendVarint(appendTag(b, typeMetaField), uint64(typeMetaSize))
-	b = appendBytes(appendTag(b, apiVersionField), apiVersion)
-	b = appendBytes(appendTag(b, kindField), kind)
-	return appendVarint(appendTag(b, rawField), uint64(bodySize))
+	b = appendVarint(appendTag(b, typeMetaFieldNumber), uint64(typeMetaSize))
+	b = appendBytes(appendTag(b, apiVersionFieldNumber), apiVersion)
+	b = appendBytes(appendTag(b, kindFieldNumber), kind)
+	return appendVarint(appendTag(b, rawFieldNumber), uint64(bodySize))
 }
 
 // appendTag appends the tag of a length-delimited field.
@@ -81,7 +81,7 @@ func appendBytes(b, value []byte) []byte {
 	return append(appendVarint(b, uint64(len(value))), value...)
 }
 
-// Unwrap splits an object that has already been scanned, and so has a valid envelope.
+// Unwrap returns the apiVersion, kind and body of an object whose envelope is known to be valid.
 func Unwrap(raw []byte) (apiVersion, kind, body []byte) {
 	e, _ := OpenEnvelope(raw, input.Span{To: len(raw)})
 	return raw[e.APIVersion.From:e.APIVersion.To], raw[e.Kind.From:e.Kind.To], raw[e.Body.From:e.Body.To]

@@ -42,13 +42,13 @@ func incompleteFrameError(in *input.Buffer) error {
 
 // ScanEvent locates the type and the enveloped object in a metav1.WatchEvent.
 func ScanEvent(data []byte, frame input.Span) (eventType, object input.Span, err error) {
-	w := message{data: data, pos: frame.From, end: frame.To}
+	w := messageReader{data: data, pos: frame.From, end: frame.To}
 	for n, k, ok := w.nextField(); ok; n, k, ok = w.nextField() {
 		switch n {
 		case 1:
-			eventType = w.bytesField(k)
+			eventType = w.readBytesField(k)
 		case 2:
-			inner := w.messageField(k)
+			inner := w.readMessageField(k)
 			inner.scanRawExtension(&object)
 			w.err = inner.err
 		default:
@@ -58,10 +58,10 @@ func ScanEvent(data []byte, frame input.Span) (eventType, object input.Span, err
 	return eventType, object, w.err
 }
 
-func (w *message) scanRawExtension(raw *input.Span) {
+func (w *messageReader) scanRawExtension(raw *input.Span) {
 	for n, k, ok := w.nextField(); ok; n, k, ok = w.nextField() {
 		if n == 1 {
-			*raw = w.bytesField(k)
+			*raw = w.readBytesField(k)
 		} else {
 			w.skipField(k)
 		}

@@ -24,12 +24,12 @@ func ScanList(in *input.Buffer, list *metadata.List, m *metadata.Fields, onItem 
 		return
 	}
 	in.Pos = len(magicPrefix)
-	r := listReader{in: in, list: list, remaining: math.MaxInt64}
+	r := listReader{buffer: in, listMeta: list, remainingBytes: math.MaxInt64}
 	for r.hasNextField() {
 		switch number, k := r.readTag(); {
-		case number == rawField && k == wireBytes:
+		case number == rawFieldNumber && k == wireBytes:
 			r.scanBody(m, onItem)
-		case number == typeMetaField && k == wireBytes:
+		case number == typeMetaFieldNumber && k == wireBytes:
 			r.scanTypeMeta()
 		default:
 			r.skipField(number, k)
@@ -42,19 +42,19 @@ func ScanList(in *input.Buffer, list *metadata.List, m *metadata.Fields, onItem 
 
 // listReader reads protobuf fields from a stream.
 type listReader struct {
-	in        *input.Buffer
-	list      *metadata.List
-	remaining int64 // unread bytes of the current message
+	buffer         *input.Buffer
+	listMeta       *metadata.List
+	remainingBytes int64 // unread bytes of the current message
 }
 
-// hasNextField releases the previous field and reports whether the message has another.
+// hasNextField drops the previous field from the buffer and reports whether another follows.
 func (r *listReader) hasNextField() bool {
-	if r.in.Err != nil {
+	if r.buffer.Err != nil {
 		return false
 	}
-	r.in.Release()
-	r.in.Begin()
-	return r.remaining > 0 && r.in.Ensure(1)
+	r.buffer.Release()
+	r.buffer.Begin()
+	return r.remainingBytes > 0 && r.buffer.Ensure(1)
 }
 
 func (r *listReader) scanTypeMeta() {
@@ -62,32 +62,32 @@ func (r *listReader) scanTypeMeta() {
 	w := r.readMessage()
 	e.scanTypeMeta(&w)
 	if r.propagateError(&w) {
-		r.list.Kind, r.list.APIVersion = string(r.in.Text(e.Kind)), string(r.in.Text(e.APIVersion))
+		r.listMeta.Kind, r.listMeta.APIVersion = string(r.buffer.Text(e.Kind)), string(r.buffer.Text(e.APIVersion))
 	}
 }
 
 // scanBody scans the list message: ListMeta in field 1, and items in field 2.
 func (r *listReader) scanBody(m *metadata.Fields, onItem ItemFunc) {
-	in := r.in
+	in := r.buffer
 	length := r.readVarint()
-	itemKind, ok := strings.CutSuffix(r.list.Kind, "List")
+	itemKind, ok := strings.CutSuffix(r.listMeta.Kind, "List")
 	switch {
 	case in.Err != nil:
 		return
 	case !ok || itemKind == "":
-		in.Err = fmt.Errorf("kind %q: %w", r.list.Kind, metadata.ErrNotList)
+		in.Err = fmt.Errorf("kind %q: %w", r.listMeta.Kind, metadata.ErrNotList)
 		return
-	case r.list.HasItems:
+	case r.listMeta.HasItems:
 		in.FailProtobuf("two lists in one answer")
 		return
-	case length > uint64(r.remaining):
+	case length > uint64(r.remainingBytes):
 		in.FailProtobuf("a length that leads beyond the end")
 		return
 	}
-	r.list.HasItems = true
-	apiVersion, kind := []byte(r.list.APIVersion), []byte(itemKind)
-	afterBody := r.remaining - int64(length)
-	r.remaining = int64(length)
+	r.listMeta.HasItems = true
+	apiVersion, kind := []byte(r.listMeta.APIVersion), []byte(itemKind)
+	afterBody := r.remainingBytes - int64(length)
+	r.remainingBytes = int64(length)
 	for r.hasNextField() {
 		switch number, k := r.readTag(); {
 		case number == 1 && k == wireBytes:
@@ -101,10 +101,10 @@ func (r *listReader) scanBody(m *metadata.Fields, onItem ItemFunc) {
 			r.skipField(number, k)
 		}
 	}
-	if r.remaining > 0 {
+	if r.remainingBytes > 0 {
 		in.Err = input.UnexpectedEOF(in.Err)
 	}
-	r.remaining = afterBody
+	r.remainingBytes = afterBody
 }
 
 func (r *listReader) scanListMeta() {
@@ -112,11 +112,11 @@ func (r *listReader) scanListMeta() {
 	for n, k, ok := w.nextField(); ok; n, k, ok = w.nextField() {
 		switch n {
 		case 2:
-			r.list.ResourceVersion = string(r.in.Text(w.bytesField(k)))
+			r.listMeta.ResourceVersion = string(r.buffer.Text(w.readBytesField(k)))
 		case 3:
-			r.list.Continue = string(r.in.Text(w.bytesField(k)))
+			r.listMeta.Continue = string(r.buffer.Text(w.readBytesField(k)))
 		case 4:
-			r.list.RemainingItemCount = int64(w.varintField(k))
+			r.listMeta.RemainingItemCount = int64(w.readVarintField(k))
 		default:
 			w.skipField(k)
 		}
@@ -130,10 +130,10 @@ func (r *listReader) readTag() (number int32, k wireType) {
 }
 
 func (r *listReader) readVarint() uint64 {
-	in := r.in
+	in := r.buffer
 	var n uint64
 	for shift := uint(0); shift < 64; shift += 7 {
-		if r.remaining == 0 {
+		if r.remainingBytes == 0 {
 			in.FailProtobuf("a number that leads beyond the end")
 			return 0
 		}
@@ -142,7 +142,7 @@ func (r *listReader) readVarint() uint64 {
 		}
 		b := in.Data[in.Pos]
 		in.Pos++
-		r.remaining--
+		r.remainingBytes--
 		n |= uint64(b&0x7f) << shift
 		if b < 0x80 {
 			return n
@@ -152,41 +152,41 @@ func (r *listReader) readVarint() uint64 {
 	return 0
 }
 
-// readMessage waits for a length-delimited field. It returns an empty message on error.
-func (r *listReader) readMessage() message {
+// readMessage reads a whole length-delimited field. It returns an empty message on error.
+func (r *listReader) readMessage() messageReader {
 	length := r.readVarint()
 	return r.readBytes(length)
 }
 
-func (r *listReader) readBytes(n uint64) message {
-	in := r.in
+func (r *listReader) readBytes(n uint64) messageReader {
+	in := r.buffer
 	switch {
 	case in.Err != nil:
-	case n > uint64(r.remaining):
+	case n > uint64(r.remainingBytes):
 		in.FailProtobuf("a length that leads beyond the end")
 	case n > input.MaxFrame:
 		in.Err = input.ErrTooLarge
 	case in.Ensure(in.Pos + int(n)):
 		in.Pos += int(n)
-		r.remaining -= int64(n)
-		return message{data: in.Data, pos: in.Pos - int(n), end: in.Pos}
+		r.remainingBytes -= int64(n)
+		return messageReader{data: in.Data, pos: in.Pos - int(n), end: in.Pos}
 	}
-	return message{}
+	return messageReader{}
 }
 
 // propagateError stops the list if w has failed, and reports whether the scan can continue.
-func (r *listReader) propagateError(w *message) bool {
-	if r.in.Err == nil {
-		r.in.Err = w.err
+func (r *listReader) propagateError(w *messageReader) bool {
+	if r.buffer.Err == nil {
+		r.buffer.Err = w.err
 	}
-	return r.in.Err == nil
+	return r.buffer.Err == nil
 }
 
 func (r *listReader) skipField(number int32, k wireType) {
 	switch {
-	case r.in.Err != nil:
+	case r.buffer.Err != nil:
 	case number <= 0:
-		r.in.FailProtobuf("a field without a number")
+		r.buffer.FailProtobuf("a field without a number")
 	case k == wireVarint:
 		r.readVarint()
 	case k == wireFixed64:
@@ -196,6 +196,6 @@ func (r *listReader) skipField(number int32, k wireType) {
 	case k == wireFixed32:
 		r.readBytes(4)
 	default:
-		r.in.FailProtobuf("a field of an unknown kind")
+		r.buffer.FailProtobuf("a field of an unknown kind")
 	}
 }

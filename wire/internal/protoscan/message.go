@@ -6,9 +6,9 @@ import (
 	"millrace/wire/internal/input"
 )
 
-// message iterates over the fields of one protobuf message and checks their bounds. Offsets are
-// relative to data, which nested messages share. Iteration stops at the first error.
-type message struct {
+// messageReader iterates over the fields of one protobuf message and checks their bounds. Offsets
+// are relative to data, which nested messages share. Iteration stops at the first error.
+type messageReader struct {
 	data     []byte
 	pos, end int
 	err      error
@@ -26,14 +26,15 @@ const (
 	wireFixed32    wireType = 5
 )
 
-func (w *message) fail(problem string) {
+func (w *messageReader) fail(problem string) {
 	if w.err == nil {
 		w.err = &input.SyntaxError{Protobuf: true, Offset: w.pos, Problem: problem}
 	}
 }
 
-// nextField reads the next tag. Like generated code, it truncates the number to 32 bits.
-func (w *message) nextField() (number int32, k wireType, ok bool) {
+// nextField reads the next field's tag. Like generated code, it truncates the field number to 32
+// bits.
+func (w *messageReader) nextField() (number int32, k wireType, ok bool) {
 	if w.pos >= w.end || w.err != nil {
 		return 0, 0, false
 	}
@@ -49,8 +50,8 @@ func (w *message) nextField() (number int32, k wireType, ok bool) {
 	return number, k, w.err == nil
 }
 
-// readVarint accepts non-minimal encodings of up to ten bytes, and drops bits beyond 64.
-func (w *message) readVarint() uint64 {
+// readVarint reads a varint. It accepts padded encodings of up to ten bytes, and keeps 64 bits.
+func (w *messageReader) readVarint() uint64 {
 	if w.pos < w.end && w.data[w.pos] < 0x80 {
 		w.pos++
 		return uint64(w.data[w.pos-1])
@@ -72,7 +73,7 @@ func (w *message) readVarint() uint64 {
 	return 0
 }
 
-func (w *message) readBytes() input.Span {
+func (w *messageReader) readBytes() input.Span {
 	n := w.readVarint()
 	if w.err == nil && n > uint64(w.end-w.pos) {
 		w.fail("a length that leads beyond the end")
@@ -85,44 +86,44 @@ func (w *message) readBytes() input.Span {
 	return s
 }
 
-func (w *message) bytesField(k wireType) input.Span {
-	if !w.expectType(k, wireBytes) {
+func (w *messageReader) readBytesField(k wireType) input.Span {
+	if !w.expectWireType(k, wireBytes) {
 		return input.Span{}
 	}
 	return w.readBytes()
 }
 
-func (w *message) varintField(k wireType) uint64 {
-	if !w.expectType(k, wireVarint) {
+func (w *messageReader) readVarintField(k wireType) uint64 {
+	if !w.expectWireType(k, wireVarint) {
 		return 0
 	}
 	return w.readVarint()
 }
 
-func (w *message) expectType(k, want wireType) bool {
+func (w *messageReader) expectWireType(k, want wireType) bool {
 	if k != want {
 		w.fail("a field that is spelled as another kind")
 	}
 	return w.err == nil
 }
 
-func (w *message) messageField(k wireType) message {
-	s := w.bytesField(k)
-	return message{data: w.data, pos: s.From, end: s.To, err: w.err}
+func (w *messageReader) readMessageField(k wireType) messageReader {
+	s := w.readBytesField(k)
+	return messageReader{data: w.data, pos: s.From, end: s.To, err: w.err}
 }
 
-func (w *message) skipField(k wireType) {
+func (w *messageReader) skipField(k wireType) {
 	switch k {
 	case wireVarint:
 		w.readVarint()
 	case wireFixed64:
-		w.advance(8)
+		w.skipBytes(8)
 	case wireBytes:
 		w.readBytes()
 	case wireStartGroup:
 		w.skipGroup()
 	case wireFixed32:
-		w.advance(4)
+		w.skipBytes(4)
 	case wireEndGroup:
 		w.fail("the end of a group that has not begun")
 	default:
@@ -130,7 +131,7 @@ func (w *message) skipField(k wireType) {
 	}
 }
 
-func (w *message) advance(n int) {
+func (w *messageReader) skipBytes(n int) {
 	if w.end-w.pos < n {
 		w.fail("a field that leads beyond the end")
 		return
@@ -139,7 +140,7 @@ func (w *message) advance(n int) {
 }
 
 // skipGroup skips a deprecated protobuf group without recursion, as generated code does.
-func (w *message) skipGroup() {
+func (w *messageReader) skipGroup() {
 	for depth := 1; depth > 0 && w.err == nil; {
 		switch k := wireType(w.readVarint() & 7); k {
 		case wireStartGroup:
@@ -167,4 +168,4 @@ func sizeOfVarint(n uint64) int {
 	return size
 }
 
-func newMessage(data []byte) message { return message{data: data, end: len(data)} }
+func newMessageReader(data []byte) messageReader { return messageReader{data: data, end: len(data)} }

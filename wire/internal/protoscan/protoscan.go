@@ -1,6 +1,6 @@
-// Package protoscan reads Kubernetes objects in protobuf without decoding them. The Scan
-// functions extract metadata and facets. Cutter, Differ and Annotation work on objects
-// that have already been scanned.
+// Package protoscan reads Kubernetes objects in protobuf without decoding them. The Scan functions
+// extract the metadata and any requested fields (facets). Cutter, Differ and Annotation work on
+// objects that have already been scanned.
 package protoscan
 
 import (
@@ -8,7 +8,7 @@ import (
 	"millrace/wire/internal/metadata"
 )
 
-// ScanEnveloped is scanObject for an object that is still in its envelope.
+// ScanEnveloped fills m from an object that is wrapped in a runtime.Unknown envelope.
 func ScanEnveloped(in *input.Buffer, m *metadata.Fields, object input.Span) Envelope {
 	e, err := OpenEnvelope(in.Data, object)
 	if err != nil {
@@ -19,14 +19,14 @@ func ScanEnveloped(in *input.Buffer, m *metadata.Fields, object input.Span) Enve
 	return e
 }
 
-// scanObject fills m from the body of an object, and records an error in in.Invalid.
-// It skips top-level fields other than metadata by their length, unless a facet needs them.
+// scanObject fills m from the body of an object, and records any error in in.Invalid. Top-level
+// fields other than metadata are not parsed, unless a value must be extracted from them.
 func scanObject(in *input.Buffer, m *metadata.Fields, body input.Span) {
 	m.Reset()
-	w := message{data: in.Data, pos: body.From, end: body.To}
+	w := messageReader{data: in.Data, pos: body.From, end: body.To}
 	for n, k, ok := w.nextField(); ok; n, k, ok = w.nextField() {
-		if n == metadataField {
-			inner := w.messageField(k)
+		if n == metadataFieldNumber {
+			inner := w.readMessageField(k)
 			inner.scanObjectMeta(m)
 			w.err = inner.err
 		} else {
@@ -36,33 +36,33 @@ func scanObject(in *input.Buffer, m *metadata.Fields, body input.Span) {
 	if w.err != nil {
 		in.Reject(w.err)
 	} else if m.Facets.Tree.HasProtobufFacets() {
-		collectFacets(&m.Facets, message{data: in.Data, pos: body.From, end: body.To})
+		extractFields(&m.Facets, messageReader{data: in.Data, pos: body.From, end: body.To})
 	}
 }
 
-// scanObjectMeta reads one ObjectMeta. A duplicate is merged into the earlier one.
-func (w *message) scanObjectMeta(m *metadata.Fields) {
+// scanObjectMeta reads an ObjectMeta into m. If metadata occurs twice, the two are merged.
+func (w *messageReader) scanObjectMeta(m *metadata.Fields) {
 	for n, k, ok := w.nextField(); ok; n, k, ok = w.nextField() {
 		switch n {
 		case 1:
-			m.Name = w.bytesField(k)
+			m.Name = w.readBytesField(k)
 		case 3:
-			m.Namespace = w.bytesField(k)
+			m.Namespace = w.readBytesField(k)
 		case 5:
-			m.UID = w.bytesField(k)
+			m.UID = w.readBytesField(k)
 		case 6:
-			m.ResourceVersion = w.bytesField(k)
+			m.ResourceVersion = w.readBytesField(k)
 		case 7:
-			m.Generation = int64(w.varintField(k))
+			m.Generation = int64(w.readVarintField(k))
 		case 9:
 			m.Deleting = true
-			w.checkMessage(k, timestamp)
+			w.checkMessage(k, timestampMessage)
 		case 11:
-			m.Labels = append(m.Labels, w.mapEntryField(k))
-		case annotationsField:
-			w.mapEntryField(k)
+			m.Labels = append(m.Labels, w.readMapEntry(k))
+		case annotationsFieldNumber:
+			w.readMapEntry(k)
 		case 13:
-			inner := w.messageField(k)
+			inner := w.readMessageField(k)
 			if len(m.Owners) == metadata.MaxOwners {
 				w.err = metadata.ErrManyOwners
 				return
@@ -71,26 +71,26 @@ func (w *message) scanObjectMeta(m *metadata.Fields) {
 			inner.scanOwnerReference(&m.Owners[len(m.Owners)-1])
 			w.err = inner.err
 		default:
-			w.checkField(k, objectMetaField(n))
+			w.checkField(k, objectMetaFieldSchema(n))
 		}
 	}
 }
 
-func (w *message) scanOwnerReference(o *metadata.OwnerReference) {
+func (w *messageReader) scanOwnerReference(o *metadata.OwnerReference) {
 	for n, k, ok := w.nextField(); ok; n, k, ok = w.nextField() {
 		switch n {
 		case 1:
-			o.Kind = w.bytesField(k)
+			o.Kind = w.readBytesField(k)
 		case 3:
-			o.Name = w.bytesField(k)
+			o.Name = w.readBytesField(k)
 		case 4:
-			o.UID = w.bytesField(k)
+			o.UID = w.readBytesField(k)
 		case 5:
-			o.APIVersion = w.bytesField(k)
+			o.APIVersion = w.readBytesField(k)
 		case 6:
-			o.Controller = w.varintField(k) != 0
+			o.Controller = w.readVarintField(k) != 0
 		default:
-			w.checkField(k, ownerField(n))
+			w.checkField(k, ownerReferenceFieldSchema(n))
 		}
 	}
 }
@@ -100,19 +100,19 @@ type MapEntryError struct{ Err error }
 
 func (e *MapEntryError) Error() string { return "map entry: " + e.Err.Error() }
 
-// mapEntryField reads a map entry, which has its key in field 1 and its value in field 2.
-func (w *message) mapEntryField(k wireType) metadata.MapEntry {
+// readMapEntry reads a map entry, which has its key in field 1 and its value in field 2.
+func (w *messageReader) readMapEntry(k wireType) metadata.MapEntry {
 	var e metadata.MapEntry
-	inner := w.messageField(k)
+	inner := w.readMessageField(k)
 	if inner.err != nil {
 		return e
 	}
 	for n, k, ok := inner.nextField(); ok; n, k, ok = inner.nextField() {
 		switch n {
 		case 1:
-			e.Key = inner.bytesField(k)
+			e.Key = inner.readBytesField(k)
 		case 2:
-			e.Value = inner.bytesField(k)
+			e.Value = inner.readBytesField(k)
 		default:
 			inner.skipField(k)
 		}
@@ -124,41 +124,41 @@ func (w *message) mapEntryField(k wireType) metadata.MapEntry {
 }
 
 // checkField skips a field, and validates its wire type and contents if they are known.
-func (w *message) checkField(k wireType, f field) {
+func (w *messageReader) checkField(k wireType, f fieldSchema) {
 	switch {
 	case f.name == "":
 		w.skipField(k)
 	case f.wireType == wireVarint:
-		w.varintField(k)
-	case f.messageType == scalar:
-		w.bytesField(k)
+		w.readVarintField(k)
+	case f.messageType == scalarValue:
+		w.readBytesField(k)
 	default:
 		w.checkMessage(k, f.messageType)
 	}
 }
 
 // checkMessage validates a nested message. The schema bounds the recursion depth.
-func (w *message) checkMessage(k wireType, s messageType) {
-	inner := w.messageField(k)
+func (w *messageReader) checkMessage(k wireType, s messageType) {
+	inner := w.readMessageField(k)
 	for n, k, ok := inner.nextField(); ok; n, k, ok = inner.nextField() {
-		inner.checkField(k, s.field(n))
+		inner.checkField(k, s.fieldByNumber(n))
 	}
 	w.err = inner.err
 }
 
 // Annotation returns the value of an annotation in an object's body and whether it is set.
 func Annotation(body []byte, key string) (value string, found bool) {
-	w := newMessage(body)
+	w := newMessageReader(body)
 	for n, k, ok := w.nextField(); ok; n, k, ok = w.nextField() {
-		if n != metadataField {
+		if n != metadataFieldNumber {
 			w.skipField(k)
 			continue
 		}
-		inner := w.messageField(k)
+		inner := w.readMessageField(k)
 		for n, k, ok := inner.nextField(); ok; n, k, ok = inner.nextField() {
-			if n != annotationsField {
+			if n != annotationsFieldNumber {
 				inner.skipField(k)
-			} else if e := inner.mapEntryField(k); string(body[e.Key.From:e.Key.To]) == key {
+			} else if e := inner.readMapEntry(k); string(body[e.Key.From:e.Key.To]) == key {
 				value, found = string(body[e.Value.From:e.Value.To]), true
 			}
 		}

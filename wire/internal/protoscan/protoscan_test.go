@@ -12,7 +12,7 @@ import (
 func TestCutResultScansWithoutStrippedField(t *testing.T) {
 	objectMeta := appendBytes(appendTag(nil, 1), []byte("web"))
 	objectMeta = appendBytes(appendTag(objectMeta, 5), bytes.Repeat([]byte("u"), 200)) // needs a two-byte length
-	body := appendBytes(appendTag(nil, metadataField), objectMeta)
+	body := appendBytes(appendTag(nil, metadataFieldNumber), objectMeta)
 
 	in := input.Buffer{Data: new(Cutter).Cut([]byte("v1"), []byte("Pod"), body, fieldpath.List{{"metadata", "uid"}})}
 	var m metadata.Fields

@@ -12,192 +12,192 @@ type messageType uint8
 
 const (
 	unknownMessage messageType = iota // a message with unknown fields
-	apiObject
-	apiObjectWithStatus // an API object whose status is field 3
-	objectMeta
-	ownerReference
-	managedFieldsEntry
-	timestamp
-	fieldsV1 // metav1.FieldsV1, whose only field holds JSON
-	mapEntry // a key and a value
-	scalar   // a string or a number
+	apiObjectMessage
+	apiObjectWithStatusMessage // an API object whose status is field 3
+	objectMetaMessage
+	ownerReferenceMessage
+	managedFieldsEntryMessage
+	timestampMessage
+	fieldsV1Message // metav1.FieldsV1, whose only field holds JSON
+	mapEntryMessage // a key and a value
+	scalarValue     // a string or a number
 )
 
-// field describes a protobuf field. The zero value means that the field is unknown.
-type field struct {
+// fieldSchema describes a protobuf field. The zero value means that the field is unknown.
+type fieldSchema struct {
 	name        string
 	wireType    wireType
 	messageType messageType
 }
 
-func stringNamed(name string) field { return field{name, wireBytes, scalar} }
+func newStringField(name string) fieldSchema { return fieldSchema{name, wireBytes, scalarValue} }
 
-func varintNamed(name string) field { return field{name, wireVarint, scalar} }
+func newVarintField(name string) fieldSchema { return fieldSchema{name, wireVarint, scalarValue} }
 
-func messageNamed(name string, s messageType) field { return field{name, wireBytes, s} }
+func newMessageField(name string, s messageType) fieldSchema { return fieldSchema{name, wireBytes, s} }
 
-func (s messageType) field(n int32) field {
+func (s messageType) fieldByNumber(n int32) fieldSchema {
 	switch s {
-	case apiObject, apiObjectWithStatus:
-		return objectField(s, n)
-	case objectMeta:
-		return objectMetaField(n)
-	case ownerReference:
-		return ownerField(n)
-	case managedFieldsEntry:
-		return managedFieldsEntryField(n)
-	case timestamp:
-		return timeField(n)
-	case fieldsV1:
+	case apiObjectMessage, apiObjectWithStatusMessage:
+		return topLevelFieldSchema(s, n)
+	case objectMetaMessage:
+		return objectMetaFieldSchema(n)
+	case ownerReferenceMessage:
+		return ownerReferenceFieldSchema(n)
+	case managedFieldsEntryMessage:
+		return managedFieldsEntrySchema(n)
+	case timestampMessage:
+		return timestampFieldSchema(n)
+	case fieldsV1Message:
 		if n == 1 {
-			return stringNamed("Raw")
+			return newStringField("Raw")
 		}
 	default:
 	}
-	return field{}
+	return fieldSchema{}
 }
 
 const (
-	metadataField = 1
-	statusField   = 3
+	metadataFieldNumber = 1
+	statusFieldNumber   = 3
 )
 
-func objectField(s messageType, n int32) field {
+func topLevelFieldSchema(s messageType, n int32) fieldSchema {
 	switch {
-	case n == metadataField:
-		return messageNamed("metadata", objectMeta)
-	case n == statusField && s == apiObjectWithStatus:
-		return messageNamed("status", unknownMessage)
+	case n == metadataFieldNumber:
+		return newMessageField("metadata", objectMetaMessage)
+	case n == statusFieldNumber && s == apiObjectWithStatusMessage:
+		return newMessageField("status", unknownMessage)
 	default:
-		return field{}
+		return fieldSchema{}
 	}
 }
 
-func objectMetaField(n int32) field {
+func objectMetaFieldSchema(n int32) fieldSchema {
 	switch n {
 	case 1:
-		return stringNamed("name")
+		return newStringField("name")
 	case 2:
-		return stringNamed("generateName")
+		return newStringField("generateName")
 	case 3:
-		return stringNamed("namespace")
+		return newStringField("namespace")
 	case 4:
-		return stringNamed("selfLink")
+		return newStringField("selfLink")
 	case 5:
-		return stringNamed("uid")
+		return newStringField("uid")
 	case 6:
-		return stringNamed("resourceVersion")
+		return newStringField("resourceVersion")
 	case 7:
-		return varintNamed("generation")
+		return newVarintField("generation")
 	case 8:
-		return messageNamed("creationTimestamp", timestamp)
+		return newMessageField("creationTimestamp", timestampMessage)
 	case 9:
-		return messageNamed("deletionTimestamp", timestamp)
+		return newMessageField("deletionTimestamp", timestampMessage)
 	case 10:
-		return varintNamed("deletionGracePeriodSeconds")
+		return newVarintField("deletionGracePeriodSeconds")
 	case 11:
-		return messageNamed("labels", mapEntry)
-	case annotationsField:
-		return messageNamed("annotations", mapEntry)
+		return newMessageField("labels", mapEntryMessage)
+	case annotationsFieldNumber:
+		return newMessageField("annotations", mapEntryMessage)
 	case 13:
-		return messageNamed("ownerReferences", ownerReference)
+		return newMessageField("ownerReferences", ownerReferenceMessage)
 	case 14:
-		return stringNamed("finalizers")
+		return newStringField("finalizers")
 	case 17:
-		return messageNamed("managedFields", managedFieldsEntry)
+		return newMessageField("managedFields", managedFieldsEntryMessage)
 	default:
-		return field{}
+		return fieldSchema{}
 	}
 }
 
-const annotationsField = 12
+const annotationsFieldNumber = 12
 
-func ownerField(n int32) field {
+func ownerReferenceFieldSchema(n int32) fieldSchema {
 	switch n {
 	case 1:
-		return stringNamed("kind")
+		return newStringField("kind")
 	case 3:
-		return stringNamed("name")
+		return newStringField("name")
 	case 4:
-		return stringNamed("uid")
+		return newStringField("uid")
 	case 5:
-		return stringNamed("apiVersion")
+		return newStringField("apiVersion")
 	case 6:
-		return varintNamed("controller")
+		return newVarintField("controller")
 	case 7:
-		return varintNamed("blockOwnerDeletion")
+		return newVarintField("blockOwnerDeletion")
 	default:
-		return field{}
+		return fieldSchema{}
 	}
 }
 
-func managedFieldsEntryField(n int32) field {
+func managedFieldsEntrySchema(n int32) fieldSchema {
 	switch n {
 	case 1:
-		return stringNamed("manager")
+		return newStringField("manager")
 	case 2:
-		return stringNamed("operation")
+		return newStringField("operation")
 	case 3:
-		return stringNamed("apiVersion")
+		return newStringField("apiVersion")
 	case 4:
-		return messageNamed("time", timestamp)
+		return newMessageField("time", timestampMessage)
 	case 6:
-		return stringNamed("fieldsType")
+		return newStringField("fieldsType")
 	case 7:
-		return messageNamed("fieldsV1", fieldsV1)
+		return newMessageField("fieldsV1", fieldsV1Message)
 	case 8:
-		return stringNamed("subresource")
+		return newStringField("subresource")
 	default:
-		return field{}
+		return fieldSchema{}
 	}
 }
 
-func timeField(n int32) field {
+func timestampFieldSchema(n int32) fieldSchema {
 	switch n {
 	case 1:
-		return varintNamed("seconds")
+		return newVarintField("seconds")
 	case 2:
-		return varintNamed("nanos")
+		return newVarintField("nanos")
 	default:
-		return field{}
+		return fieldSchema{}
 	}
 }
 
-// canResolve reports whether p names a known field, or one that is known not to exist.
+// canResolve reports whether the known schema is enough to locate path p, or to rule it out.
 func (s messageType) canResolve(p fieldpath.Path) bool {
 	for _, name := range p {
 		switch s {
-		case mapEntry, scalar, timestamp:
-			return true // Map keys are in the data, and scalars have no subfields.
-		case unknownMessage, fieldsV1:
+		case mapEntryMessage, scalarValue, timestampMessage:
+			return true // A map key needs no field number, and a scalar has no subfields.
+		case unknownMessage, fieldsV1Message:
 			return false
 		default:
 		}
 		found := s.fieldByName(name)
 		if found.name == "" {
-			return s != apiObject && s != apiObjectWithStatus
+			return s != apiObjectMessage && s != apiObjectWithStatusMessage
 		}
 		s = found.messageType
 	}
 	return true
 }
 
-func (s messageType) fieldByName(name string) field {
+func (s messageType) fieldByName(name string) fieldSchema {
 	const maxFieldNumber = 17
 	for n := int32(1); n <= maxFieldNumber; n++ {
-		if f := s.field(n); f.name == name {
+		if f := s.fieldByNumber(n); f.name == name {
 			return f
 		}
 	}
-	return field{}
+	return fieldSchema{}
 }
 
-// objectType returns the message type for a kind. Built-in kinds with a status keep it in field 3,
-// but other kinds use that number differently: a Secret stores its type there.
-func objectType(apiVersion, kind []byte) messageType {
+// messageTypeForKind returns the message type of an API kind. Built-in kinds with a status keep it
+// in field 3, but other kinds use that number differently: a Secret stores its type there.
+func messageTypeForKind(apiVersion, kind []byte) messageType {
 	group, _, _ := strings.Cut(string(apiVersion), "/")
 	if strings.Contains(group, ".") && !strings.HasSuffix(group, ".k8s.io") {
-		return apiObject
+		return apiObjectMessage
 	}
 	switch string(kind) {
 	case "CSINode", "CertificateSigningRequest", "CompositePodGroup", "CronJob", "DaemonSet", "Deployment",
@@ -206,13 +206,13 @@ func objectType(apiVersion, kind []byte) messageType {
 		"PodGroup", "PriorityLevelConfiguration", "ReplicaSet", "ReplicationController", "ResourceClaim",
 		"ResourceQuota", "Service", "ServiceCIDR", "StatefulSet", "StorageVersion", "StorageVersionMigration",
 		"ValidatingAdmissionPolicy", "VolumeAttachment":
-		return apiObjectWithStatus
+		return apiObjectWithStatusMessage
 	default:
-		return apiObject
+		return apiObjectMessage
 	}
 }
 
 // hasNamedFields reports whether a path can descend into this message type.
 func (s messageType) hasNamedFields() bool {
-	return s == objectMeta || s == ownerReference || s == managedFieldsEntry
+	return s == objectMetaMessage || s == ownerReferenceMessage || s == managedFieldsEntryMessage
 }

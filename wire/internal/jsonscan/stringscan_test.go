@@ -22,7 +22,7 @@ func TestIndexSpecialFindsFirstSpecialByte(t *testing.T) {
 				if plain(byte(c)) {
 					want = min(at+1, length)
 				}
-				if got := indexSpecial(data, 0); got != want {
+				if got := indexQuoteOrEscape(data, 0); got != want {
 					t.Fatalf("%q: %d, want %d", data, got, want)
 				}
 			}

@@ -1,0 +1,112 @@
+package jsonscan
+
+import (
+	"millrace/wire/internal/facet"
+	"millrace/wire/internal/input"
+)
+
+// extractFromValue consumes one JSON value and extracts the fields whose paths pass through n.
+func (l *Lexer) extractFromValue(facets *facet.Collector, n *facet.Node) {
+	switch c := l.peek(); {
+	case c == '{' && len(n.Members) > 0:
+		l.extractFromObject(facets, n)
+	case c == '[' && (n.EveryItem != nil || len(n.Items)+len(n.CountFacets) > 0):
+		l.extractFromArray(facets, n)
+	case len(n.ValueFacets) == 0 || c == '{' || c == '[':
+		l.skipValue()
+	case c == '"':
+		facets.Add(n.ValueFacets, facet.Value{Text: l.readString()})
+	default:
+		from := l.Pos
+		if l.skipScalar(); c != 'n' {
+			facets.Add(n.ValueFacets, facet.Value{Text: input.Span{From: from, To: l.Pos}})
+		}
+	}
+}
+
+func (l *Lexer) extractFromObject(facets *facet.Collector, n *facet.Node) {
+	scopeStart := facets.Len()
+	for more := l.enterContainer('{'); more; more = l.nextElement('{') {
+		l.extractFromMember(facets, n.Member(l.Text(l.readKey())), scopeStart)
+	}
+}
+
+// extractFromMember extracts fields from a member's value. They replace any that were extracted
+// from an earlier member with the same name.
+func (l *Lexer) extractFromMember(facets *facet.Collector, n *facet.Node, scopeStart int) {
+	if n == nil {
+		l.skipValue()
+		return
+	}
+	facets.Discard(n, scopeStart)
+	l.extractFromValue(facets, n)
+}
+
+// rescanToExtract extracts fields from a member that scanObject has just consumed.
+func (l *Lexer) rescanToExtract(facets *facet.Collector, n *facet.Node, from int) {
+	if n == nil || l.Err != nil {
+		return
+	}
+	to := l.Pos
+	l.Pos = from
+	l.extractFromMember(facets, n, 0)
+	l.Pos = to
+}
+
+func (l *Lexer) extractFromArray(facets *facet.Collector, n *facet.Node) {
+	items, matched := 0, make([]bool, len(n.Items))
+	for more := l.enterContainer('['); more; more = l.nextElement('[') {
+		items++
+		switch {
+		case len(n.Items) > 0:
+			l.extractFromItem(facets, n, matched)
+		case n.EveryItem != nil:
+			l.extractFromValue(facets, n.EveryItem)
+		default:
+			l.skipValue()
+		}
+	}
+	facets.Add(n.CountFacets, facet.Value{Type: facet.TypeInt64, Number: int64(items)})
+}
+
+// extractFromItem extracts fields from a list item. It scans the item twice, because the field that
+// a [name=value] step tests may come last.
+func (l *Lexer) extractFromItem(facets *facet.Collector, n *facet.Node, matched []bool) {
+	l.peek()
+	from := l.Pos
+	l.skipValue()
+	to := l.Pos
+	for i, e := range n.Items {
+		if l.Err == nil && !matched[i] && hasMemberWithValue(l.Data[from:to], e.Name, e.Value) {
+			matched[i] = true
+			l.Pos = from
+			l.extractFromValue(facets, e.Child)
+		}
+	}
+	if n.EveryItem != nil && l.Err == nil {
+		l.Pos = from
+		l.extractFromValue(facets, n.EveryItem)
+	}
+	l.Pos = to
+}
+
+// hasMemberWithValue reports whether object has a scalar member with the given name and value.
+func hasMemberWithValue(object []byte, name, value string) bool {
+	l := NewLexer(object)
+	found := false
+	if l.peek() != '{' {
+		return false
+	}
+	for more := l.enterContainer('{'); more; more = l.nextElement('{') {
+		matches := string(l.Text(l.readKey())) == name
+		inner := l.readRawValue()
+		switch {
+		case !matches:
+		case inner[0] == '"':
+			found = string(unquote(inner)) == value
+		default:
+			found = string(inner) == value && inner[0] != 'n' && !isOpenBracket(inner[0])
+		}
+	}
+	return found
+}
