@@ -25,8 +25,9 @@ const ReasonQueued = "Queued"
 // namespace whose succeeded tasks it reuses.
 const AnnotationRerunOf = "millrace.dev/rerun-of"
 
-// AnnotationReuseRequest is set by the controller to RUN/SOURCE: the run for which
-// AnnotationRerunOf was written, and its value. A copy with another name reuses nothing.
+// AnnotationReuseRequest records which run requested a rerun. The controller sets it to RUN/SOURCE,
+// where RUN is the new run's name and SOURCE is the value of AnnotationRerunOf. A copy of the run
+// under another name therefore reuses no tasks.
 const AnnotationReuseRequest = "millrace.dev/reuse-request"
 
 // PipelineRunReasonRerunUnavailable means that the run named by AnnotationRerunOf, or one of its

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// MergeArtifacts combines artifacts by name, in order of appearance and without
-// repeated values. An output is a build output if any of its parts is.
+// MergeArtifacts combines artifacts by name, in order of appearance and without repeated values. A
+// merged output has BuildOutput set if any of the outputs with that name has it set.
 func MergeArtifacts(parts ...Artifacts) Artifacts {
 	var all Artifacts
 	for _, part := range parts {

@@ -21,9 +21,9 @@ type Condition struct {
 	Severity string `json:"severity,omitempty"`
 	// LastTransitionTime is when status last changed.
 	LastTransitionTime metav1.Time `json:"lastTransitionTime,omitzero"`
-	// Reason is a one-word cause for programs.
+	// Reason is a one-word, machine-readable reason for the status.
 	Reason string `json:"reason,omitempty"`
-	// Message explains the cause to users.
+	// Message explains the status to users.
 	Message string `json:"message,omitempty"`
 }
 

@@ -31,11 +31,11 @@ type CustomRun struct {
 // +kubebuilder:validation:XValidation:rule="has(self.customRef) != has(self.customSpec)",message="specify exactly one of customRef and customSpec",fieldPath=".customRef"
 // +kubebuilder:validation:XValidation:rule="!has(self.statusMessage) || self.statusMessage == \"\" || has(self.status) && self.status != \"\"",message="statusMessage requires status: set status, or remove statusMessage",fieldPath=".statusMessage",reason=FieldValueForbidden
 type CustomRunSpec struct {
-	// CustomRef refers to a custom task by kind and name. It excludes customSpec.
+	// CustomRef refers to a custom task by kind and name. It cannot be set with customSpec.
 	// +kubebuilder:validation:XValidation:rule="has(self.apiVersion) && self.apiVersion != \"\"",message="specify the apiVersion of the custom task",fieldPath=".apiVersion",reason=FieldValueRequired
 	// +kubebuilder:validation:XValidation:rule="has(self.kind) && self.kind != \"\"",message="specify the kind of the custom task",fieldPath=".kind",reason=FieldValueRequired
 	CustomRef *TaskRef `json:"customRef,omitempty"`
-	// CustomSpec embeds the custom task. It excludes customRef.
+	// CustomSpec embeds the custom task. It cannot be set with customRef.
 	// +kubebuilder:validation:XValidation:rule="has(self.apiVersion) && self.apiVersion != \"\"",message="specify the apiVersion of the custom task",fieldPath=".apiVersion",reason=FieldValueRequired
 	// +kubebuilder:validation:XValidation:rule="has(self.kind) && self.kind != \"\"",message="specify the kind of the custom task",fieldPath=".kind",reason=FieldValueRequired
 	CustomSpec *EmbeddedCustomRunSpec `json:"customSpec,omitempty"`

@@ -2,8 +2,8 @@ package crds
 
 import "millrace/crds/fields"
 
-// The cache and the API clients decode these kinds with DecodeJSON, so that an object that
-// bypassed the webhook gets the same value or an error. See fields.Decode.
+// The cache and the API clients decode these kinds with DecodeJSON. It handles unknown fields as
+// the webhook does, because a stored object may have bypassed the webhook. See fields.Decode.
 
 // DecodeJSON decodes a stored Task.
 func (t *Task) DecodeJSON(raw []byte) error { return fields.Decode(raw, t, neverStarted) }
@@ -19,8 +19,9 @@ func (tr *TaskRun) DecodeJSON(raw []byte) error {
 	return fields.Decode(raw, tr, func() bool { return tr.Status.TaskSpec != nil })
 }
 
-// DecodeJSON decodes a stored PipelineRun. A run that failed for an unknown field has a start
-// time but no status.pipelineSpec. It stays undecodable, so that a rerun cannot drop the field.
+// DecodeJSON decodes a stored PipelineRun. Unknown fields are tolerated only once the run has a
+// status.pipelineSpec. A run that failed because of an unknown field has none, so decoding it keeps
+// failing and a rerun cannot silently drop the field.
 func (pr *PipelineRun) DecodeJSON(raw []byte) error {
 	return fields.Decode(raw, pr, func() bool { return pr.Status.PipelineSpec != nil })
 }

@@ -46,7 +46,7 @@ const (
 	ResourceResolutionRequests = "resolutionrequests"
 )
 
-// ManagedBy is the spec.managedBy value that selects this controller, as an empty value does.
+// ManagedBy is the spec.managedBy value that selects this controller. An empty value does too.
 const ManagedBy = "tekton.dev/pipeline"
 
 // IsGroup reports whether apiVersion is empty or in the tekton.dev group.
@@ -70,9 +70,9 @@ const LabelResolver = "resolution.tekton.dev/type"
 // AnnotationRelease holds the version of the controller that runs a TaskRun.
 const AnnotationRelease = "pipeline.tekton.dev/release"
 
-// IsReservedAnnotation reports whether an annotation belongs to Tekton Chains. These can mark a run
-// as signed, so admission removes them from new runs. A run still inherits them from its Task or
-// Pipeline.
+// IsReservedAnnotation reports whether an annotation belongs to Tekton Chains. Such annotations can
+// mark a run as signed, so admission removes them from new runs. A run still inherits them from its
+// Task or Pipeline.
 func IsReservedAnnotation(name string) bool {
 	return strings.HasPrefix(name, "chains.tekton.dev/")
 }

@@ -2,9 +2,11 @@ package crds
 
 // ParamSpec declares a parameter.
 type ParamSpec struct {
-	// Name has letters, digits, _, - and dots (none for objects), and starts with a letter or _.
+	// Name has letters, digits, _, - and dots, and starts with a letter or _. An object parameter's
+	// name has no dots.
 	Name string `json:"name"`
-	// Type is string, array or object. If unset, it is the default's type, or string.
+	// Type is string, array or object. If unset, it is inferred from the default value, or else is
+	// string.
 	// +kubebuilder:validation:Enum="";string;array;object
 	Type ParamType `json:"type,omitempty"`
 	// Description documents the parameter.
@@ -29,7 +31,7 @@ type PropertySpec struct {
 
 // Param sets a parameter.
 type Param struct {
-	// Name matches a declaration.
+	// Name is the parameter's name.
 	Name string `json:"name"`
 	// Value is a string, or an array or object of strings.
 	Value ParamValue `json:"value"`

@@ -44,7 +44,8 @@ func NewObject(keys map[string]string) ParamValue {
 	return ParamValue{Type: ParamTypeObject, ObjectVal: keys}
 }
 
-// Equal reports whether v and w have the same type and content. Nil equals empty.
+// Equal reports whether v and w have the same type and content. Nil and empty lists or maps are
+// equal.
 func (v ParamValue) Equal(w ParamValue) bool {
 	if v.kind() != w.kind() {
 		return false
@@ -68,11 +69,11 @@ func (v ParamValue) kind() ParamType {
 
 // UnmarshalJSON replaces the whole value. It accepts all well-formed JSON; see ParamValue.
 func (v *ParamValue) UnmarshalJSON(raw []byte) error {
-	if array, ok := decodeAs[[]string](raw, '['); ok {
+	if array, ok := decodeIfStartsWith[[]string](raw, '['); ok {
 		*v = NewArray(array...)
 		return nil
 	}
-	if object, ok := decodeAs[map[string]string](raw, '{'); ok {
+	if object, ok := decodeIfStartsWith[map[string]string](raw, '{'); ok {
 		*v = NewObject(object)
 		return nil
 	}
@@ -84,15 +85,15 @@ func (v *ParamValue) UnmarshalJSON(raw []byte) error {
 	return nil
 }
 
-// decodeAs decodes raw as a T if raw starts with firstByte.
-func decodeAs[T any](raw []byte, firstByte byte) (value T, ok bool) {
+// decodeIfStartsWith decodes raw as a T if raw starts with firstByte.
+func decodeIfStartsWith[T any](raw []byte, firstByte byte) (value T, ok bool) {
 	if len(raw) == 0 || raw[0] != firstByte {
 		return value, false
 	}
 	return value, json.Unmarshal(raw, &value) == nil
 }
 
-// decodeString decodes a JSON string. For other JSON, it returns the source as valid UTF-8.
+// decodeString decodes a JSON string. For any other JSON value, it returns the JSON text itself.
 func decodeString(raw []byte) (string, error) {
 	var text string
 	if json.Unmarshal(raw, &text) == nil {

@@ -62,7 +62,7 @@ type PipelineResult struct {
 	Value ParamValue `json:"value"`
 }
 
-// PipelineTask is a node of the graph. It sets one of taskRef, taskSpec, pipelineRef and
+// PipelineTask is one task of a pipeline. It sets one of taskRef, taskSpec, pipelineRef and
 // pipelineSpec.
 //
 // +kubebuilder:validation:XValidation:rule="(has(self.taskRef) ? 1 : 0) + (has(self.taskSpec) ? 1 : 0) + (has(self.pipelineRef) ? 1 : 0) + (has(self.pipelineSpec) ? 1 : 0) == 1",message="specify exactly one of taskRef, taskSpec, pipelineRef and pipelineSpec"
@@ -100,7 +100,7 @@ type PipelineTask struct {
 	Params Params `json:"params,omitempty"`
 	// Matrix runs the task once per parameter combination.
 	Matrix *Matrix `json:"matrix,omitempty"`
-	// Workspaces maps pipeline workspaces to the task's.
+	// Workspaces binds the pipeline's workspaces to the task's workspaces.
 	Workspaces []WorkspacePipelineTaskBinding `json:"workspaces,omitempty"`
 	// Timeout limits each attempt, such as 90s or 1h30m.
 	// +kubebuilder:validation:Type=string
@@ -143,9 +143,9 @@ func (t *EmbeddedTask) IsCustom() bool {
 
 // PipelineTaskMetadata holds labels and annotations for a pipeline task's run.
 type PipelineTaskMetadata struct {
-	// Labels override the PipelineRun's.
+	// Labels are set on the task's run and override the PipelineRun's labels.
 	Labels map[string]string `json:"labels,omitempty"`
-	// Annotations override the PipelineRun's.
+	// Annotations are set on the task's run and override the PipelineRun's annotations.
 	Annotations map[string]string `json:"annotations,omitempty"`
 }
 
@@ -161,25 +161,26 @@ type PipelineRef struct {
 
 // Matrix runs a task once per combination of parameter values.
 type Matrix struct {
-	// Params lists arrays. Each run gets one element of each.
+	// Params lists array parameters. Each run gets one element of each array.
 	Params Params `json:"params,omitempty"`
 	// Include adds combinations or extends matching ones.
 	Include []MatrixInclude `json:"include,omitempty"`
 }
 
-// MatrixInclude adds or extends combinations.
+// MatrixInclude adds a parameter combination to a matrix, or adds parameters to existing ones.
 type MatrixInclude struct {
 	// Name labels the entry for users.
 	Name string `json:"name,omitempty"`
-	// Params lists strings. Those also in the matrix select the combinations to extend.
+	// Params lists string parameters. Those that are also in matrix.params select the combinations
+	// that get the others.
 	Params Params `json:"params,omitempty"`
 }
 
 // WorkspacePipelineTaskBinding passes a workspace to a task.
 type WorkspacePipelineTaskBinding struct {
-	// Name is the task's workspace.
+	// Name is the workspace's name in the task.
 	Name string `json:"name"`
-	// Workspace is the pipeline's workspace. It defaults to name.
+	// Workspace is the workspace's name in the pipeline. It defaults to the name field.
 	Workspace string `json:"workspace,omitempty"`
 	// SubPath is the subdirectory to mount. It may use variables.
 	SubPath string `json:"subPath,omitempty"`

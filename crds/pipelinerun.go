@@ -27,16 +27,17 @@ type PipelineRun struct {
 	Status PipelineRunStatus `json:"status,omitzero"`
 }
 
-// PipelineRunSpec defines a run. Only its status field can change, until the run completes.
+// PipelineRunSpec defines a run. Only spec.status may be updated, and only before the run
+// completes.
 //
 // +kubebuilder:validation:XValidation:rule="has(self.pipelineRef) != has(self.pipelineSpec)",message="specify exactly one of pipelineRef and pipelineSpec",fieldPath=".pipelineRef"
 // +kubebuilder:validation:XValidation:rule="has(self.managedBy) == has(oldSelf.managedBy) && (!has(self.managedBy) || self.managedBy == oldSelf.managedBy)",message="managedBy cannot be changed: create a new run",fieldPath=".managedBy"
 type PipelineRunSpec struct {
-	// PipelineRef refers to the Pipeline to run. It excludes pipelineSpec.
+	// PipelineRef refers to the Pipeline to run. It cannot be set with pipelineSpec.
 	// +kubebuilder:validation:XValidation:rule="!has(self.name) || self.name == \"\" || !has(self.resolver) || self.resolver == \"\"",message="name and resolver are mutually exclusive: remove one of them",fieldPath=".name",reason=FieldValueForbidden
 	// +kubebuilder:validation:XValidation:rule="!has(self.params) || size(self.params) == 0 || has(self.resolver) && self.resolver != \"\"",message="these params require a resolver: set resolver, or move the Pipeline's params to spec.params",fieldPath=".params",reason=FieldValueForbidden
 	PipelineRef *PipelineRef `json:"pipelineRef,omitempty"`
-	// PipelineSpec embeds the pipeline (see kubectl explain pipeline.spec). It excludes
+	// PipelineSpec embeds the pipeline (see kubectl explain pipeline.spec). It cannot be set with
 	// pipelineRef.
 	PipelineSpec *PipelineSpec `json:"pipelineSpec,omitempty"`
 	// Params supplies the pipeline's parameter values.
@@ -74,15 +75,15 @@ const (
 // +kubebuilder:validation:XValidation:rule="!has(self.pipeline) || !has(self.finally) || duration(self.pipeline) == duration('0s') || duration(self.finally) > duration('0s') && duration(self.finally) <= duration(self.pipeline)",message="must be greater than 0 and at most timeouts.pipeline: adjust one of them",fieldPath=".finally"
 // +kubebuilder:validation:XValidation:rule="!has(self.pipeline) || !has(self.tasks) || !has(self.finally) || duration(self.tasks) + duration(self.finally) <= duration(self.pipeline)",message="tasks plus finally exceeds timeouts.pipeline: shorten one of them; if pipeline is 0, set only one of them",fieldPath=".tasks"
 type TimeoutFields struct {
-	// Pipeline limits the whole run. It defaults to default-timeout-minutes.
+	// Pipeline is the timeout of the whole run. It defaults to default-timeout-minutes.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:Pattern=`^\+?(0|(([0-9]+(\.[0-9]*)?|\.[0-9]+)(ns|us|µs|μs|ms|s|m|h))+)$`
 	Pipeline *metav1.Duration `json:"pipeline,omitempty"`
-	// Tasks limits all tasks except finally. It defaults to pipeline minus finally.
+	// Tasks is the timeout of the non-finally tasks. It defaults to pipeline minus finally.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:Pattern=`^\+?(0|(([0-9]+(\.[0-9]*)?|\.[0-9]+)(ns|us|µs|μs|ms|s|m|h))+)$`
 	Tasks *metav1.Duration `json:"tasks,omitempty"`
-	// Finally limits the finally tasks. It defaults to pipeline minus tasks.
+	// Finally is the timeout of the finally tasks. It defaults to pipeline minus tasks.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:Pattern=`^\+?(0|(([0-9]+(\.[0-9]*)?|\.[0-9]+)(ns|us|µs|μs|ms|s|m|h))+)$`
 	Finally *metav1.Duration `json:"finally,omitempty"`
@@ -110,7 +111,7 @@ type PipelineTaskRunSpec struct {
 	SidecarSpecs []TaskRunSidecarSpec `json:"sidecarSpecs,omitempty"`
 	// Metadata is added to the task's TaskRuns.
 	Metadata *PipelineTaskMetadata `json:"metadata,omitempty"`
-	// ComputeResources is the total for all steps. It excludes stepSpecs.
+	// ComputeResources is the total for all steps. It cannot be set with stepSpecs resources.
 	ComputeResources *corev1.ResourceRequirements `json:"computeResources,omitempty"`
 	// Timeout limits each attempt, overriding the pipeline task's timeout.
 	// +kubebuilder:validation:Type=string

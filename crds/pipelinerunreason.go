@@ -45,7 +45,8 @@ const (
 	PipelineRunReasonObjectParameterMissKeys         PipelineRunReason = "ObjectParameterMissKeys"
 	PipelineRunReasonParamArrayIndexingInvalid       PipelineRunReason = "ParamArrayIndexingInvalid"
 	PipelineRunReasonInvalidParamValue               PipelineRunReason = "InvalidParamValue"
-	// PipelineRunReasonInvalidMatrixParameterTypes also covers too many combinations.
+	// PipelineRunReasonInvalidMatrixParameterTypes means that a matrix parameter has the wrong
+	// type, or that a matrix has too many combinations.
 	PipelineRunReasonInvalidMatrixParameterTypes    PipelineRunReason = "InvalidMatrixParameterTypes"
 	PipelineRunReasonInvalidTaskResultReference     PipelineRunReason = "InvalidTaskResultReference"
 	PipelineRunReasonInvalidPipelineResultReference PipelineRunReason = "InvalidPipelineResultReference"

@@ -37,7 +37,7 @@ type PipelineRunStatus struct {
 
 // PipelineRunResult is an output value.
 type PipelineRunResult struct {
-	// Name matches a declaration.
+	// Name is the result's declared name.
 	Name string `json:"name"`
 	// Value is a string, or an array or object of strings.
 	Value ParamValue `json:"value"`
@@ -55,7 +55,7 @@ type ChildStatusReference struct {
 	DisplayName string `json:"displayName,omitempty"`
 	// PipelineTaskName identifies the pipeline task.
 	PipelineTaskName string `json:"pipelineTaskName,omitempty"`
-	// WhenExpressions lists the guards that were true when the task started.
+	// WhenExpressions lists the when expressions that were true when the task started.
 	WhenExpressions WhenExpressions `json:"whenExpressions,omitempty"`
 }
 
@@ -65,7 +65,7 @@ type SkippedTask struct {
 	Name string `json:"name"`
 	// Reason explains the skip.
 	Reason SkippingReason `json:"reason"`
-	// WhenExpressions shows the task's guards after substitution.
+	// WhenExpressions shows the task's when expressions after variable substitution.
 	WhenExpressions WhenExpressions `json:"whenExpressions,omitempty"`
 }
 

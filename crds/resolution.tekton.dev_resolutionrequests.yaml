@@ -57,7 +57,7 @@ spec:
                   description: Param sets a parameter.
                   properties:
                     name:
-                      description: Name matches a declaration.
+                      description: Name is the parameter's name.
                       type: string
                     value:
                       description: Value is a string, or an array or object of strings.
@@ -91,10 +91,11 @@ spec:
                       format: date-time
                       type: string
                     message:
-                      description: Message explains the cause to users.
+                      description: Message explains the status to users.
                       type: string
                     reason:
-                      description: Reason is a one-word cause for programs.
+                      description: Reason is a one-word, machine-readable reason for
+                        the status.
                       type: string
                     severity:
                       description: Severity is Warning or Info. Empty means Error.

@@ -10,7 +10,7 @@ type Sidecar struct {
 	Name string `json:"name,omitempty"`
 	// Image is the container image.
 	Image string `json:"image,omitempty"`
-	// Command replaces the image's entrypoint. It excludes script.
+	// Command replaces the image's entrypoint. It cannot be set with script.
 	Command []string `json:"command,omitempty"`
 	// Args are passed to the command.
 	Args []string `json:"args,omitempty"`
@@ -52,7 +52,7 @@ type Sidecar struct {
 	TTY bool `json:"tty,omitempty"`
 	// Script runs instead of command. Without a #! line, it uses /bin/sh with set -e.
 	Script string `json:"script,omitempty"`
-	// Workspaces listed here are hidden from containers that do not list them.
+	// Workspaces lists workspaces to isolate: only containers that list one mount it.
 	Workspaces []WorkspaceUsage `json:"workspaces,omitempty"`
 	// RestartPolicy is Always or unset. It needs enable-kubernetes-sidecar to take effect.
 	RestartPolicy *corev1.ContainerRestartPolicy `json:"restartPolicy,omitempty"`

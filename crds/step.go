@@ -26,7 +26,7 @@ type Step struct {
 	DisplayName string `json:"displayName,omitempty"`
 	// Image is the container image.
 	Image string `json:"image,omitempty"`
-	// Command replaces the image's entrypoint. It excludes script.
+	// Command replaces the image's entrypoint. It cannot be set with script.
 	Command []string `json:"command,omitempty"`
 	// Args are passed to the command. $(params.NAME[*]) expands an array.
 	Args []string `json:"args,omitempty"`
@@ -52,7 +52,7 @@ type Step struct {
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:Pattern=`^\+?(0|(([0-9]+(\.[0-9]*)?|\.[0-9]+)(ns|us|µs|μs|ms|s|m|h))+)$`
 	Timeout *metav1.Duration `json:"timeout,omitempty"`
-	// Workspaces listed here are hidden from containers that do not list them.
+	// Workspaces lists workspaces to isolate: only containers that list one mount it.
 	Workspaces []WorkspaceUsage `json:"workspaces,omitempty"`
 	// OnError is stopAndFail (default), continue or a parameter reference.
 	// +kubebuilder:validation:Pattern=`^(|continue|stopAndFail|\$\(params.*)$`
@@ -61,7 +61,7 @@ type Step struct {
 	StdoutConfig *StepOutputConfig `json:"stdoutConfig,omitempty"`
 	// StderrConfig copies standard error to a file.
 	StderrConfig *StepOutputConfig `json:"stderrConfig,omitempty"`
-	// Ref selects a StepAction to run instead of image.
+	// Ref selects a StepAction that defines the step. It cannot be set with image.
 	Ref *Ref `json:"ref,omitempty"`
 	// Params is passed to the StepAction.
 	Params Params `json:"params,omitempty"`

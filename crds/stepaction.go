@@ -26,7 +26,7 @@ type StepActionSpec struct {
 	Description string `json:"description,omitempty"`
 	// Image is the container image.
 	Image string `json:"image,omitempty"`
-	// Command replaces the image's entrypoint. It excludes script.
+	// Command replaces the image's entrypoint. It cannot be set with script.
 	Command []string `json:"command,omitempty"`
 	// Args are passed to the command. $(params.NAME[*]) expands an array.
 	Args []string `json:"args,omitempty"`

@@ -29,7 +29,8 @@ type TaskRun struct {
 	Status TaskRunStatus `json:"status,omitzero"`
 }
 
-// TaskRunSpec defines a run. Only status and statusMessage can change, until the run completes.
+// TaskRunSpec defines a run. Only status and statusMessage may be updated, and only before the run
+// completes.
 //
 // +kubebuilder:validation:XValidation:rule="has(self.taskRef) != has(self.taskSpec)",message="specify exactly one of taskRef and taskSpec",fieldPath=".taskRef"
 // +kubebuilder:validation:XValidation:rule="!has(self.statusMessage) || self.statusMessage == \"\" || has(self.status) && self.status != \"\"",message="statusMessage requires status: set status, or remove statusMessage",fieldPath=".statusMessage",reason=FieldValueForbidden
@@ -41,11 +42,11 @@ type TaskRunSpec struct {
 	Params Params `json:"params,omitempty"`
 	// ServiceAccountName defaults to the default-service-account setting.
 	ServiceAccountName string `json:"serviceAccountName,omitempty"`
-	// TaskRef refers to the Task to run. It excludes taskSpec.
+	// TaskRef refers to the Task to run. It cannot be set with taskSpec.
 	// +kubebuilder:validation:XValidation:rule="!has(self.name) || self.name == \"\" || !has(self.resolver) || self.resolver == \"\"",message="name and resolver are mutually exclusive: remove one of them",fieldPath=".name",reason=FieldValueForbidden
 	// +kubebuilder:validation:XValidation:rule="!has(self.params) || size(self.params) == 0 || has(self.resolver) && self.resolver != \"\"",message="these params require a resolver: set resolver, or move the Task's params to spec.params",fieldPath=".params",reason=FieldValueForbidden
 	TaskRef *TaskRef `json:"taskRef,omitempty"`
-	// TaskSpec embeds the task to run. It excludes taskRef.
+	// TaskSpec embeds the task to run. It cannot be set with taskRef.
 	// +kubebuilder:validation:XValidation:rule="has(self.steps) && size(self.steps) > 0",message="a task needs at least one step",fieldPath=".steps",reason=FieldValueRequired
 	TaskSpec *TaskSpec `json:"taskSpec,omitempty"`
 	// Status is TaskRunCancelled to cancel the run, or TaskRunPending to delay its start.
@@ -68,7 +69,7 @@ type TaskRunSpec struct {
 	StepSpecs []TaskRunStepSpec `json:"stepSpecs,omitempty"`
 	// SidecarSpecs overrides the resources of individual sidecars.
 	SidecarSpecs []TaskRunSidecarSpec `json:"sidecarSpecs,omitempty"`
-	// ComputeResources is the total for all steps. It excludes stepSpecs.
+	// ComputeResources is the total for all steps. It cannot be set with stepSpecs resources.
 	ComputeResources *corev1.ResourceRequirements `json:"computeResources,omitempty"`
 	// ManagedBy names the run's controller (default tekton.dev/pipeline). It is immutable.
 	ManagedBy *string `json:"managedBy,omitempty"`

@@ -19,7 +19,8 @@ const (
 	TaskRunReasonExceededNodeResources  TaskRunReason = "ExceededNodeResources"
 	// TaskRunReasonPullImageFailed means that the kubelet is retrying an image pull.
 	TaskRunReasonPullImageFailed TaskRunReason = "PullImageFailed"
-	// TaskRunReasonCreateContainerConfigError also fails the run if it persists.
+	// TaskRunReasonCreateContainerConfigError means that the kubelet cannot configure a container.
+	// The run fails if the error persists.
 	TaskRunReasonCreateContainerConfigError TaskRunReason = "CreateContainerConfigError"
 )
 
@@ -38,11 +39,11 @@ const (
 	TaskRunReasonPodCreationFailed  TaskRunReason = "PodCreationFailed"
 	TaskRunReasonPodAdmissionFailed TaskRunReason = "PodAdmissionFailed"
 	TaskRunReasonPodEvicted         TaskRunReason = "PodEvicted"
-	// TaskRunReasonPodDeleted means that the pod was deleted after a step started. Tekton reruns
-	// the steps.
+	// TaskRunReasonPodDeleted means that the pod was deleted after a step started. Millrace fails
+	// the run, whereas Tekton would rerun the steps.
 	TaskRunReasonPodDeleted TaskRunReason = "PodDeleted"
-	// TaskRunReasonClaimLost means that a workspace's PVC was deleted. Tekton continues with an
-	// empty PVC.
+	// TaskRunReasonClaimLost means that a workspace's PVC was deleted. Millrace fails the run,
+	// whereas Tekton would continue with an empty PVC.
 	TaskRunReasonClaimLost           TaskRunReason = "WorkspaceClaimLost"
 	TaskRunReasonStepOOM             TaskRunReason = "StepOOM"
 	TaskRunReasonStepFailed          TaskRunReason = "StepFailed"

@@ -90,7 +90,7 @@ type SidecarState struct {
 
 // TaskRunResult is an output value.
 type TaskRunResult struct {
-	// Name matches a declaration.
+	// Name is the result's declared name.
 	Name string `json:"name"`
 	// Type is string, array or object.
 	Type ParamType `json:"type,omitempty"`

@@ -47,7 +47,7 @@ spec:
             properties:
               customRef:
                 description: CustomRef refers to a custom task by kind and name. It
-                  excludes customSpec.
+                  cannot be set with customSpec.
                 properties:
                   apiVersion:
                     description: APIVersion defaults to tekton.dev/v1.
@@ -65,7 +65,7 @@ spec:
                       description: Param sets a parameter.
                       properties:
                         name:
-                          description: Name matches a declaration.
+                          description: Name is the parameter's name.
                           type: string
                         value:
                           description: Value is a string, or an array or object of
@@ -93,7 +93,8 @@ spec:
                   reason: FieldValueRequired
                   rule: has(self.kind) && self.kind != ""
               customSpec:
-                description: CustomSpec embeds the custom task. It excludes customRef.
+                description: CustomSpec embeds the custom task. It cannot be set with
+                  customRef.
                 properties:
                   apiVersion:
                     description: APIVersion is the custom task's group and version.
@@ -108,12 +109,14 @@ spec:
                       annotations:
                         additionalProperties:
                           type: string
-                        description: Annotations override the PipelineRun's.
+                        description: Annotations are set on the task's run and override
+                          the PipelineRun's annotations.
                         type: object
                       labels:
                         additionalProperties:
                           type: string
-                        description: Labels override the PipelineRun's.
+                        description: Labels are set on the task's run and override
+                          the PipelineRun's labels.
                         type: object
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
@@ -139,7 +142,7 @@ spec:
                   description: Param sets a parameter.
                   properties:
                     name:
-                      description: Name matches a declaration.
+                      description: Name is the parameter's name.
                       type: string
                     value:
                       description: Value is a string, or an array or object of strings.
@@ -269,7 +272,7 @@ spec:
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     name:
-                      description: Name matches a declaration.
+                      description: Name is the declared name of the workspace.
                       type: string
                     persistentVolumeClaim:
                       description: PersistentVolumeClaim uses an existing PVC.
@@ -957,10 +960,11 @@ spec:
                       format: date-time
                       type: string
                     message:
-                      description: Message explains the cause to users.
+                      description: Message explains the status to users.
                       type: string
                     reason:
-                      description: Reason is a one-word cause for programs.
+                      description: Reason is a one-word, machine-readable reason for
+                        the status.
                       type: string
                     severity:
                       description: Severity is Warning or Info. Empty means Error.

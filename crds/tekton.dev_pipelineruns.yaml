@@ -69,7 +69,7 @@ spec:
                   description: Param sets a parameter.
                   properties:
                     name:
-                      description: Name matches a declaration.
+                      description: Name is the parameter's name.
                       type: string
                     value:
                       description: Value is a string, or an array or object of strings.
@@ -81,8 +81,8 @@ spec:
                   x-kubernetes-preserve-unknown-fields: true
                 type: array
               pipelineRef:
-                description: PipelineRef refers to the Pipeline to run. It excludes
-                  pipelineSpec.
+                description: PipelineRef refers to the Pipeline to run. It cannot
+                  be set with pipelineSpec.
                 properties:
                   apiVersion:
                     description: APIVersion defaults to tekton.dev/v1.
@@ -96,7 +96,7 @@ spec:
                       description: Param sets a parameter.
                       properties:
                         name:
-                          description: Name matches a declaration.
+                          description: Name is the parameter's name.
                           type: string
                         value:
                           description: Value is a string, or an array or object of
@@ -129,7 +129,7 @@ spec:
                     && self.resolver != ""'
               pipelineSpec:
                 description: PipelineSpec embeds the pipeline (see kubectl explain
-                  pipeline.spec). It excludes pipelineRef.
+                  pipeline.spec). It cannot be set with pipelineRef.
                 properties:
                   description:
                     description: Description documents the pipeline.
@@ -141,8 +141,8 @@ spec:
                     description: Finally lists tasks that run in parallel after all
                       others, even after a failure.
                     items:
-                      description: PipelineTask is a node of the graph. It sets one
-                        of taskRef, taskSpec, pipelineRef and pipelineSpec.
+                      description: PipelineTask is one task of a pipeline. It sets
+                        one of taskRef, taskSpec, pipelineRef and pipelineSpec.
                       properties:
                         description:
                           description: Description documents the task.
@@ -157,19 +157,21 @@ spec:
                               description: Include adds combinations or extends matching
                                 ones.
                               items:
-                                description: MatrixInclude adds or extends combinations.
+                                description: MatrixInclude adds a parameter combination
+                                  to a matrix, or adds parameters to existing ones.
                                 properties:
                                   name:
                                     description: Name labels the entry for users.
                                     type: string
                                   params:
-                                    description: Params lists strings. Those also
-                                      in the matrix select the combinations to extend.
+                                    description: Params lists string parameters. Those
+                                      that are also in matrix.params select the combinations
+                                      that get the others.
                                     items:
                                       description: Param sets a parameter.
                                       properties:
                                         name:
-                                          description: Name matches a declaration.
+                                          description: Name is the parameter's name.
                                           type: string
                                         value:
                                           description: Value is a string, or an array
@@ -185,13 +187,13 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               type: array
                             params:
-                              description: Params lists arrays. Each run gets one
-                                element of each.
+                              description: Params lists array parameters. Each run
+                                gets one element of each array.
                               items:
                                 description: Param sets a parameter.
                                 properties:
                                   name:
-                                    description: Name matches a declaration.
+                                    description: Name is the parameter's name.
                                     type: string
                                   value:
                                     description: Value is a string, or an array or
@@ -221,7 +223,7 @@ spec:
                             description: Param sets a parameter.
                             properties:
                               name:
-                                description: Name matches a declaration.
+                                description: Name is the parameter's name.
                                 type: string
                               value:
                                 description: Value is a string, or an array or object
@@ -249,7 +251,7 @@ spec:
                                 description: Param sets a parameter.
                                 properties:
                                   name:
-                                    description: Name matches a declaration.
+                                    description: Name is the parameter's name.
                                     type: string
                                   value:
                                     description: Value is a string, or an array or
@@ -301,7 +303,7 @@ spec:
                                 description: Param sets a parameter.
                                 properties:
                                   name:
-                                    description: Name matches a declaration.
+                                    description: Name is the parameter's name.
                                     type: string
                                   value:
                                     description: Value is a string, or an array or
@@ -348,12 +350,14 @@ spec:
                                 annotations:
                                   additionalProperties:
                                     type: string
-                                  description: Annotations override the PipelineRun's.
+                                  description: Annotations are set on the task's run
+                                    and override the PipelineRun's annotations.
                                   type: object
                                 labels:
                                   additionalProperties:
                                     type: string
-                                  description: Labels override the PipelineRun's.
+                                  description: Labels are set on the task's run and
+                                    override the PipelineRun's labels.
                                   type: object
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
@@ -377,8 +381,8 @@ spec:
                                     type: array
                                   name:
                                     description: Name has letters, digits, _, - and
-                                      dots (none for objects), and starts with a letter
-                                      or _.
+                                      dots, and starts with a letter or _. An object
+                                      parameter's name has no dots.
                                     type: string
                                   properties:
                                     additionalProperties:
@@ -398,7 +402,8 @@ spec:
                                     type: object
                                   type:
                                     description: Type is string, array or object.
-                                      If unset, it is the default's type, or string.
+                                      If unset, it is inferred from the default value,
+                                      or else is string.
                                     enum:
                                     - ""
                                     - string
@@ -469,7 +474,7 @@ spec:
                                     type: array
                                   command:
                                     description: Command replaces the image's entrypoint.
-                                      It excludes script.
+                                      It cannot be set with script.
                                     items:
                                       type: string
                                     type: array
@@ -1212,8 +1217,8 @@ spec:
                                     description: WorkingDir is the initial directory.
                                     type: string
                                   workspaces:
-                                    description: Workspaces listed here are hidden
-                                      from containers that do not list them.
+                                    description: 'Workspaces lists workspaces to isolate:
+                                      only containers that list one mount it.'
                                     items:
                                       description: WorkspaceUsage restricts a workspace
                                         to the containers that list it.
@@ -1223,7 +1228,8 @@ spec:
                                             path.
                                           type: string
                                         name:
-                                          description: Name matches a declaration.
+                                          description: Name is the declared name of
+                                            the workspace.
                                           type: string
                                       required:
                                       - name
@@ -1543,7 +1549,7 @@ spec:
                                     type: array
                                   command:
                                     description: Command replaces the image's entrypoint.
-                                      It excludes script.
+                                      It cannot be set with script.
                                     items:
                                       type: string
                                     type: array
@@ -1717,7 +1723,7 @@ spec:
                                       description: Param sets a parameter.
                                       properties:
                                         name:
-                                          description: Name matches a declaration.
+                                          description: Name is the parameter's name.
                                           type: string
                                         value:
                                           description: Value is a string, or an array
@@ -1730,8 +1736,8 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   ref:
-                                    description: Ref selects a StepAction to run instead
-                                      of image.
+                                    description: Ref selects a StepAction that defines
+                                      the step. It cannot be set with image.
                                     properties:
                                       name:
                                         description: Name selects a StepAction in
@@ -1743,7 +1749,8 @@ spec:
                                           description: Param sets a parameter.
                                           properties:
                                             name:
-                                              description: Name matches a declaration.
+                                              description: Name is the parameter's
+                                                name.
                                               type: string
                                             value:
                                               description: Value is a string, or an
@@ -1959,11 +1966,12 @@ spec:
                                     description: The step is skipped unless all of
                                       these expressions are true.
                                     items:
-                                      description: WhenExpression is a membership
-                                        test or a CEL expression.
+                                      description: WhenExpression tests whether input
+                                        is in a list of values, or evaluates CEL.
                                       properties:
                                         cel:
-                                          description: CEL replaces the other fields.
+                                          description: CEL is an expression to use
+                                            instead of input, operator and values.
                                             It requires enable-cel-in-whenexpression.
                                           type: string
                                         input:
@@ -1990,8 +1998,8 @@ spec:
                                     description: WorkingDir is the initial directory.
                                     type: string
                                   workspaces:
-                                    description: Workspaces listed here are hidden
-                                      from containers that do not list them.
+                                    description: 'Workspaces lists workspaces to isolate:
+                                      only containers that list one mount it.'
                                     items:
                                       description: WorkspaceUsage restricts a workspace
                                         to the containers that list it.
@@ -2001,7 +2009,8 @@ spec:
                                             path.
                                           type: string
                                         name:
-                                          description: Name matches a declaration.
+                                          description: Name is the declared name of
+                                            the workspace.
                                           type: string
                                       required:
                                       - name
@@ -2935,12 +2944,12 @@ spec:
                           description: The task is skipped unless all of these expressions
                             are true.
                           items:
-                            description: WhenExpression is a membership test or a
-                              CEL expression.
+                            description: WhenExpression tests whether input is in
+                              a list of values, or evaluates CEL.
                             properties:
                               cel:
-                                description: CEL replaces the other fields. It requires
-                                  enable-cel-in-whenexpression.
+                                description: CEL is an expression to use instead of
+                                  input, operator and values. It requires enable-cel-in-whenexpression.
                                 type: string
                               input:
                                 description: Input is the string to test. It may use
@@ -2963,22 +2972,22 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         workspaces:
-                          description: Workspaces maps pipeline workspaces to the
-                            task's.
+                          description: Workspaces binds the pipeline's workspaces
+                            to the task's workspaces.
                           items:
                             description: WorkspacePipelineTaskBinding passes a workspace
                               to a task.
                             properties:
                               name:
-                                description: Name is the task's workspace.
+                                description: Name is the workspace's name in the task.
                                 type: string
                               subPath:
                                 description: SubPath is the subdirectory to mount.
                                   It may use variables.
                                 type: string
                               workspace:
-                                description: Workspace is the pipeline's workspace.
-                                  It defaults to name.
+                                description: Workspace is the workspace's name in
+                                  the pipeline. It defaults to the name field.
                                 type: string
                             required:
                             - name
@@ -3024,8 +3033,9 @@ spec:
                             type: string
                           type: array
                         name:
-                          description: Name has letters, digits, _, - and dots (none
-                            for objects), and starts with a letter or _.
+                          description: Name has letters, digits, _, - and dots, and
+                            starts with a letter or _. An object parameter's name
+                            has no dots.
                           type: string
                         properties:
                           additionalProperties:
@@ -3044,7 +3054,7 @@ spec:
                           type: object
                         type:
                           description: Type is string, array or object. If unset,
-                            it is the default's type, or string.
+                            it is inferred from the default value, or else is string.
                           enum:
                           - ""
                           - string
@@ -3089,8 +3099,8 @@ spec:
                     description: Tasks lists the tasks. Each waits for its runAfter
                       tasks and for the results that it uses.
                     items:
-                      description: PipelineTask is a node of the graph. It sets one
-                        of taskRef, taskSpec, pipelineRef and pipelineSpec.
+                      description: PipelineTask is one task of a pipeline. It sets
+                        one of taskRef, taskSpec, pipelineRef and pipelineSpec.
                       properties:
                         description:
                           description: Description documents the task.
@@ -3105,19 +3115,21 @@ spec:
                               description: Include adds combinations or extends matching
                                 ones.
                               items:
-                                description: MatrixInclude adds or extends combinations.
+                                description: MatrixInclude adds a parameter combination
+                                  to a matrix, or adds parameters to existing ones.
                                 properties:
                                   name:
                                     description: Name labels the entry for users.
                                     type: string
                                   params:
-                                    description: Params lists strings. Those also
-                                      in the matrix select the combinations to extend.
+                                    description: Params lists string parameters. Those
+                                      that are also in matrix.params select the combinations
+                                      that get the others.
                                     items:
                                       description: Param sets a parameter.
                                       properties:
                                         name:
-                                          description: Name matches a declaration.
+                                          description: Name is the parameter's name.
                                           type: string
                                         value:
                                           description: Value is a string, or an array
@@ -3133,13 +3145,13 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               type: array
                             params:
-                              description: Params lists arrays. Each run gets one
-                                element of each.
+                              description: Params lists array parameters. Each run
+                                gets one element of each array.
                               items:
                                 description: Param sets a parameter.
                                 properties:
                                   name:
-                                    description: Name matches a declaration.
+                                    description: Name is the parameter's name.
                                     type: string
                                   value:
                                     description: Value is a string, or an array or
@@ -3169,7 +3181,7 @@ spec:
                             description: Param sets a parameter.
                             properties:
                               name:
-                                description: Name matches a declaration.
+                                description: Name is the parameter's name.
                                 type: string
                               value:
                                 description: Value is a string, or an array or object
@@ -3197,7 +3209,7 @@ spec:
                                 description: Param sets a parameter.
                                 properties:
                                   name:
-                                    description: Name matches a declaration.
+                                    description: Name is the parameter's name.
                                     type: string
                                   value:
                                     description: Value is a string, or an array or
@@ -3249,7 +3261,7 @@ spec:
                                 description: Param sets a parameter.
                                 properties:
                                   name:
-                                    description: Name matches a declaration.
+                                    description: Name is the parameter's name.
                                     type: string
                                   value:
                                     description: Value is a string, or an array or
@@ -3296,12 +3308,14 @@ spec:
                                 annotations:
                                   additionalProperties:
                                     type: string
-                                  description: Annotations override the PipelineRun's.
+                                  description: Annotations are set on the task's run
+                                    and override the PipelineRun's annotations.
                                   type: object
                                 labels:
                                   additionalProperties:
                                     type: string
-                                  description: Labels override the PipelineRun's.
+                                  description: Labels are set on the task's run and
+                                    override the PipelineRun's labels.
                                   type: object
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
@@ -3325,8 +3339,8 @@ spec:
                                     type: array
                                   name:
                                     description: Name has letters, digits, _, - and
-                                      dots (none for objects), and starts with a letter
-                                      or _.
+                                      dots, and starts with a letter or _. An object
+                                      parameter's name has no dots.
                                     type: string
                                   properties:
                                     additionalProperties:
@@ -3346,7 +3360,8 @@ spec:
                                     type: object
                                   type:
                                     description: Type is string, array or object.
-                                      If unset, it is the default's type, or string.
+                                      If unset, it is inferred from the default value,
+                                      or else is string.
                                     enum:
                                     - ""
                                     - string
@@ -3417,7 +3432,7 @@ spec:
                                     type: array
                                   command:
                                     description: Command replaces the image's entrypoint.
-                                      It excludes script.
+                                      It cannot be set with script.
                                     items:
                                       type: string
                                     type: array
@@ -4160,8 +4175,8 @@ spec:
                                     description: WorkingDir is the initial directory.
                                     type: string
                                   workspaces:
-                                    description: Workspaces listed here are hidden
-                                      from containers that do not list them.
+                                    description: 'Workspaces lists workspaces to isolate:
+                                      only containers that list one mount it.'
                                     items:
                                       description: WorkspaceUsage restricts a workspace
                                         to the containers that list it.
@@ -4171,7 +4186,8 @@ spec:
                                             path.
                                           type: string
                                         name:
-                                          description: Name matches a declaration.
+                                          description: Name is the declared name of
+                                            the workspace.
                                           type: string
                                       required:
                                       - name
@@ -4491,7 +4507,7 @@ spec:
                                     type: array
                                   command:
                                     description: Command replaces the image's entrypoint.
-                                      It excludes script.
+                                      It cannot be set with script.
                                     items:
                                       type: string
                                     type: array
@@ -4665,7 +4681,7 @@ spec:
                                       description: Param sets a parameter.
                                       properties:
                                         name:
-                                          description: Name matches a declaration.
+                                          description: Name is the parameter's name.
                                           type: string
                                         value:
                                           description: Value is a string, or an array
@@ -4678,8 +4694,8 @@ spec:
                                       x-kubernetes-preserve-unknown-fields: true
                                     type: array
                                   ref:
-                                    description: Ref selects a StepAction to run instead
-                                      of image.
+                                    description: Ref selects a StepAction that defines
+                                      the step. It cannot be set with image.
                                     properties:
                                       name:
                                         description: Name selects a StepAction in
@@ -4691,7 +4707,8 @@ spec:
                                           description: Param sets a parameter.
                                           properties:
                                             name:
-                                              description: Name matches a declaration.
+                                              description: Name is the parameter's
+                                                name.
                                               type: string
                                             value:
                                               description: Value is a string, or an
@@ -4907,11 +4924,12 @@ spec:
                                     description: The step is skipped unless all of
                                       these expressions are true.
                                     items:
-                                      description: WhenExpression is a membership
-                                        test or a CEL expression.
+                                      description: WhenExpression tests whether input
+                                        is in a list of values, or evaluates CEL.
                                       properties:
                                         cel:
-                                          description: CEL replaces the other fields.
+                                          description: CEL is an expression to use
+                                            instead of input, operator and values.
                                             It requires enable-cel-in-whenexpression.
                                           type: string
                                         input:
@@ -4938,8 +4956,8 @@ spec:
                                     description: WorkingDir is the initial directory.
                                     type: string
                                   workspaces:
-                                    description: Workspaces listed here are hidden
-                                      from containers that do not list them.
+                                    description: 'Workspaces lists workspaces to isolate:
+                                      only containers that list one mount it.'
                                     items:
                                       description: WorkspaceUsage restricts a workspace
                                         to the containers that list it.
@@ -4949,7 +4967,8 @@ spec:
                                             path.
                                           type: string
                                         name:
-                                          description: Name matches a declaration.
+                                          description: Name is the declared name of
+                                            the workspace.
                                           type: string
                                       required:
                                       - name
@@ -5883,12 +5902,12 @@ spec:
                           description: The task is skipped unless all of these expressions
                             are true.
                           items:
-                            description: WhenExpression is a membership test or a
-                              CEL expression.
+                            description: WhenExpression tests whether input is in
+                              a list of values, or evaluates CEL.
                             properties:
                               cel:
-                                description: CEL replaces the other fields. It requires
-                                  enable-cel-in-whenexpression.
+                                description: CEL is an expression to use instead of
+                                  input, operator and values. It requires enable-cel-in-whenexpression.
                                 type: string
                               input:
                                 description: Input is the string to test. It may use
@@ -5911,22 +5930,22 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         workspaces:
-                          description: Workspaces maps pipeline workspaces to the
-                            task's.
+                          description: Workspaces binds the pipeline's workspaces
+                            to the task's workspaces.
                           items:
                             description: WorkspacePipelineTaskBinding passes a workspace
                               to a task.
                             properties:
                               name:
-                                description: Name is the task's workspace.
+                                description: Name is the workspace's name in the task.
                                 type: string
                               subPath:
                                 description: SubPath is the subdirectory to mount.
                                   It may use variables.
                                 type: string
                               workspace:
-                                description: Workspace is the pipeline's workspace.
-                                  It defaults to name.
+                                description: Workspace is the workspace's name in
+                                  the pipeline. It defaults to the name field.
                                 type: string
                             required:
                             - name
@@ -5991,7 +6010,7 @@ spec:
                   properties:
                     computeResources:
                       description: ComputeResources is the total for all steps. It
-                        excludes stepSpecs.
+                        cannot be set with stepSpecs resources.
                       properties:
                         claims:
                           description: The container uses these resource claims.
@@ -6035,12 +6054,14 @@ spec:
                         annotations:
                           additionalProperties:
                             type: string
-                          description: Annotations override the PipelineRun's.
+                          description: Annotations are set on the task's run and override
+                            the PipelineRun's annotations.
                           type: object
                         labels:
                           additionalProperties:
                             type: string
-                          description: Labels override the PipelineRun's.
+                          description: Labels are set on the task's run and override
+                            the PipelineRun's labels.
                           type: object
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
@@ -9790,17 +9811,18 @@ spec:
                   means no limit.
                 properties:
                   finally:
-                    description: Finally limits the finally tasks. It defaults to
-                      pipeline minus tasks.
+                    description: Finally is the timeout of the finally tasks. It defaults
+                      to pipeline minus tasks.
                     pattern: ^\+?(0|(([0-9]+(\.[0-9]*)?|\.[0-9]+)(ns|us|µs|μs|ms|s|m|h))+)$
                     type: string
                   pipeline:
-                    description: Pipeline limits the whole run. It defaults to default-timeout-minutes.
+                    description: Pipeline is the timeout of the whole run. It defaults
+                      to default-timeout-minutes.
                     pattern: ^\+?(0|(([0-9]+(\.[0-9]*)?|\.[0-9]+)(ns|us|µs|μs|ms|s|m|h))+)$
                     type: string
                   tasks:
-                    description: Tasks limits all tasks except finally. It defaults
-                      to pipeline minus finally.
+                    description: Tasks is the timeout of the non-finally tasks. It
+                      defaults to pipeline minus finally.
                     pattern: ^\+?(0|(([0-9]+(\.[0-9]*)?|\.[0-9]+)(ns|us|µs|μs|ms|s|m|h))+)$
                     type: string
                 type: object
@@ -9925,7 +9947,7 @@ spec:
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     name:
-                      description: Name matches a declaration.
+                      description: Name is the declared name of the workspace.
                       type: string
                     persistentVolumeClaim:
                       description: PersistentVolumeClaim uses an existing PVC.
@@ -10529,15 +10551,15 @@ spec:
                       description: PipelineTaskName identifies the pipeline task.
                       type: string
                     whenExpressions:
-                      description: WhenExpressions lists the guards that were true
-                        when the task started.
+                      description: WhenExpressions lists the when expressions that
+                        were true when the task started.
                       items:
-                        description: WhenExpression is a membership test or a CEL
-                          expression.
+                        description: WhenExpression tests whether input is in a list
+                          of values, or evaluates CEL.
                         properties:
                           cel:
-                            description: CEL replaces the other fields. It requires
-                              enable-cel-in-whenexpression.
+                            description: CEL is an expression to use instead of input,
+                              operator and values. It requires enable-cel-in-whenexpression.
                             type: string
                           input:
                             description: Input is the string to test. It may use variables.
@@ -10574,10 +10596,11 @@ spec:
                       format: date-time
                       type: string
                     message:
-                      description: Message explains the cause to users.
+                      description: Message explains the status to users.
                       type: string
                     reason:
-                      description: Reason is a one-word cause for programs.
+                      description: Reason is a one-word, machine-readable reason for
+                        the status.
                       type: string
                     severity:
                       description: Severity is Warning or Info. Empty means Error.
@@ -10640,7 +10663,7 @@ spec:
                   description: PipelineRunResult is an output value.
                   properties:
                     name:
-                      description: Name matches a declaration.
+                      description: Name is the result's declared name.
                       type: string
                     value:
                       description: Value is a string, or an array or object of strings.
@@ -10662,14 +10685,15 @@ spec:
                       description: Reason explains the skip.
                       type: string
                     whenExpressions:
-                      description: WhenExpressions shows the task's guards after substitution.
+                      description: WhenExpressions shows the task's when expressions
+                        after variable substitution.
                       items:
-                        description: WhenExpression is a membership test or a CEL
-                          expression.
+                        description: WhenExpression tests whether input is in a list
+                          of values, or evaluates CEL.
                         properties:
                           cel:
-                            description: CEL replaces the other fields. It requires
-                              enable-cel-in-whenexpression.
+                            description: CEL is an expression to use instead of input,
+                              operator and values. It requires enable-cel-in-whenexpression.
                             type: string
                           input:
                             description: Input is the string to test. It may use variables.

@@ -53,8 +53,8 @@ spec:
                 description: Finally lists tasks that run in parallel after all others,
                   even after a failure.
                 items:
-                  description: PipelineTask is a node of the graph. It sets one of
-                    taskRef, taskSpec, pipelineRef and pipelineSpec.
+                  description: PipelineTask is one task of a pipeline. It sets one
+                    of taskRef, taskSpec, pipelineRef and pipelineSpec.
                   properties:
                     description:
                       description: Description documents the task.
@@ -69,19 +69,21 @@ spec:
                           description: Include adds combinations or extends matching
                             ones.
                           items:
-                            description: MatrixInclude adds or extends combinations.
+                            description: MatrixInclude adds a parameter combination
+                              to a matrix, or adds parameters to existing ones.
                             properties:
                               name:
                                 description: Name labels the entry for users.
                                 type: string
                               params:
-                                description: Params lists strings. Those also in the
-                                  matrix select the combinations to extend.
+                                description: Params lists string parameters. Those
+                                  that are also in matrix.params select the combinations
+                                  that get the others.
                                 items:
                                   description: Param sets a parameter.
                                   properties:
                                     name:
-                                      description: Name matches a declaration.
+                                      description: Name is the parameter's name.
                                       type: string
                                     value:
                                       description: Value is a string, or an array
@@ -97,13 +99,13 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         params:
-                          description: Params lists arrays. Each run gets one element
-                            of each.
+                          description: Params lists array parameters. Each run gets
+                            one element of each array.
                           items:
                             description: Param sets a parameter.
                             properties:
                               name:
-                                description: Name matches a declaration.
+                                description: Name is the parameter's name.
                                 type: string
                               value:
                                 description: Value is a string, or an array or object
@@ -133,7 +135,7 @@ spec:
                         description: Param sets a parameter.
                         properties:
                           name:
-                            description: Name matches a declaration.
+                            description: Name is the parameter's name.
                             type: string
                           value:
                             description: Value is a string, or an array or object
@@ -161,7 +163,7 @@ spec:
                             description: Param sets a parameter.
                             properties:
                               name:
-                                description: Name matches a declaration.
+                                description: Name is the parameter's name.
                                 type: string
                               value:
                                 description: Value is a string, or an array or object
@@ -213,7 +215,7 @@ spec:
                             description: Param sets a parameter.
                             properties:
                               name:
-                                description: Name matches a declaration.
+                                description: Name is the parameter's name.
                                 type: string
                               value:
                                 description: Value is a string, or an array or object
@@ -259,12 +261,14 @@ spec:
                             annotations:
                               additionalProperties:
                                 type: string
-                              description: Annotations override the PipelineRun's.
+                              description: Annotations are set on the task's run and
+                                override the PipelineRun's annotations.
                               type: object
                             labels:
                               additionalProperties:
                                 type: string
-                              description: Labels override the PipelineRun's.
+                              description: Labels are set on the task's run and override
+                                the PipelineRun's labels.
                               type: object
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
@@ -287,9 +291,9 @@ spec:
                                   type: string
                                 type: array
                               name:
-                                description: Name has letters, digits, _, - and dots
-                                  (none for objects), and starts with a letter or
-                                  _.
+                                description: Name has letters, digits, _, - and dots,
+                                  and starts with a letter or _. An object parameter's
+                                  name has no dots.
                                 type: string
                               properties:
                                 additionalProperties:
@@ -308,7 +312,8 @@ spec:
                                 type: object
                               type:
                                 description: Type is string, array or object. If unset,
-                                  it is the default's type, or string.
+                                  it is inferred from the default value, or else is
+                                  string.
                                 enum:
                                 - ""
                                 - string
@@ -377,7 +382,7 @@ spec:
                                 type: array
                               command:
                                 description: Command replaces the image's entrypoint.
-                                  It excludes script.
+                                  It cannot be set with script.
                                 items:
                                   type: string
                                 type: array
@@ -1369,8 +1374,8 @@ spec:
                                 description: WorkingDir is the initial directory.
                                 type: string
                               workspaces:
-                                description: Workspaces listed here are hidden from
-                                  containers that do not list them.
+                                description: 'Workspaces lists workspaces to isolate:
+                                  only containers that list one mount it.'
                                 items:
                                   description: WorkspaceUsage restricts a workspace
                                     to the containers that list it.
@@ -1380,7 +1385,8 @@ spec:
                                         path.
                                       type: string
                                     name:
-                                      description: Name matches a declaration.
+                                      description: Name is the declared name of the
+                                        workspace.
                                       type: string
                                   required:
                                   - name
@@ -1800,7 +1806,7 @@ spec:
                                 type: array
                               command:
                                 description: Command replaces the image's entrypoint.
-                                  It excludes script.
+                                  It cannot be set with script.
                                 items:
                                   type: string
                                 type: array
@@ -2025,7 +2031,7 @@ spec:
                                   description: Param sets a parameter.
                                   properties:
                                     name:
-                                      description: Name matches a declaration.
+                                      description: Name is the parameter's name.
                                       type: string
                                     value:
                                       description: Value is a string, or an array
@@ -2038,8 +2044,8 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               ref:
-                                description: Ref selects a StepAction to run instead
-                                  of image.
+                                description: Ref selects a StepAction that defines
+                                  the step. It cannot be set with image.
                                 properties:
                                   name:
                                     description: Name selects a StepAction in the
@@ -2051,7 +2057,7 @@ spec:
                                       description: Param sets a parameter.
                                       properties:
                                         name:
-                                          description: Name matches a declaration.
+                                          description: Name is the parameter's name.
                                           type: string
                                         value:
                                           description: Value is a string, or an array
@@ -2317,12 +2323,13 @@ spec:
                                 description: The step is skipped unless all of these
                                   expressions are true.
                                 items:
-                                  description: WhenExpression is a membership test
-                                    or a CEL expression.
+                                  description: WhenExpression tests whether input
+                                    is in a list of values, or evaluates CEL.
                                   properties:
                                     cel:
-                                      description: CEL replaces the other fields.
-                                        It requires enable-cel-in-whenexpression.
+                                      description: CEL is an expression to use instead
+                                        of input, operator and values. It requires
+                                        enable-cel-in-whenexpression.
                                       type: string
                                     input:
                                       description: Input is the string to test. It
@@ -2348,8 +2355,8 @@ spec:
                                 description: WorkingDir is the initial directory.
                                 type: string
                               workspaces:
-                                description: Workspaces listed here are hidden from
-                                  containers that do not list them.
+                                description: 'Workspaces lists workspaces to isolate:
+                                  only containers that list one mount it.'
                                 items:
                                   description: WorkspaceUsage restricts a workspace
                                     to the containers that list it.
@@ -2359,7 +2366,8 @@ spec:
                                         path.
                                       type: string
                                     name:
-                                      description: Name matches a declaration.
+                                      description: Name is the declared name of the
+                                        workspace.
                                       type: string
                                   required:
                                   - name
@@ -3685,12 +3693,12 @@ spec:
                       description: The task is skipped unless all of these expressions
                         are true.
                       items:
-                        description: WhenExpression is a membership test or a CEL
-                          expression.
+                        description: WhenExpression tests whether input is in a list
+                          of values, or evaluates CEL.
                         properties:
                           cel:
-                            description: CEL replaces the other fields. It requires
-                              enable-cel-in-whenexpression.
+                            description: CEL is an expression to use instead of input,
+                              operator and values. It requires enable-cel-in-whenexpression.
                             type: string
                           input:
                             description: Input is the string to test. It may use variables.
@@ -3712,21 +3720,22 @@ spec:
                         x-kubernetes-preserve-unknown-fields: true
                       type: array
                     workspaces:
-                      description: Workspaces maps pipeline workspaces to the task's.
+                      description: Workspaces binds the pipeline's workspaces to the
+                        task's workspaces.
                       items:
                         description: WorkspacePipelineTaskBinding passes a workspace
                           to a task.
                         properties:
                           name:
-                            description: Name is the task's workspace.
+                            description: Name is the workspace's name in the task.
                             type: string
                           subPath:
                             description: SubPath is the subdirectory to mount. It
                               may use variables.
                             type: string
                           workspace:
-                            description: Workspace is the pipeline's workspace. It
-                              defaults to name.
+                            description: Workspace is the workspace's name in the
+                              pipeline. It defaults to the name field.
                             type: string
                         required:
                         - name
@@ -3771,8 +3780,8 @@ spec:
                         type: string
                       type: array
                     name:
-                      description: Name has letters, digits, _, - and dots (none for
-                        objects), and starts with a letter or _.
+                      description: Name has letters, digits, _, - and dots, and starts
+                        with a letter or _. An object parameter's name has no dots.
                       type: string
                     properties:
                       additionalProperties:
@@ -3791,7 +3800,7 @@ spec:
                       type: object
                     type:
                       description: Type is string, array or object. If unset, it is
-                        the default's type, or string.
+                        inferred from the default value, or else is string.
                       enum:
                       - ""
                       - string
@@ -3835,8 +3844,8 @@ spec:
                 description: Tasks lists the tasks. Each waits for its runAfter tasks
                   and for the results that it uses.
                 items:
-                  description: PipelineTask is a node of the graph. It sets one of
-                    taskRef, taskSpec, pipelineRef and pipelineSpec.
+                  description: PipelineTask is one task of a pipeline. It sets one
+                    of taskRef, taskSpec, pipelineRef and pipelineSpec.
                   properties:
                     description:
                       description: Description documents the task.
@@ -3851,19 +3860,21 @@ spec:
                           description: Include adds combinations or extends matching
                             ones.
                           items:
-                            description: MatrixInclude adds or extends combinations.
+                            description: MatrixInclude adds a parameter combination
+                              to a matrix, or adds parameters to existing ones.
                             properties:
                               name:
                                 description: Name labels the entry for users.
                                 type: string
                               params:
-                                description: Params lists strings. Those also in the
-                                  matrix select the combinations to extend.
+                                description: Params lists string parameters. Those
+                                  that are also in matrix.params select the combinations
+                                  that get the others.
                                 items:
                                   description: Param sets a parameter.
                                   properties:
                                     name:
-                                      description: Name matches a declaration.
+                                      description: Name is the parameter's name.
                                       type: string
                                     value:
                                       description: Value is a string, or an array
@@ -3879,13 +3890,13 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         params:
-                          description: Params lists arrays. Each run gets one element
-                            of each.
+                          description: Params lists array parameters. Each run gets
+                            one element of each array.
                           items:
                             description: Param sets a parameter.
                             properties:
                               name:
-                                description: Name matches a declaration.
+                                description: Name is the parameter's name.
                                 type: string
                               value:
                                 description: Value is a string, or an array or object
@@ -3915,7 +3926,7 @@ spec:
                         description: Param sets a parameter.
                         properties:
                           name:
-                            description: Name matches a declaration.
+                            description: Name is the parameter's name.
                             type: string
                           value:
                             description: Value is a string, or an array or object
@@ -3943,7 +3954,7 @@ spec:
                             description: Param sets a parameter.
                             properties:
                               name:
-                                description: Name matches a declaration.
+                                description: Name is the parameter's name.
                                 type: string
                               value:
                                 description: Value is a string, or an array or object
@@ -3995,7 +4006,7 @@ spec:
                             description: Param sets a parameter.
                             properties:
                               name:
-                                description: Name matches a declaration.
+                                description: Name is the parameter's name.
                                 type: string
                               value:
                                 description: Value is a string, or an array or object
@@ -4041,12 +4052,14 @@ spec:
                             annotations:
                               additionalProperties:
                                 type: string
-                              description: Annotations override the PipelineRun's.
+                              description: Annotations are set on the task's run and
+                                override the PipelineRun's annotations.
                               type: object
                             labels:
                               additionalProperties:
                                 type: string
-                              description: Labels override the PipelineRun's.
+                              description: Labels are set on the task's run and override
+                                the PipelineRun's labels.
                               type: object
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
@@ -4069,9 +4082,9 @@ spec:
                                   type: string
                                 type: array
                               name:
-                                description: Name has letters, digits, _, - and dots
-                                  (none for objects), and starts with a letter or
-                                  _.
+                                description: Name has letters, digits, _, - and dots,
+                                  and starts with a letter or _. An object parameter's
+                                  name has no dots.
                                 type: string
                               properties:
                                 additionalProperties:
@@ -4090,7 +4103,8 @@ spec:
                                 type: object
                               type:
                                 description: Type is string, array or object. If unset,
-                                  it is the default's type, or string.
+                                  it is inferred from the default value, or else is
+                                  string.
                                 enum:
                                 - ""
                                 - string
@@ -4159,7 +4173,7 @@ spec:
                                 type: array
                               command:
                                 description: Command replaces the image's entrypoint.
-                                  It excludes script.
+                                  It cannot be set with script.
                                 items:
                                   type: string
                                 type: array
@@ -5151,8 +5165,8 @@ spec:
                                 description: WorkingDir is the initial directory.
                                 type: string
                               workspaces:
-                                description: Workspaces listed here are hidden from
-                                  containers that do not list them.
+                                description: 'Workspaces lists workspaces to isolate:
+                                  only containers that list one mount it.'
                                 items:
                                   description: WorkspaceUsage restricts a workspace
                                     to the containers that list it.
@@ -5162,7 +5176,8 @@ spec:
                                         path.
                                       type: string
                                     name:
-                                      description: Name matches a declaration.
+                                      description: Name is the declared name of the
+                                        workspace.
                                       type: string
                                   required:
                                   - name
@@ -5582,7 +5597,7 @@ spec:
                                 type: array
                               command:
                                 description: Command replaces the image's entrypoint.
-                                  It excludes script.
+                                  It cannot be set with script.
                                 items:
                                   type: string
                                 type: array
@@ -5807,7 +5822,7 @@ spec:
                                   description: Param sets a parameter.
                                   properties:
                                     name:
-                                      description: Name matches a declaration.
+                                      description: Name is the parameter's name.
                                       type: string
                                     value:
                                       description: Value is a string, or an array
@@ -5820,8 +5835,8 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                                 type: array
                               ref:
-                                description: Ref selects a StepAction to run instead
-                                  of image.
+                                description: Ref selects a StepAction that defines
+                                  the step. It cannot be set with image.
                                 properties:
                                   name:
                                     description: Name selects a StepAction in the
@@ -5833,7 +5848,7 @@ spec:
                                       description: Param sets a parameter.
                                       properties:
                                         name:
-                                          description: Name matches a declaration.
+                                          description: Name is the parameter's name.
                                           type: string
                                         value:
                                           description: Value is a string, or an array
@@ -6099,12 +6114,13 @@ spec:
                                 description: The step is skipped unless all of these
                                   expressions are true.
                                 items:
-                                  description: WhenExpression is a membership test
-                                    or a CEL expression.
+                                  description: WhenExpression tests whether input
+                                    is in a list of values, or evaluates CEL.
                                   properties:
                                     cel:
-                                      description: CEL replaces the other fields.
-                                        It requires enable-cel-in-whenexpression.
+                                      description: CEL is an expression to use instead
+                                        of input, operator and values. It requires
+                                        enable-cel-in-whenexpression.
                                       type: string
                                     input:
                                       description: Input is the string to test. It
@@ -6130,8 +6146,8 @@ spec:
                                 description: WorkingDir is the initial directory.
                                 type: string
                               workspaces:
-                                description: Workspaces listed here are hidden from
-                                  containers that do not list them.
+                                description: 'Workspaces lists workspaces to isolate:
+                                  only containers that list one mount it.'
                                 items:
                                   description: WorkspaceUsage restricts a workspace
                                     to the containers that list it.
@@ -6141,7 +6157,8 @@ spec:
                                         path.
                                       type: string
                                     name:
-                                      description: Name matches a declaration.
+                                      description: Name is the declared name of the
+                                        workspace.
                                       type: string
                                   required:
                                   - name
@@ -7467,12 +7484,12 @@ spec:
                       description: The task is skipped unless all of these expressions
                         are true.
                       items:
-                        description: WhenExpression is a membership test or a CEL
-                          expression.
+                        description: WhenExpression tests whether input is in a list
+                          of values, or evaluates CEL.
                         properties:
                           cel:
-                            description: CEL replaces the other fields. It requires
-                              enable-cel-in-whenexpression.
+                            description: CEL is an expression to use instead of input,
+                              operator and values. It requires enable-cel-in-whenexpression.
                             type: string
                           input:
                             description: Input is the string to test. It may use variables.
@@ -7494,21 +7511,22 @@ spec:
                         x-kubernetes-preserve-unknown-fields: true
                       type: array
                     workspaces:
-                      description: Workspaces maps pipeline workspaces to the task's.
+                      description: Workspaces binds the pipeline's workspaces to the
+                        task's workspaces.
                       items:
                         description: WorkspacePipelineTaskBinding passes a workspace
                           to a task.
                         properties:
                           name:
-                            description: Name is the task's workspace.
+                            description: Name is the workspace's name in the task.
                             type: string
                           subPath:
                             description: SubPath is the subdirectory to mount. It
                               may use variables.
                             type: string
                           workspace:
-                            description: Workspace is the pipeline's workspace. It
-                              defaults to name.
+                            description: Workspace is the workspace's name in the
+                              pipeline. It defaults to the name field.
                             type: string
                         required:
                         - name

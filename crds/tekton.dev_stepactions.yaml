@@ -38,8 +38,8 @@ spec:
                   type: string
                 type: array
               command:
-                description: Command replaces the image's entrypoint. It excludes
-                  script.
+                description: Command replaces the image's entrypoint. It cannot be
+                  set with script.
                 items:
                   type: string
                 type: array
@@ -174,8 +174,8 @@ spec:
                         type: string
                       type: array
                     name:
-                      description: Name has letters, digits, _, - and dots (none for
-                        objects), and starts with a letter or _.
+                      description: Name has letters, digits, _, - and dots, and starts
+                        with a letter or _. An object parameter's name has no dots.
                       type: string
                     properties:
                       additionalProperties:
@@ -194,7 +194,7 @@ spec:
                       type: object
                     type:
                       description: Type is string, array or object. If unset, it is
-                        the default's type, or string.
+                        inferred from the default value, or else is string.
                       enum:
                       - ""
                       - string
@@ -432,8 +432,8 @@ spec:
                   type: string
                 type: array
               command:
-                description: Command replaces the image's entrypoint. It excludes
-                  script.
+                description: Command replaces the image's entrypoint. It cannot be
+                  set with script.
                 items:
                   type: string
                 type: array
@@ -568,8 +568,8 @@ spec:
                         type: string
                       type: array
                     name:
-                      description: Name has letters, digits, _, - and dots (none for
-                        objects), and starts with a letter or _.
+                      description: Name has letters, digits, _, - and dots, and starts
+                        with a letter or _. An object parameter's name has no dots.
                       type: string
                     properties:
                       additionalProperties:
@@ -588,7 +588,7 @@ spec:
                       type: object
                     type:
                       description: Type is string, array or object. If unset, it is
-                        the default's type, or string.
+                        inferred from the default value, or else is string.
                       enum:
                       - ""
                       - string

@@ -59,8 +59,8 @@ spec:
             description: Spec defines what to run and its inputs.
             properties:
               computeResources:
-                description: ComputeResources is the total for all steps. It excludes
-                  stepSpecs.
+                description: ComputeResources is the total for all steps. It cannot
+                  be set with stepSpecs resources.
                 properties:
                   claims:
                     description: The container uses these resource claims.
@@ -130,7 +130,7 @@ spec:
                   description: Param sets a parameter.
                   properties:
                     name:
-                      description: Name matches a declaration.
+                      description: Name is the parameter's name.
                       type: string
                     value:
                       description: Value is a string, or an array or object of strings.
@@ -2461,7 +2461,8 @@ spec:
                   x-kubernetes-preserve-unknown-fields: true
                 type: array
               taskRef:
-                description: TaskRef refers to the Task to run. It excludes taskSpec.
+                description: TaskRef refers to the Task to run. It cannot be set with
+                  taskSpec.
                 properties:
                   apiVersion:
                     description: APIVersion defaults to tekton.dev/v1.
@@ -2479,7 +2480,7 @@ spec:
                       description: Param sets a parameter.
                       properties:
                         name:
-                          description: Name matches a declaration.
+                          description: Name is the parameter's name.
                           type: string
                         value:
                           description: Value is a string, or an array or object of
@@ -2511,7 +2512,8 @@ spec:
                   rule: '!has(self.params) || size(self.params) == 0 || has(self.resolver)
                     && self.resolver != ""'
               taskSpec:
-                description: TaskSpec embeds the task to run. It excludes taskRef.
+                description: TaskSpec embeds the task to run. It cannot be set with
+                  taskRef.
                 properties:
                   description:
                     description: Description documents the task.
@@ -2538,8 +2540,9 @@ spec:
                             type: string
                           type: array
                         name:
-                          description: Name has letters, digits, _, - and dots (none
-                            for objects), and starts with a letter or _.
+                          description: Name has letters, digits, _, - and dots, and
+                            starts with a letter or _. An object parameter's name
+                            has no dots.
                           type: string
                         properties:
                           additionalProperties:
@@ -2558,7 +2561,7 @@ spec:
                           type: object
                         type:
                           description: Type is string, array or object. If unset,
-                            it is the default's type, or string.
+                            it is inferred from the default value, or else is string.
                           enum:
                           - ""
                           - string
@@ -2632,7 +2635,7 @@ spec:
                           type: array
                         command:
                           description: Command replaces the image's entrypoint. It
-                            excludes script.
+                            cannot be set with script.
                           items:
                             type: string
                           type: array
@@ -3587,8 +3590,8 @@ spec:
                           description: WorkingDir is the initial directory.
                           type: string
                         workspaces:
-                          description: Workspaces listed here are hidden from containers
-                            that do not list them.
+                          description: 'Workspaces lists workspaces to isolate: only
+                            containers that list one mount it.'
                           items:
                             description: WorkspaceUsage restricts a workspace to the
                               containers that list it.
@@ -3597,7 +3600,7 @@ spec:
                                 description: MountPath overrides the declared path.
                                 type: string
                               name:
-                                description: Name matches a declaration.
+                                description: Name is the declared name of the workspace.
                                 type: string
                             required:
                             - name
@@ -4005,7 +4008,7 @@ spec:
                           type: array
                         command:
                           description: Command replaces the image's entrypoint. It
-                            excludes script.
+                            cannot be set with script.
                           items:
                             type: string
                           type: array
@@ -4223,7 +4226,7 @@ spec:
                             description: Param sets a parameter.
                             properties:
                               name:
-                                description: Name matches a declaration.
+                                description: Name is the parameter's name.
                                 type: string
                               value:
                                 description: Value is a string, or an array or object
@@ -4236,8 +4239,8 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           type: array
                         ref:
-                          description: Ref selects a StepAction to run instead of
-                            image.
+                          description: Ref selects a StepAction that defines the step.
+                            It cannot be set with image.
                           properties:
                             name:
                               description: Name selects a StepAction in the run's
@@ -4249,7 +4252,7 @@ spec:
                                 description: Param sets a parameter.
                                 properties:
                                   name:
-                                    description: Name matches a declaration.
+                                    description: Name is the parameter's name.
                                     type: string
                                   value:
                                     description: Value is a string, or an array or
@@ -4504,12 +4507,12 @@ spec:
                           description: The step is skipped unless all of these expressions
                             are true.
                           items:
-                            description: WhenExpression is a membership test or a
-                              CEL expression.
+                            description: WhenExpression tests whether input is in
+                              a list of values, or evaluates CEL.
                             properties:
                               cel:
-                                description: CEL replaces the other fields. It requires
-                                  enable-cel-in-whenexpression.
+                                description: CEL is an expression to use instead of
+                                  input, operator and values. It requires enable-cel-in-whenexpression.
                                 type: string
                               input:
                                 description: Input is the string to test. It may use
@@ -4535,8 +4538,8 @@ spec:
                           description: WorkingDir is the initial directory.
                           type: string
                         workspaces:
-                          description: Workspaces listed here are hidden from containers
-                            that do not list them.
+                          description: 'Workspaces lists workspaces to isolate: only
+                            containers that list one mount it.'
                           items:
                             description: WorkspaceUsage restricts a workspace to the
                               containers that list it.
@@ -4545,7 +4548,7 @@ spec:
                                 description: MountPath overrides the declared path.
                                 type: string
                               name:
-                                description: Name matches a declaration.
+                                description: Name is the declared name of the workspace.
                                 type: string
                             required:
                             - name
@@ -5928,7 +5931,7 @@ spec:
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     name:
-                      description: Name matches a declaration.
+                      description: Name is the declared name of the workspace.
                       type: string
                     persistentVolumeClaim:
                       description: PersistentVolumeClaim uses an existing PVC.
@@ -6684,10 +6687,11 @@ spec:
                       format: date-time
                       type: string
                     message:
-                      description: Message explains the cause to users.
+                      description: Message explains the status to users.
                       type: string
                     reason:
-                      description: Reason is a one-word cause for programs.
+                      description: Reason is a one-word, machine-readable reason for
+                        the status.
                       type: string
                     severity:
                       description: Severity is Warning or Info. Empty means Error.
@@ -6745,7 +6749,7 @@ spec:
                   description: TaskRunResult is an output value.
                   properties:
                     name:
-                      description: Name matches a declaration.
+                      description: Name is the result's declared name.
                       type: string
                     type:
                       description: Type is string, array or object.
@@ -6945,7 +6949,7 @@ spec:
                         description: TaskRunResult is an output value.
                         properties:
                           name:
-                            description: Name matches a declaration.
+                            description: Name is the result's declared name.
                             type: string
                           type:
                             description: Type is string, array or object.

@@ -67,8 +67,8 @@ spec:
                         type: string
                       type: array
                     name:
-                      description: Name has letters, digits, _, - and dots (none for
-                        objects), and starts with a letter or _.
+                      description: Name has letters, digits, _, - and dots, and starts
+                        with a letter or _. An object parameter's name has no dots.
                       type: string
                     properties:
                       additionalProperties:
@@ -87,7 +87,7 @@ spec:
                       type: object
                     type:
                       description: Type is string, array or object. If unset, it is
-                        the default's type, or string.
+                        inferred from the default value, or else is string.
                       enum:
                       - ""
                       - string
@@ -159,8 +159,8 @@ spec:
                         type: string
                       type: array
                     command:
-                      description: Command replaces the image's entrypoint. It excludes
-                        script.
+                      description: Command replaces the image's entrypoint. It cannot
+                        be set with script.
                       items:
                         type: string
                       type: array
@@ -1098,8 +1098,8 @@ spec:
                       description: WorkingDir is the initial directory.
                       type: string
                     workspaces:
-                      description: Workspaces listed here are hidden from containers
-                        that do not list them.
+                      description: 'Workspaces lists workspaces to isolate: only containers
+                        that list one mount it.'
                       items:
                         description: WorkspaceUsage restricts a workspace to the containers
                           that list it.
@@ -1108,7 +1108,7 @@ spec:
                             description: MountPath overrides the declared path.
                             type: string
                           name:
-                            description: Name matches a declaration.
+                            description: Name is the declared name of the workspace.
                             type: string
                         required:
                         - name
@@ -1505,8 +1505,8 @@ spec:
                         type: string
                       type: array
                     command:
-                      description: Command replaces the image's entrypoint. It excludes
-                        script.
+                      description: Command replaces the image's entrypoint. It cannot
+                        be set with script.
                       items:
                         type: string
                       type: array
@@ -1717,7 +1717,7 @@ spec:
                         description: Param sets a parameter.
                         properties:
                           name:
-                            description: Name matches a declaration.
+                            description: Name is the parameter's name.
                             type: string
                           value:
                             description: Value is a string, or an array or object
@@ -1730,7 +1730,8 @@ spec:
                         x-kubernetes-preserve-unknown-fields: true
                       type: array
                     ref:
-                      description: Ref selects a StepAction to run instead of image.
+                      description: Ref selects a StepAction that defines the step.
+                        It cannot be set with image.
                       properties:
                         name:
                           description: Name selects a StepAction in the run's namespace.
@@ -1741,7 +1742,7 @@ spec:
                             description: Param sets a parameter.
                             properties:
                               name:
-                                description: Name matches a declaration.
+                                description: Name is the parameter's name.
                                 type: string
                               value:
                                 description: Value is a string, or an array or object
@@ -1994,12 +1995,12 @@ spec:
                       description: The step is skipped unless all of these expressions
                         are true.
                       items:
-                        description: WhenExpression is a membership test or a CEL
-                          expression.
+                        description: WhenExpression tests whether input is in a list
+                          of values, or evaluates CEL.
                         properties:
                           cel:
-                            description: CEL replaces the other fields. It requires
-                              enable-cel-in-whenexpression.
+                            description: CEL is an expression to use instead of input,
+                              operator and values. It requires enable-cel-in-whenexpression.
                             type: string
                           input:
                             description: Input is the string to test. It may use variables.
@@ -2024,8 +2025,8 @@ spec:
                       description: WorkingDir is the initial directory.
                       type: string
                     workspaces:
-                      description: Workspaces listed here are hidden from containers
-                        that do not list them.
+                      description: 'Workspaces lists workspaces to isolate: only containers
+                        that list one mount it.'
                       items:
                         description: WorkspaceUsage restricts a workspace to the containers
                           that list it.
@@ -2034,7 +2035,7 @@ spec:
                             description: MountPath overrides the declared path.
                             type: string
                           name:
-                            description: Name matches a declaration.
+                            description: Name is the declared name of the workspace.
                             type: string
                         required:
                         - name

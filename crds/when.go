@@ -8,7 +8,7 @@ const (
 	WhenNotIn WhenOperator = "notin"
 )
 
-// WhenExpression is a membership test or a CEL expression.
+// WhenExpression tests whether input is in a list of values, or evaluates CEL.
 type WhenExpression struct {
 	// Input is the string to test. It may use variables.
 	Input string `json:"input,omitempty"`
@@ -17,7 +17,8 @@ type WhenExpression struct {
 	Operator WhenOperator `json:"operator,omitempty"`
 	// Values are compared with input. $(params.NAME[*]) expands an array.
 	Values []string `json:"values,omitempty"`
-	// CEL replaces the other fields. It requires enable-cel-in-whenexpression.
+	// CEL is an expression to use instead of input, operator and values. It requires
+	// enable-cel-in-whenexpression.
 	CEL string `json:"cel,omitempty"`
 }
 

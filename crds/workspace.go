@@ -26,7 +26,7 @@ type WorkspaceDeclaration struct {
 // +kubebuilder:validation:XValidation:rule="!has(self.secret) || has(self.secret.secretName) && self.secret.secretName != \"\"",message="specify the name of the Secret",fieldPath=".secret.secretName",reason=FieldValueRequired
 // +kubebuilder:validation:XValidation:rule="!has(self.configMap) || has(self.configMap.name) && self.configMap.name != \"\"",message="specify the name of the ConfigMap",fieldPath=".configMap.name",reason=FieldValueRequired
 type WorkspaceBinding struct {
-	// Name matches a declaration.
+	// Name is the declared name of the workspace.
 	Name string `json:"name"`
 	// SubPath is the subdirectory to mount.
 	SubPath string `json:"subPath,omitempty"`
@@ -50,7 +50,7 @@ type WorkspaceBinding struct {
 //
 // +kubebuilder:pruning:PreserveUnknownFields
 type WorkspaceUsage struct {
-	// Name matches a declaration.
+	// Name is the declared name of the workspace.
 	Name string `json:"name"`
 	// MountPath overrides the declared path.
 	MountPath string `json:"mountPath,omitempty"`

@@ -7,7 +7,7 @@ func getAnnotation(object map[string]any, name string) (string, bool) {
 	return text, ok
 }
 
-// setAnnotation requires the object to have metadata, which Convert checks.
+// setAnnotation sets an annotation. The object must have metadata, which Convert checks.
 func setAnnotation(object map[string]any, name, text string) {
 	visitObject(object, "metadata", func(metadata map[string]any) {
 		annotations, ok := metadata["annotations"].(map[string]any)

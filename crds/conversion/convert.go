@@ -36,28 +36,28 @@ func Convert(object map[string]any, to string) (map[string]any, error) {
 	return converted, nil
 }
 
-// convert modifies its argument and returns a new object.
+// convert returns a new object in the target version. It also modifies its argument.
 func (conv converter) convert(object map[string]any) (map[string]any, error) {
 	dropEmptyAnnotations(object)
-	preserved := takePreserved(object, conv.sourceAnnotation())
+	preserved := takePreservedFields(object, conv.sourceAnnotation())
 	converted := conv.applyRules(cloneMap(object))
-	restore(converted, preserved)
-	return converted, conv.preserve(converted, object)
+	restorePreserved(converted, preserved)
+	return converted, conv.preserveLostFields(converted, object)
 }
 
-// applyRules converts without restoring preserved fields. It removes the annotations that hold
-// preserved fields, so the result's own annotation cannot be confused with them.
+// applyRules converts the object's fields to the target version, without restoring preserved
+// fields. It removes the annotations of earlier conversions, which hold those fields.
 func (conv converter) applyRules(object map[string]any) map[string]any {
 	if conv.toV1 {
 		moveToAnnotations(object)
 	}
-	conv.object(object)
+	conv.convertObject(object)
 	object["apiVersion"] = conv.targetVersion()
 	if !conv.toV1 {
 		moveFromAnnotations(object)
 	}
-	takePreserved(object, conv.sourceAnnotation())
-	takePreserved(object, conv.targetAnnotation())
+	takePreservedFields(object, conv.sourceAnnotation())
+	takePreservedFields(object, conv.targetAnnotation())
 	return object
 }
 

@@ -43,7 +43,7 @@ spec:
 	//   name: build
 	// spec:
 	//   steps:
-	//   - computeResources:
+	//   - convertComputeResources:
 	//       limits:
 	//         memory: 1Gi
 	//     image: golang

@@ -15,14 +15,14 @@ func visitList(m map[string]any, field string, visit func(map[string]any)) {
 	}
 }
 
-func clone(value any) any {
+func cloneJSON(value any) any {
 	switch value := value.(type) {
 	case map[string]any:
 		return cloneMap(value)
 	case []any:
 		copied := make([]any, len(value))
 		for i := range value {
-			copied[i] = clone(value[i])
+			copied[i] = cloneJSON(value[i])
 		}
 		return copied
 	default:
@@ -33,7 +33,7 @@ func clone(value any) any {
 func cloneMap(m map[string]any) map[string]any {
 	copied := make(map[string]any, len(m))
 	for name, value := range m {
-		copied[name] = clone(value)
+		copied[name] = cloneJSON(value)
 	}
 	return copied
 }

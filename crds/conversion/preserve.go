@@ -10,13 +10,14 @@ import (
 	"millrace/crds"
 )
 
-// const preserves v1beta1-only fields on a v1 object, as JSON. AnnotationKeptV1 is the reverse.
+// These annotations preserve, as JSON, the fields that the other API version lacks. AnnotationKept
+// holds v1beta1 fields on a v1 object. AnnotationKeptV1 holds v1 fields on a v1beta1 object.
 const (
 	AnnotationKept   = "tekton.dev/v1beta1Kept"
 	AnnotationKeptV1 = "tekton.dev/v1Kept"
 )
 
-// sourceAnnotation names the annotation that preserves fields on the input object.
+// sourceAnnotation returns the name of the annotation with the input object's preserved fields.
 func (conv converter) sourceAnnotation() string {
 	return converter{toV1: !conv.toV1}.targetAnnotation()
 }
@@ -32,7 +33,8 @@ type preservedFields struct {
 	Fields []fieldDiff `json:"fields"`
 }
 
-// A fieldDiff records how a round trip changes the fields of one nested object.
+// A fieldDiff records the fields of one nested object that change when the object is converted to
+// the other version and back (a round trip).
 type fieldDiff struct {
 	// Path holds field names and list element selectors; see elementSelector.
 	Path []any `json:"at"`
@@ -55,7 +57,7 @@ func diffMaps(got, want map[string]any, path []any, diffs *[]fieldDiff) {
 		wantValue, inWant := want[name]
 		switch {
 		case inGot && inWant && equalJSON(gotValue, wantValue):
-		case inGot && inWant && differOnlyInObjects(gotValue, wantValue):
+		case inGot && inWant && differOnlyInNestedObjects(gotValue, wantValue):
 			diffValues(gotValue, wantValue, append(path, name), diffs)
 		default:
 			if inGot {
@@ -71,8 +73,8 @@ func diffMaps(got, want map[string]any, path []any, diffs *[]fieldDiff) {
 	}
 }
 
-// differOnlyInObjects reports whether a and b differ only inside nested objects.
-func differOnlyInObjects(a, b any) bool {
+// differOnlyInNestedObjects reports whether a and b differ only inside nested objects.
+func differOnlyInNestedObjects(a, b any) bool {
 	switch a := a.(type) {
 	case map[string]any:
 		_, ok := b.(map[string]any)
@@ -83,7 +85,7 @@ func differOnlyInObjects(a, b any) bool {
 			return false
 		}
 		for i := range a {
-			if !equalJSON(a[i], b[i]) && !differOnlyInObjects(a[i], b[i]) {
+			if !equalJSON(a[i], b[i]) && !differOnlyInNestedObjects(a[i], b[i]) {
 				return false
 			}
 		}
@@ -96,7 +98,7 @@ func differOnlyInObjects(a, b any) bool {
 func diffValues(got, want any, path []any, diffs *[]fieldDiff) {
 	switch got := got.(type) {
 	case map[string]any:
-		want, _ := want.(map[string]any) // differOnlyInObjects checked both type assertions
+		want, _ := want.(map[string]any) // differOnlyInNestedObjects has checked that want has the same type as got
 		diffMaps(got, want, path, diffs)
 	case []any:
 		want, _ := want.([]any)
@@ -110,8 +112,8 @@ func diffValues(got, want any, path []any, diffs *[]fieldDiff) {
 	}
 }
 
-// elementSelector identifies a list element by name if that is unique and stable, and otherwise by
-// index and list length.
+// elementSelector returns the path segment that identifies a list element. It uses the element's
+// name if that is unique and at the same index in both lists, and otherwise the index and length.
 func elementSelector(name string, i, length int, gotIndex, wantIndex map[string]int) any {
 	before, ok := gotIndex[name]
 	after, inWant := wantIndex[name]
@@ -133,17 +135,17 @@ func elementName(value any) string {
 
 // indexByName maps each unique element name to its index.
 func indexByName(list []any) map[string]int {
-	path, shared := map[string]int{}, map[string]bool{}
+	indexes, shared := map[string]int{}, map[string]bool{}
 	for i, value := range list {
 		name := elementName(value)
-		if _, duplicate := path[name]; duplicate {
+		if _, duplicate := indexes[name]; duplicate {
 			shared[name] = true
 		}
-		path[name] = i
+		indexes[name] = i
 	}
-	delete(path, "")
-	maps.DeleteFunc(path, func(name string, _ int) bool { return shared[name] })
-	return path
+	delete(indexes, "")
+	maps.DeleteFunc(indexes, func(name string, _ int) bool { return shared[name] })
+	return indexes
 }
 
 func unionKeys(a, b map[string]any) []string {
@@ -153,11 +155,11 @@ func unionKeys(a, b map[string]any) []string {
 	return slices.Sorted(maps.Keys(all))
 }
 
-// restore applies each diff whose fields have not been edited since the conversion.
-func restore(object map[string]any, diffs []fieldDiff) {
+// restorePreserved writes preserved fields back, except where the user has since edited them.
+func restorePreserved(object map[string]any, diffs []fieldDiff) {
 	resolver := pathResolver{}
 	for _, c := range diffs {
-		if target, ok := resolver.resolve(object, c.Path).(map[string]any); ok && c.allowed() && c.appliesTo(target) {
+		if target, ok := resolver.resolve(object, c.Path).(map[string]any); ok && c.isSafeToRestore() && c.appliesTo(target) {
 			for name := range c.RoundTripped {
 				delete(target, name)
 			}
@@ -166,9 +168,10 @@ func restore(object map[string]any, diffs []fieldDiff) {
 	}
 }
 
-// allowed reports whether the diff touches only spec, status or annotations. Users can forge a
-// diff, and one that changed an object's name would make the API server fail the whole list.
-func (c fieldDiff) allowed() bool {
+// isSafeToRestore reports whether the diff touches only spec, status or annotations. Users can
+// forge a diff, and one that changed an object's name would make the API server fail the whole
+// list.
+func (c fieldDiff) isSafeToRestore() bool {
 	if len(c.Path) == 0 {
 		return hasOnlyKeys(c.RoundTripped, "spec", "status") && hasOnlyKeys(c.Original, "spec", "status") && isObjectOrNil(c.Original["spec"]) && isObjectOrNil(c.Original["status"])
 	}
@@ -179,14 +182,15 @@ func (c fieldDiff) allowed() bool {
 		return false
 	case len(c.Path) == 1:
 		annotations, _ := c.Original["annotations"].(map[string]any)
-		return hasOnlyKeys(c.RoundTripped, "annotations") && hasOnlyKeys(c.Original, "annotations") && isStringMapOrNil(c.Original["annotations"]) && hasNoReserved(annotations)
+		return hasOnlyKeys(c.RoundTripped, "annotations") && hasOnlyKeys(c.Original, "annotations") && isStringMapOrNil(c.Original["annotations"]) && hasNoReservedAnnotations(annotations)
 	default:
-		return len(c.Path) == 2 && c.Path[1] == "annotations" && isStringMapOrNil(c.Original) && hasNoReserved(c.Original)
+		return len(c.Path) == 2 && c.Path[1] == "annotations" && isStringMapOrNil(c.Original) && hasNoReservedAnnotations(c.Original)
 	}
 }
 
-// hasNoReserved keeps a forged diff from restoring annotations that admission removes.
-func hasNoReserved(annotations map[string]any) bool {
+// hasNoReservedAnnotations reports whether there is no Tekton Chains annotation. Admission removes
+// those, so a forged diff must not restore them.
+func hasNoReservedAnnotations(annotations map[string]any) bool {
 	for name := range annotations {
 		if crds.IsReservedAnnotation(name) {
 			return false
@@ -204,7 +208,7 @@ func hasOnlyKeys(m map[string]any, fields ...string) bool {
 	return true
 }
 
-// appliesTo reports whether the fields still have their round-tripped values.
+// appliesTo reports whether target's fields still match RoundTripped, meaning they were not edited.
 func (c fieldDiff) appliesTo(target map[string]any) bool {
 	for _, name := range unionKeys(c.RoundTripped, c.Original) {
 		current, present := target[name]
@@ -216,7 +220,8 @@ func (c fieldDiff) appliesTo(target map[string]any) bool {
 	return true
 }
 
-// A pathResolver caches the name index of each list, because every element may have a diff.
+// A pathResolver finds the value at a fieldDiff's path. It caches an index by name for each list,
+// because every element of a list may have a diff.
 type pathResolver map[*any]map[string]int
 
 // resolve returns the value at the path, or nil.
@@ -258,14 +263,14 @@ func (f pathResolver) elementIndex(list []any, step any) (i int, ok bool) {
 	return i, ok
 }
 
-// preserve records in an annotation the fields that converting back would lose.
-func (conv converter) preserve(converted, original map[string]any) error {
+// preserveLostFields records in an annotation the fields that converting back would lose.
+func (conv converter) preserveLostFields(converted, original map[string]any) error {
 	diffs := conv.roundTripDiffs(converted, original)
 	if len(diffs) == 0 {
 		return nil
 	}
 	if _, taken := getAnnotation(converted, conv.targetAnnotation()); taken {
-		deleteAnnotation(converted, conv.targetAnnotation()) // the existing annotation must be preserved too
+		deleteAnnotation(converted, conv.targetAnnotation()) // the annotation's old value becomes one of the diffs
 		diffs = conv.roundTripDiffs(converted, original)
 	}
 	kind, _ := original["kind"].(string)
@@ -277,7 +282,8 @@ func (conv converter) preserve(converted, original map[string]any) error {
 	return nil
 }
 
-// roundTripDiffs returns what converting back would lose, ignoring the annotation that it adds.
+// roundTripDiffs converts the object back and returns how it differs from the original. It ignores
+// the annotation that the reverse conversion adds.
 func (conv converter) roundTripDiffs(converted, original map[string]any) []fieldDiff {
 	back := converter{toV1: !conv.toV1}.applyRules(cloneMap(converted))
 	deleteAnnotation(back, conv.sourceAnnotation())
@@ -287,9 +293,9 @@ func (conv converter) roundTripDiffs(converted, original map[string]any) []field
 	return diffObjects(back, original)
 }
 
-// takePreserved removes the annotation and returns its diffs. It leaves the annotation in place if
-// it is unreadable or was inherited from another kind.
-func takePreserved(object map[string]any, annotation string) []fieldDiff {
+// takePreservedFields removes the annotation and returns its diffs. It leaves the annotation in
+// place if it is unreadable or was inherited from another kind.
+func takePreservedFields(object map[string]any, annotation string) []fieldDiff {
 	text, ok := getAnnotation(object, annotation)
 	if !ok {
 		return nil

@@ -5,7 +5,7 @@ import "millrace/crds"
 // A converter rewrites fields between versions. One set of rules serves both directions.
 type converter struct{ toV1 bool }
 
-func (conv converter) rename(m map[string]any, beta, v1 string) {
+func (conv converter) renameField(m map[string]any, beta, v1 string) {
 	from, to := beta, v1
 	if !conv.toV1 {
 		from, to = v1, beta
@@ -25,108 +25,109 @@ func (conv converter) dropBetaFields(m map[string]any, beta ...string) {
 	}
 }
 
-func (conv converter) object(object map[string]any) {
+func (conv converter) convertObject(object map[string]any) {
 	switch object["kind"] {
 	case crds.KindTask:
-		visitObject(object, "spec", conv.taskSpec)
+		visitObject(object, "spec", conv.convertTaskSpec)
 	case crds.KindTaskRun:
-		visitObject(object, "spec", conv.taskRunSpec)
-		visitObject(object, "status", conv.taskRunStatus)
+		visitObject(object, "spec", conv.convertTaskRunSpec)
+		visitObject(object, "status", conv.convertTaskRunStatus)
 	case crds.KindPipeline:
-		visitObject(object, "spec", conv.pipelineSpec)
+		visitObject(object, "spec", conv.convertPipelineSpec)
 	case crds.KindPipelineRun:
-		visitObject(object, "spec", conv.pipelineRunSpec)
-		visitObject(object, "status", conv.pipelineRunStatus)
+		visitObject(object, "spec", conv.convertPipelineRunSpec)
+		visitObject(object, "status", conv.convertPipelineRunStatus)
 	}
 }
 
-func (conv converter) taskSpec(spec map[string]any) {
-	conv.dropBetaFields(spec, "resources") // PipelineResources
-	visitList(spec, "steps", conv.step)
-	visitObject(spec, "stepTemplate", conv.stepTemplate)
-	visitList(spec, "sidecars", conv.computeResources)
+func (conv converter) convertTaskSpec(spec map[string]any) {
+	conv.dropBetaFields(spec, "resources") // PipelineResources do not exist in v1
+	visitList(spec, "steps", conv.convertStep)
+	visitObject(spec, "stepTemplate", conv.convertStepTemplate)
+	visitList(spec, "sidecars", conv.convertComputeResources)
 }
 
-// step drops the container fields that v1beta1 steps have and v1 steps lack.
-func (conv converter) step(step map[string]any) {
-	conv.computeResources(step)
-	visitObject(step, "ref", conv.resolverRef)
+// convertStep converts a step. For v1, it drops the container fields that only v1beta1 steps have.
+func (conv converter) convertStep(step map[string]any) {
+	conv.convertComputeResources(step)
+	visitObject(step, "ref", conv.convertResolverRef)
 	conv.dropBetaFields(step, "ports", "livenessProbe", "readinessProbe", "startupProbe", "lifecycle",
 		"terminationMessagePath", "terminationMessagePolicy", "stdin", "stdinOnce", "tty")
 }
 
-func (conv converter) stepTemplate(template map[string]any) {
-	conv.step(template)
+func (conv converter) convertStepTemplate(template map[string]any) {
+	conv.convertStep(template)
 	conv.dropBetaFields(template, "name")
 }
 
-func (conv converter) computeResources(container map[string]any) {
-	conv.rename(container, "resources", "computeResources")
+func (conv converter) convertComputeResources(container map[string]any) {
+	conv.renameField(container, "resources", "computeResources")
 }
 
-func (conv converter) taskRunSpec(spec map[string]any) {
+func (conv converter) convertTaskRunSpec(spec map[string]any) {
 	conv.dropBetaFields(spec, "resources")
 	visitObject(spec, "debug", func(debug map[string]any) { conv.dropBetaFields(debug, "breakpoint") })
-	visitObject(spec, "taskRef", conv.taskRef)
-	visitObject(spec, "taskSpec", conv.taskSpec)
-	conv.overrides(spec)
+	visitObject(spec, "taskRef", conv.convertTaskRef)
+	visitObject(spec, "taskSpec", conv.convertTaskSpec)
+	conv.convertStepAndSidecarOverrides(spec)
 }
 
-func (conv converter) overrides(m map[string]any) {
+func (conv converter) convertStepAndSidecarOverrides(m map[string]any) {
 	for beta, v1 := range map[string]string{"stepOverrides": "stepSpecs", "sidecarOverrides": "sidecarSpecs"} {
-		visitList(m, beta, conv.computeResources)
+		visitList(m, beta, conv.convertComputeResources)
 		if !conv.toV1 {
-			visitList(m, v1, conv.computeResources)
+			visitList(m, v1, conv.convertComputeResources)
 		}
-		conv.rename(m, beta, v1)
+		conv.renameField(m, beta, v1)
 	}
 }
 
-func (conv converter) taskRunStatus(status map[string]any) {
+func (conv converter) convertTaskRunStatus(status map[string]any) {
 	conv.dropBetaFields(status, "cloudEvents", "resourcesResult")
-	conv.rename(status, "taskResults", "results")
-	visitObject(status, "taskSpec", conv.taskSpec)
-	visitObject(status, "provenance", conv.provenance)
-	visitList(status, "retriesStatus", conv.taskRunStatus)
-	visitList(status, "steps", func(step map[string]any) { visitObject(step, "provenance", conv.provenance) })
+	conv.renameField(status, "taskResults", "results")
+	visitObject(status, "taskSpec", conv.convertTaskSpec)
+	visitObject(status, "provenance", conv.convertProvenance)
+	visitList(status, "retriesStatus", conv.convertTaskRunStatus)
+	visitList(status, "steps", func(step map[string]any) { visitObject(step, "provenance", conv.convertProvenance) })
 }
 
-// provenance drops configSource, the former name of refSource.
-func (conv converter) provenance(provenance map[string]any) {
+// convertProvenance drops configSource, the v1beta1 name of refSource.
+func (conv converter) convertProvenance(provenance map[string]any) {
 	conv.dropBetaFields(provenance, "configSource")
 }
 
-func (conv converter) pipelineSpec(spec map[string]any) {
+func (conv converter) convertPipelineSpec(spec map[string]any) {
 	conv.dropBetaFields(spec, "resources")
-	visitList(spec, "tasks", conv.pipelineTask)
-	visitList(spec, "finally", conv.pipelineTask)
+	visitList(spec, "tasks", conv.convertPipelineTask)
+	visitList(spec, "finally", conv.convertPipelineTask)
 }
 
-func (conv converter) pipelineTask(task map[string]any) {
+func (conv converter) convertPipelineTask(task map[string]any) {
 	conv.dropBetaFields(task, "resources", "conditions")
-	visitObject(task, "taskRef", conv.taskRef)
-	visitObject(task, "taskSpec", conv.taskSpec)
-	visitObject(task, "pipelineRef", conv.pipelineRef)
-	visitObject(task, "pipelineSpec", conv.pipelineSpec)
+	visitObject(task, "taskRef", conv.convertTaskRef)
+	visitObject(task, "taskSpec", conv.convertTaskSpec)
+	visitObject(task, "pipelineRef", conv.convertPipelineRef)
+	visitObject(task, "pipelineSpec", conv.convertPipelineSpec)
 }
 
-func (conv converter) pipelineRunSpec(spec map[string]any) {
+func (conv converter) convertPipelineRunSpec(spec map[string]any) {
 	conv.dropBetaFields(spec, "resources", "serviceAccountNames")
-	visitObject(spec, "pipelineRef", conv.pipelineRef)
-	visitObject(spec, "pipelineSpec", conv.pipelineSpec)
-	visitList(spec, "taskRunSpecs", conv.pipelineTaskRunSpec)
-	conv.taskRunTemplate(spec)
-	conv.timeout(spec)
+	visitObject(spec, "pipelineRef", conv.convertPipelineRef)
+	visitObject(spec, "pipelineSpec", conv.convertPipelineSpec)
+	visitList(spec, "taskRunSpecs", conv.convertPipelineTaskRunSpec)
+	conv.convertTaskRunTemplate(spec)
+	conv.convertTimeout(spec)
 }
 
-func (conv converter) pipelineTaskRunSpec(spec map[string]any) {
-	conv.rename(spec, "taskServiceAccountName", "serviceAccountName")
-	conv.rename(spec, "taskPodTemplate", "podTemplate")
-	conv.overrides(spec)
+func (conv converter) convertPipelineTaskRunSpec(spec map[string]any) {
+	conv.renameField(spec, "taskServiceAccountName", "serviceAccountName")
+	conv.renameField(spec, "taskPodTemplate", "podTemplate")
+	conv.convertStepAndSidecarOverrides(spec)
 }
 
-// taskRunTemplate moves fields into or out of taskRunTemplate without creating an empty one.
-func (conv converter) taskRunTemplate(spec map[string]any) {
+// convertTaskRunTemplate moves serviceAccountName and podTemplate between spec (v1beta1) and
+// spec.convertTaskRunTemplate (v1). It never creates an empty template.
+func (conv converter) convertTaskRunTemplate(spec map[string]any) {
 	template, ok := spec["taskRunTemplate"].(map[string]any)
 	if !ok {
 		template = map[string]any{}
@@ -151,8 +152,8 @@ func (conv converter) taskRunTemplate(spec map[string]any) {
 	}
 }
 
-// timeout moves timeout to timeouts.pipeline. No reverse rule is needed, as v1beta1 has both.
-func (conv converter) timeout(spec map[string]any) {
+// convertTimeout moves timeout to timeouts.pipeline in v1. v1beta1 accepts both fields.
+func (conv converter) convertTimeout(spec map[string]any) {
 	if timeout, ok := spec["timeout"]; ok && conv.toV1 {
 		if timeout != nil {
 			spec["timeouts"] = map[string]any{"pipeline": timeout}
@@ -161,18 +162,20 @@ func (conv converter) timeout(spec map[string]any) {
 	}
 }
 
-func (conv converter) pipelineRunStatus(status map[string]any) {
+func (conv converter) convertPipelineRunStatus(status map[string]any) {
 	conv.dropBetaFields(status, "taskRuns", "runs")
-	conv.rename(status, "pipelineResults", "results")
-	visitObject(status, "pipelineSpec", conv.pipelineSpec)
-	visitObject(status, "provenance", conv.provenance)
+	conv.renameField(status, "pipelineResults", "results")
+	visitObject(status, "pipelineSpec", conv.convertPipelineSpec)
+	visitObject(status, "provenance", conv.convertProvenance)
 }
 
-func (conv converter) taskRef(ref map[string]any)     { conv.reference(ref, crds.KindTask) }
-func (conv converter) pipelineRef(ref map[string]any) { conv.reference(ref, crds.KindPipeline) }
+func (conv converter) convertTaskRef(ref map[string]any) { conv.convertReference(ref, crds.KindTask) }
+func (conv converter) convertPipelineRef(ref map[string]any) {
+	conv.convertReference(ref, crds.KindPipeline)
+}
 
-func (conv converter) reference(ref map[string]any, kind string) {
-	conv.resolverRef(ref)
+func (conv converter) convertReference(ref map[string]any, kind string) {
+	conv.convertResolverRef(ref)
 	bundle, ok := ref["bundle"].(string)
 	if !ok || !conv.toV1 {
 		return
@@ -189,9 +192,9 @@ func (conv converter) reference(ref map[string]any, kind string) {
 
 func newParam(name, value string) map[string]any { return map[string]any{"name": name, "value": value} }
 
-// resolverRef renames resource to params. No reverse rule is needed, as v1beta1 has both.
-func (conv converter) resolverRef(ref map[string]any) {
+// convertResolverRef renames the field "resource" to "params" in v1. v1beta1 accepts both names.
+func (conv converter) convertResolverRef(ref map[string]any) {
 	if _, ok := ref["resource"]; ok && conv.toV1 {
-		conv.rename(ref, "resource", "params")
+		conv.renameField(ref, "resource", "params")
 	}
 }

@@ -11,21 +11,21 @@ import (
 	"millrace/crds"
 )
 
-// A tektonField is a v1beta1 field with a dedicated annotation. The format matches Tekton's, so a
-// cluster can migrate in either direction.
-type tektonField struct{ parent, field, annotation string }
+// An annotatedField is a v1beta1 field that v1 stores in a dedicated annotation. The format
+// matches Tekton's, so a cluster can migrate in either direction.
+type annotatedField struct{ parentField, field, annotation string }
 
-func tektonFields(kind any) []tektonField {
-	resources := tektonField{"spec", "resources", "tekton.dev/v1beta1Resources"}
+func annotatedFields(kind any) []annotatedField {
+	resources := annotatedField{"spec", "resources", "tekton.dev/v1beta1Resources"}
 	switch kind {
 	case crds.KindTask, crds.KindPipeline:
-		return []tektonField{resources}
+		return []annotatedField{resources}
 	case crds.KindTaskRun:
-		return []tektonField{resources,
+		return []annotatedField{resources,
 			{"status", "cloudEvents", "tekton.dev/v1beta1CloudEvents"},
 			{"status", "resourcesResult", "tekton.dev/v1beta1ResourcesResult"}}
 	case crds.KindPipelineRun:
-		return []tektonField{resources,
+		return []annotatedField{resources,
 			{"status", "taskRuns", "tekton.dev/v1beta1TaskRuns"},
 			{"status", "runs", "tekton.dev/v1beta1Runs"}}
 	default:
@@ -33,10 +33,11 @@ func tektonFields(kind any) []tektonField {
 	}
 }
 
-// moveToAnnotations stores each tektonField. A field that fails to encode is preserved as a diff.
+// moveToAnnotations moves each annotatedField into its annotation. A field that cannot be encoded
+// is left in place, and is later preserved as a fieldDiff.
 func moveToAnnotations(object map[string]any) {
-	for _, f := range tektonFields(object["kind"]) {
-		parent, _ := object[f.parent].(map[string]any)
+	for _, f := range annotatedFields(object["kind"]) {
+		parent, _ := object[f.parentField].(map[string]any)
 		value, ok := parent[f.field]
 		if !ok {
 			continue
@@ -50,7 +51,7 @@ func moveToAnnotations(object map[string]any) {
 
 // moveFromAnnotations reverses moveToAnnotations and leaves unreadable annotations in place.
 func moveFromAnnotations(object map[string]any) {
-	for _, f := range tektonFields(object["kind"]) {
+	for _, f := range annotatedFields(object["kind"]) {
 		text, ok := getAnnotation(object, f.annotation)
 		if !ok {
 			continue
@@ -59,23 +60,23 @@ func moveFromAnnotations(object map[string]any) {
 		if err != nil {
 			continue
 		}
-		parent, ok := object[f.parent].(map[string]any)
+		parent, ok := object[f.parentField].(map[string]any)
 		if !ok {
 			parent = map[string]any{}
-			object[f.parent] = parent
+			object[f.parentField] = parent
 		}
 		parent[f.field] = value
 		deleteAnnotation(object, f.annotation)
 	}
 }
 
-// maxUncompressed leaves room for other annotations, which share a limit of 256 KiB.
-const maxUncompressed = 32 << 10
+// maxUncompressedBytes is the largest field stored as plain JSON. All annotations share 256 KiB.
+const maxUncompressedBytes = 32 << 10
 
-// encodeField returns JSON, which is what Tekton reads, unless that would be too large.
+// encodeField encodes a value as JSON, which Tekton can read. It compresses a large value.
 func encodeField(value any) (string, error) {
 	text, err := json.Marshal(value)
-	if len(text) > maxUncompressed {
+	if len(text) > maxUncompressedBytes {
 		return compressField(value)
 	}
 	return string(text), err

@@ -13,22 +13,24 @@ import (
 	"millrace/crds"
 )
 
-// WithoutEffect returns warnings for the v1beta1-only spec fields preserved in a v1 object's JSON.
+// WithoutEffect warns about v1beta1 spec fields that have no effect in v1. raw is the JSON of a
+// converted v1 object, whose annotations preserve those fields.
 func WithoutEffect(raw []byte) (warnings []string) {
 	var object map[string]any
 	if !bytes.Contains(raw, []byte("tekton.dev/v1beta1")) || json.Unmarshal(raw, &object) != nil {
 		return nil // most objects have no such annotation
 	}
-	for _, f := range tektonFields(object["kind"]) {
-		if _, ok := getAnnotation(object, f.annotation); ok && f.parent == "spec" {
-			warnings = append(warnings, noEffectWarning(f.parent, f.field))
+	for _, f := range annotatedFields(object["kind"]) {
+		if _, ok := getAnnotation(object, f.annotation); ok && f.parentField == "spec" {
+			warnings = append(warnings, noEffectWarning(f.parentField, f.field))
 		}
 	}
-	for _, c := range takePreserved(object, AnnotationKept) {
-		if c.Original["name"] == "" { // Go clients write an empty name in each stepTemplate
+	for _, c := range takePreservedFields(object, AnnotationKept) {
+		if c.Original["name"] == "" { // Go clients write an empty name in each convertStepTemplate
 			delete(c.Original, "name")
 		}
-		// A field that was converted to another v1 field still has an effect.
+		// Warn only about dropped fields. A field that was converted to a v1 field still has an
+		// effect.
 		if len(c.RoundTripped) == 0 && len(c.Original) > 0 && len(c.Path) > 0 && c.Path[0] == "spec" {
 			warnings = append(warnings, noEffectWarning(formatPath(c.Path), slices.Sorted(maps.Keys(c.Original))...))
 		}
@@ -37,21 +39,22 @@ func WithoutEffect(raw []byte) (warnings []string) {
 }
 
 // Removed returns errors for the preserved v1beta1 fields that are unsafe to ignore, because a task
-// would run unguarded or with another ServiceAccount. It also rejects timeout together with
-// timeouts, which conversion would overwrite.
+// would run without its conditions or with another ServiceAccount. It also rejects a run that sets
+// both timeout and timeouts, because conversion would overwrite timeouts.
 func Removed(raw []byte) field.ErrorList {
 	var object map[string]any
 	if !bytes.Contains(raw, []byte(AnnotationKept)) || json.Unmarshal(raw, &object) != nil {
 		return nil
 	}
 	var errs field.ErrorList
-	for _, c := range takePreserved(object, AnnotationKept) {
+	for _, c := range takePreservedFields(object, AnnotationKept) {
 		for _, f := range []struct{ name, successor string }{{"conditions", "when"}, {"serviceAccountNames", "taskRunSpecs"}} {
 			if list, _ := c.Original[f.name].([]any); len(list) > 0 && len(c.Path) > 0 && c.Path[0] == "spec" {
 				errs = append(errs, field.Forbidden(field.NewPath(formatPath(c.Path), f.name), fmt.Sprintf("unknown field %q: it was removed from v1beta1; use %s instead", f.name, f.successor)))
 			}
 		}
-		// Converting back always adds timeouts, so it is unchanged only if the original had it.
+		// Detect a run that set both timeout and timeouts. A round trip always produces timeouts,
+		// so the diff omits that field only if the original had it too.
 		if _, added := c.RoundTripped["timeouts"]; object["kind"] == crds.KindPipelineRun && formatPath(c.Path) == "spec" && c.Original["timeout"] != nil && !added {
 			errs = append(errs, field.Forbidden(field.NewPath("spec", "timeout"), "must not be set together with timeouts: move it to timeouts.pipeline"))
 		}

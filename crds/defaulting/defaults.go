@@ -11,7 +11,8 @@ import (
 // LabelManagedBy is the label that names the tool that manages a run.
 const LabelManagedBy = "app.kubernetes.io/managed-by"
 
-// Defaults holds the settings of the config-defaults ConfigMap. The zero value matches Tekton's.
+// Defaults holds the settings of the config-defaults ConfigMap. The zero value is Tekton's
+// defaults.
 type Defaults struct {
 	// Timeout is default-timeout-minutes. Zero means one hour, and negative means no timeout.
 	Timeout time.Duration
@@ -23,7 +24,7 @@ type Defaults struct {
 	PodTemplate *crds.PodTemplate
 	// Resolver is default-resolver-type, for references with neither a name nor a resolver.
 	Resolver string
-	// Release, if set, becomes crds.AnnotationRelease on TaskRuns that have not started.
+	// Release, if set, is written to crds.AnnotationRelease on TaskRuns that have not started.
 	Release string
 }
 

@@ -13,7 +13,7 @@ func (d Defaults) TaskSpec(spec *crds.TaskSpec) {
 		if step.Ref != nil {
 			d.defaultResolver(step.Ref.Name, &step.Ref.ResolverRef)
 		}
-		// The results of an inline step get no default type: untyped ones are parsed as JSON.
+		// An inline step's results get no default type, because untyped results are parsed as JSON.
 	}
 	for i := range spec.Results {
 		result := &spec.Results[i]

@@ -12,7 +12,8 @@ import (
 	"cel.dev/cel-go/cel"
 )
 
-// Without these limits, type-checking maps nested 240 deep takes five seconds per kilobyte.
+// These limits bound the work per expression. Without them, type-checking maps nested 240 levels
+// deep takes five seconds per kilobyte.
 const (
 	maxSize  = 4 << 10 // in characters
 	maxDepth = 30
@@ -59,7 +60,8 @@ func Evaluate(expression string) (bool, error) {
 	return result, nil
 }
 
-// Place is the lexer state at a position in an expression. The zero value is the start.
+// Place is the lexer state at a position in a CEL expression, such as inside a string literal. The
+// zero value is the start of the expression.
 type Place struct {
 	closingQuote   string // the closing delimiter: empty outside a literal, "\n" in a comment
 	inRawString    bool   // inside a raw string literal

@@ -22,9 +22,10 @@ type Options struct {
 	V1Beta1 bool
 	// Strict rejects every unknown field, as fieldValidation=Strict does.
 	Strict bool
-	// Existing is Report.Unknown from before an update. These fields are kept, with a warning.
+	// Existing holds the unknown fields that the object had before this update (Report.Unknown of
+	// the old object). These fields are kept, with a warning.
 	Existing map[string]bool
-	// ExistingRemoved is Report.Removed from before an update. These fields are accepted.
+	// ExistingRemoved is Report.Removed of the old object in an update. These fields are accepted.
 	ExistingRemoved map[string]bool
 	// Limit is the maximum length of each list in the Report; 0 means 50.
 	Limit int
@@ -36,15 +37,17 @@ type Report struct {
 	Changed bool
 	// Unknown holds the path of each unknown field, whether kept, dropped or rejected.
 	Unknown map[string]bool
-	// Removed has the path of each v1beta1 field that a new object must not have.
+	// Removed holds the path of each field that Tekton has removed from v1beta1.
 	Removed map[string]bool
 	// Rejected has the unknown and removed fields that make the object invalid.
 	Rejected field.ErrorList
 	// Warnings have the form "FIELD: TEXT".
 	Warnings []string
-	// Malformed has bad durations, quantities and unquoted strings, which schemas explain poorly.
+	// Malformed lists invalid durations and quantities, and unquoted strings. Schema validation
+	// also rejects these, but with unclear messages.
 	Malformed field.ErrorList
-	// Mistyped and Missing repeat the schema's errors, for callers without an API server.
+	// Mistyped and Missing list wrong types and missing required fields. The API server reports
+	// these itself, so only offline callers need them.
 	Mistyped, Missing field.ErrorList
 }
 
@@ -52,20 +55,20 @@ type Report struct {
 // Go type. It also normalizes the object in place: it corrects the case of names, removes
 // unknown and null fields, and rewrites input that Tekton accepts but the schemas do not.
 func Check(object map[string]any, t reflect.Type, o Options) Report {
-	c := checker{Options: o}
-	c.checkStruct(object, t, nil, zonePruned)
+	c := fieldChecker{Options: o}
+	c.checkStruct(object, t, nil, unknownPruned)
 	return c.Report
 }
 
-type checker struct {
+type fieldChecker struct {
 	Options
 	Report
 
-	stored bool // the object has been accepted, and no client would see a warning
+	isStoredObject bool // the object is already stored, so no client would see a warning
 }
 
-// checkValue returns the normalized value.
-func (c *checker) checkValue(value any, t reflect.Type, fldPath *field.Path, z zone) any {
+// checkValue checks a JSON value against the Go type t and returns the normalized value.
+func (c *fieldChecker) checkValue(value any, t reflect.Type, fldPath *field.Path, policy unknownFieldPolicy) any {
 	if t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
@@ -79,61 +82,62 @@ func (c *checker) checkValue(value any, t reflect.Type, fldPath *field.Path, z z
 	case c.isOpaque(t):
 	case t.Kind() == reflect.Struct:
 		if members, ok := value.(map[string]any); c.expectType(ok, fldPath, "a mapping of fields: check the indentation") {
-			c.checkStruct(members, t, fldPath, z)
+			c.checkStruct(members, t, fldPath, policy)
 		}
 	case t.Kind() == reflect.Map:
-		c.checkMap(value, t, fldPath, z)
+		c.checkMap(value, t, fldPath, policy)
 	case t.Kind() == reflect.Slice:
-		c.checkList(value, t, fldPath, z)
+		c.checkList(value, t, fldPath, policy)
 	default:
 		c.checkScalar(value, t, fldPath)
 	}
 	return value
 }
 
-// workspaceUsageType names a type whose UnmarshalJSON only ignores case.
+// workspaceUsageType names a type whose UnmarshalJSON only makes field names case-insensitive, so
+// its fields can still be checked.
 const workspaceUsageType = "WorkspaceUsage"
 
-// isOpaque reports whether a type has its own JSON format. A stored WorkspaceUsage is opaque,
-// because earlier releases admitted any field in it.
-func (c *checker) isOpaque(t reflect.Type) bool {
-	return reflect.PointerTo(t).Implements(reflect.TypeFor[json.Unmarshaler]()) && (c.stored || t.Name() != workspaceUsageType)
+// isOpaque reports whether a type has a custom JSON format, so that its fields are not checked. A
+// stored WorkspaceUsage is not checked either, because earlier releases admitted any field in it.
+func (c *fieldChecker) isOpaque(t reflect.Type) bool {
+	return reflect.PointerTo(t).Implements(reflect.TypeFor[json.Unmarshaler]()) && (c.isStoredObject || t.Name() != workspaceUsageType)
 }
 
-func (c *checker) checkStruct(members map[string]any, t reflect.Type, fldPath *field.Path, z zone) {
+func (c *fieldChecker) checkStruct(members map[string]any, t reflect.Type, fldPath *field.Path, policy unknownFieldPolicy) {
 	s := structInfoFor(t, c.V1Beta1)
 	var miscased bool
 	names := slices.Sorted(maps.Keys(members))
 	for _, name := range names {
-		canonical := s.find(name, z == zoneEmbedded)
-		switch m := s.members[canonical]; {
+		canonical := s.canonicalName(name, policy == unknownRejected)
+		switch m := s.jsonFields[canonical]; {
 		case canonical == "":
-			c.handleUnknown(members, name, t, fldPath.Child(name), z)
+			c.handleUnknownField(members, name, t, fldPath.Child(name), policy)
 		case members[name] == nil:
 			delete(members, name)
 			c.Changed = true
 		case m.removedMessage != "":
-			c.checkRemoved(members[name], m, fldPath.Child(name))
+			c.checkRemovedField(members[name], m, fldPath.Child(name))
 			miscased = miscased || name != canonical
 		default:
-			members[name] = c.checkValue(members[name], m.goType, fldPath.Child(name), max(z, m.zone))
+			members[name] = c.checkValue(members[name], m.goType, fldPath.Child(name), max(policy, m.unknownPolicy))
 			miscased = miscased || name != canonical
 		}
 	}
 	if miscased {
 		c.correctCase(members, s, fldPath)
 	}
-	if t.Name() == "Param" && members["value"] == nil { // written as "value:"
+	if t.Name() == "Param" && members["value"] == nil { // an empty "value:" in YAML is null; treat it as ""
 		members["value"], c.Changed = "", true
 	}
-	for _, name := range s.names {
-		if s.members[name].required && members[name] == nil {
+	for _, name := range s.sortedNames {
+		if s.jsonFields[name].required && members[name] == nil {
 			c.addError(&c.Missing, field.Required(fldPath.Child(name), "add this field"))
 		}
 	}
 }
 
-func (c *checker) checkMap(value any, t reflect.Type, fldPath *field.Path, z zone) {
+func (c *fieldChecker) checkMap(value any, t reflect.Type, fldPath *field.Path, policy unknownFieldPolicy) {
 	entries, ok := value.(map[string]any)
 	c.expectType(ok, fldPath, "a mapping of keys to values")
 	for _, key := range slices.Sorted(maps.Keys(entries)) {
@@ -142,29 +146,29 @@ func (c *checker) checkMap(value any, t reflect.Type, fldPath *field.Path, z zon
 			path = fldPath.Child(key) // matches the API server's path format
 		}
 		if entries[key] != nil {
-			entries[key] = c.checkValue(entries[key], t.Elem(), path, z)
+			entries[key] = c.checkValue(entries[key], t.Elem(), path, policy)
 		}
 	}
 }
 
-func (c *checker) checkList(value any, t reflect.Type, fldPath *field.Path, z zone) {
+func (c *fieldChecker) checkList(value any, t reflect.Type, fldPath *field.Path, policy unknownFieldPolicy) {
 	items, ok := value.([]any)
 	c.expectType(ok, fldPath, `a list: start each item with "- "`)
 	for i, item := range items {
 		if item == nil && t.Elem().Kind() == reflect.String {
 			item, c.Changed = "", true
 		}
-		items[i] = c.checkValue(item, t.Elem(), fldPath.Index(i), z)
+		items[i] = c.checkValue(item, t.Elem(), fldPath.Index(i), policy)
 	}
 }
 
-func (c *checker) checkScalar(value any, t reflect.Type, fldPath *field.Path) {
+func (c *fieldChecker) checkScalar(value any, t reflect.Type, fldPath *field.Path) {
 	switch t.Kind() {
 	case reflect.String:
 		_, ok := value.(string)
 		c.expectType(ok, fldPath, "a string: put the value in quotes")
 		switch value.(type) {
-		case bool, int64, float64: // not converted: YAML has already turned 1.10 into 1.1 and no into false
+		case bool, int64, float64: // rejected, not converted to a string: YAML has already turned 1.10 into 1.1 and "no" into false
 			c.addMalformed(fldPath, value, "must be a string: put the value in quotes")
 		}
 	case reflect.Bool:
@@ -176,8 +180,9 @@ func (c *checker) checkScalar(value any, t reflect.Type, fldPath *field.Path) {
 	}
 }
 
-// checkQuantity turns a fraction into a string, because the schemas allow no floats.
-func (c *checker) checkQuantity(value any, fldPath *field.Path) any {
+// checkQuantity checks a resource quantity. It turns a fraction such as 0.5 into a string, because
+// the schemas allow no floats.
+func (c *fieldChecker) checkQuantity(value any, fldPath *field.Path) any {
 	var q resource.Quantity
 	if !canDecode(value, &q) {
 		c.addMalformed(fldPath, value, `not a quantity: use a number with an optional suffix, for example "1Gi" or "512Mi" for memory and storage, "500m" or "2" for CPU`)
@@ -193,27 +198,27 @@ func canDecode(value any, into json.Unmarshaler) bool {
 	return err == nil && into.UnmarshalJSON(raw) == nil
 }
 
-func (c *checker) expectType(ok bool, fldPath *field.Path, want string) bool {
+func (c *fieldChecker) expectType(ok bool, fldPath *field.Path, want string) bool {
 	if !ok {
 		c.addError(&c.Mistyped, field.TypeInvalid(fldPath, field.OmitValueType{}, "must be "+want))
 	}
 	return ok
 }
 
-func (c *checker) addMalformed(fldPath *field.Path, value any, detail string) {
+func (c *fieldChecker) addMalformed(fldPath *field.Path, value any, detail string) {
 	if raw, err := json.Marshal(value); err != nil || len(raw) > 80 {
 		value = field.OmitValueType{}
 	}
 	c.addError(&c.Malformed, field.Invalid(fldPath, value, detail))
 }
 
-func (c *checker) warn(fldPath *field.Path, text string) {
+func (c *fieldChecker) warn(fldPath *field.Path, text string) {
 	if len(c.Warnings) < cmp.Or(c.Limit, maxFindings) {
 		c.Warnings = append(c.Warnings, fldPath.String()+": "+text)
 	}
 }
 
-func (c *checker) addError(list *field.ErrorList, err *field.Error) {
+func (c *fieldChecker) addError(list *field.ErrorList, err *field.Error) {
 	if len(*list) < cmp.Or(c.Limit, maxFindings) {
 		*list = append(*list, err)
 	}

@@ -14,13 +14,12 @@ import (
 // maxStrictErrors is the number of unknown fields after which UnmarshalStrict stops reporting.
 const maxStrictErrors = 100
 
-// Decode decodes a stored v1 object to the value that admission would have given it. It
-// returns an error for the fields that admission would have rejected, unless started reports
-// that the object is a run in flight. An object without unknown fields in its spec is decoded
-// in one pass.
+// Decode decodes a stored v1 object, normalizing it as admission would. It returns an error for
+// fields that admission would reject, unless started reports that the run is already in progress.
+// An object without unknown fields in its spec is decoded in one pass.
 func Decode[T any](raw []byte, into *T, started func() bool) error {
 	unknown, err := strictjson.UnmarshalStrict(raw, into, strictjson.DisallowUnknownFields)
-	if err != nil || len(unknown) < maxStrictErrors && !slices.ContainsFunc(unknown, inSpec) {
+	if err != nil || len(unknown) < maxStrictErrors && !slices.ContainsFunc(unknown, isErrorInSpec) {
 		return err
 	}
 	var object map[string]any
@@ -29,8 +28,8 @@ func Decode[T any](raw []byte, into *T, started func() bool) error {
 	if err := decoder.Decode(&object); err != nil {
 		return err
 	}
-	c := checker{stored: true}
-	c.checkStruct(map[string]any{"spec": object["spec"]}, reflect.TypeFor[T](), nil, zonePruned)
+	c := fieldChecker{isStoredObject: true}
+	c.checkStruct(map[string]any{"spec": object["spec"]}, reflect.TypeFor[T](), nil, unknownPruned)
 	if len(c.Rejected) > 0 && !started() {
 		return c.Rejected.ToAggregate()
 	}
@@ -41,7 +40,7 @@ func Decode[T any](raw []byte, into *T, started func() bool) error {
 	return strictjson.UnmarshalCaseSensitivePreserveInts(raw, into)
 }
 
-func inSpec(err error) bool {
+func isErrorInSpec(err error) bool {
 	fieldError, ok := errors.AsType[strictjson.FieldError](err)
 	return ok && strings.HasPrefix(fieldError.FieldPath(), "spec.")
 }

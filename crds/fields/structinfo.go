@@ -8,30 +8,32 @@ import (
 	"sync"
 )
 
-// A zone is a subtree's policy for unknown fields. The highest zone on a value's path applies.
-type zone int
+// An unknownFieldPolicy specifies how unknown fields in part of an object are handled. Nested
+// fields inherit the policy, and the highest value wins.
+type unknownFieldPolicy int
 
 const (
-	zonePruned   zone = iota // the API server removes unknown fields before admission
-	zoneLenient              // Tekton's schema drops unknown fields
-	zoneEmbedded             // Tekton's webhook ignores case and rejects unknown fields
+	unknownPruned   unknownFieldPolicy = iota // the API server removes unknown fields before admission
+	unknownDropped                            // Tekton's schema drops unknown fields
+	unknownRejected                           // Tekton's webhook ignores case and rejects unknown fields
 )
 
-// zoneOf returns the zone that starts at a field, given as TYPE.NAME.
-func zoneOf(field string) zone {
+// unknownFieldPolicyOf returns the policy for the contents of a field, given as TYPE.NAME.
+func unknownFieldPolicyOf(field string) unknownFieldPolicy {
 	switch field {
 	case "Task.spec", "TaskRun.spec", "Pipeline.spec", "PipelineRun.spec", "StepAction.spec", "CustomRun.spec":
-		return zoneLenient
+		return unknownDropped
 	case "TaskRunSpec.taskSpec", "PipelineRunSpec.pipelineSpec", "PipelineTask.taskSpec", "PipelineTask.pipelineSpec",
 		"TaskSpec.volumes", "PodTemplate.affinity", "PodTemplate.securityContext", "PodTemplate.volumes",
 		"WorkspaceBinding.volumeClaimTemplate":
-		return zoneEmbedded
+		return unknownRejected
 	default:
-		return zonePruned
+		return unknownPruned
 	}
 }
 
-// isRequired follows the JSON tag, except where the generated schema differs.
+// isRequired reports whether the CRD schema requires a field. Apart from a few exceptions, it does
+// unless the JSON tag has omitempty or omitzero.
 func isRequired(field, tagOptions string) bool {
 	switch field {
 	case "GRPCAction.service", "ProjectedVolumeSource.sources", "TypedLocalObjectReference.apiGroup", "TypedObjectReference.apiGroup",
@@ -44,23 +46,23 @@ func isRequired(field, tagOptions string) bool {
 	}
 }
 
-// A member is a JSON field of a struct.
-type member struct {
+// A jsonField describes one JSON field of a struct.
+type jsonField struct {
 	goType         reflect.Type
-	zone           zone
+	unknownPolicy  unknownFieldPolicy
 	required       bool
 	removedMessage string // the error message, if Tekton rejects this v1beta1 field
 }
 
 // A structInfo lists the JSON fields of a struct, including inlined fields.
 type structInfo struct {
-	members map[string]member
-	names   []string // sorted keys of members
+	jsonFields  map[string]jsonField
+	sortedNames []string // sorted keys of members
 }
 
 type structInfoKey struct {
-	goType reflect.Type
-	beta   bool
+	goType    reflect.Type
+	isV1Beta1 bool
 }
 
 var structInfoCache sync.Map //nolint:gochecknoglobals // caches a structInfo per structInfoKey
@@ -70,12 +72,12 @@ func structInfoFor(t reflect.Type, beta bool) structInfo {
 	if s, ok := cached.(structInfo); ok {
 		return s
 	}
-	members := map[string]member{}
+	members := map[string]jsonField{}
 	for f := range t.Fields() {
 		if name, options, _ := strings.Cut(f.Tag.Get("json"), ","); name != "" {
-			members[name] = member{goType: f.Type, zone: zoneOf(t.Name() + "." + name), required: isRequired(t.Name()+"."+name, options)}
+			members[name] = jsonField{goType: f.Type, unknownPolicy: unknownFieldPolicyOf(t.Name() + "." + name), required: isRequired(t.Name()+"."+name, options)}
 		} else if f.Anonymous {
-			maps.Copy(members, structInfoFor(f.Type, beta).members)
+			maps.Copy(members, structInfoFor(f.Type, beta).jsonFields)
 		}
 	}
 	if beta {

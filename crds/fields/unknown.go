@@ -8,16 +8,16 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// maxUnknown limits Report.Unknown, which bounds the time spent on suggestions.
-const maxUnknown = 1000
+// maxUnknownFields limits Report.Unknown, which bounds the time spent on suggestions.
+const maxUnknownFields = 1000
 
-// handleUnknown drops, rejects or keeps a field that the struct type t does not have.
-func (c *checker) handleUnknown(members map[string]any, name string, t reflect.Type, fldPath *field.Path, z zone) {
+// handleUnknownField drops, rejects or keeps a field that the struct type t does not have.
+func (c *fieldChecker) handleUnknownField(members map[string]any, name string, t reflect.Type, fldPath *field.Path, policy unknownFieldPolicy) {
 	if SignedByTkn(t.Name(), name, members[name]) {
-		return // kept, because the signature covers it
+		return // keep the field, because the object's signature covers it
 	}
-	if len(c.Unknown) == maxUnknown {
-		c.addError(&c.Rejected, field.Forbidden(fldPath, fmt.Sprintf("more than %d unknown fields: remove them", maxUnknown)))
+	if len(c.Unknown) == maxUnknownFields {
+		c.addError(&c.Rejected, field.Forbidden(fldPath, fmt.Sprintf("more than %d unknown fields: remove them", maxUnknownFields)))
 		return
 	}
 	if c.Unknown == nil {
@@ -31,7 +31,7 @@ func (c *checker) handleUnknown(members map[string]any, name string, t reflect.T
 	case c.Existing[path]:
 		c.warn(fldPath, "already present before this update: "+detail)
 		return
-	case c.Strict, z == zoneEmbedded, z == zoneLenient && harmful:
+	case c.Strict, policy == unknownRejected, policy == unknownDropped && harmful:
 		c.addError(&c.Rejected, field.Forbidden(fldPath, detail))
 	default:
 		c.warn(fldPath, fmt.Sprintf("unknown field %.100q is dropped, and kubectl rejects it: %s", name, advice))
@@ -54,13 +54,13 @@ func SignedByTkn(typeName, name string, value any) bool {
 	}
 }
 
-// suggestFix returns the fix for an unknown field, and whether dropping the field could change
-// what the user meant: it is a typo, a removed guard, or a guard in the wrong place.
-func (c *checker) suggestFix(name string, value any, t reflect.Type) (advice string, harmful bool) {
+// suggestFix returns advice for an unknown field. harmful is true if dropping the field could
+// change what the user meant: the field is a typo, was removed, or is a misplaced when or runAfter.
+func (c *fieldChecker) suggestFix(name string, value any, t reflect.Type) (advice string, harmful bool) {
 	if strings.EqualFold(name, "serviceAccountNames") && t.Name() == "PipelineRunSpec" {
 		return "it was removed from v1beta1; use taskRunSpecs instead", true
 	}
-	if known := closestName(name, structInfoFor(t, c.V1Beta1).names); known != "" {
+	if known := closestName(name, structInfoFor(t, c.V1Beta1).sortedNames); known != "" {
 		return fmt.Sprintf("did you mean %q?", known), true
 	}
 	if list, isList := value.([]any); value != nil && (!isList || len(list) > 0) {
@@ -71,7 +71,7 @@ func (c *checker) suggestFix(name string, value any, t reflect.Type) (advice str
 			return fmt.Sprintf("%s has no effect here; check its indentation", guard), true
 		}
 	}
-	if _, ok := structInfoFor(t, !c.V1Beta1).members[name]; ok {
+	if _, ok := structInfoFor(t, !c.V1Beta1).jsonFields[name]; ok {
 		return "it belongs to another API version; rename or remove it", false
 	}
 	return "check its spelling and indentation, or remove it", false

@@ -24,7 +24,7 @@ func TestFindingsAreLimited(t *testing.T) {
 	type Task struct {
 		Spec struct{} `json:"spec"`
 	}
-	for n, wantRejected := range map[int]int{maxUnknown: 0, 2 * maxUnknown: maxFindings} {
+	for n, wantRejected := range map[int]int{maxUnknownFields: 0, 2 * maxUnknownFields: maxFindings} {
 		spec := map[string]any{}
 		for i := range n {
 			spec[fmt.Sprint("stray", i)] = 1

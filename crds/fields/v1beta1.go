@@ -8,19 +8,20 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// toV1Beta1 turns a v1 type's members into v1beta1's. It mirrors package conversion's rules.
-func toV1Beta1(typeName string, members map[string]member) {
+// toV1Beta1 changes the field list of a v1 type into that of its v1beta1 form. It mirrors the rules
+// in package conversion.
+func toV1Beta1(typeName string, members map[string]jsonField) {
 	rename := func(v1, beta string) {
 		members[beta] = members[v1]
 		delete(members, v1)
 	}
-	add := func(names ...string) { // their values are not checked
+	add := func(names ...string) { // adds fields that accept any value
 		for _, name := range names {
-			members[name] = member{goType: reflect.TypeFor[any]()}
+			members[name] = jsonField{goType: reflect.TypeFor[any]()}
 		}
 	}
 	removeResources := func() {
-		members["resources"] = member{removedMessage: "PipelineResources were removed: use workspaces and params"}
+		members["resources"] = jsonField{removedMessage: "PipelineResources were removed: use workspaces and params"}
 	}
 	switch typeName {
 	case "TaskSpec", "PipelineSpec", "PipelineTask":
@@ -40,23 +41,23 @@ func toV1Beta1(typeName string, members map[string]member) {
 		rename("sidecarSpecs", "sidecarOverrides")
 	case "PipelineRunSpec":
 		removeResources()
-		maps.Copy(members, structInfoFor(members["taskRunTemplate"].goType, true).members)
+		maps.Copy(members, structInfoFor(members["taskRunTemplate"].goType, true).jsonFields)
 		delete(members, "taskRunTemplate")
-		members["timeout"] = member{goType: reflect.TypeFor[metav1.Duration]()}
+		members["timeout"] = jsonField{goType: reflect.TypeFor[metav1.Duration]()}
 	case "PipelineTaskRunSpec":
 		rename("serviceAccountName", "taskServiceAccountName")
 		rename("podTemplate", "taskPodTemplate")
 		rename("stepSpecs", "stepOverrides")
 		rename("sidecarSpecs", "sidecarOverrides")
 	case "TaskRef", "PipelineRef":
-		members["bundle"] = member{removedMessage: "bundle was removed: use resolver: bundles with the params bundle, name and kind"}
+		members["bundle"] = jsonField{removedMessage: "bundle was removed: use resolver: bundles with the params bundle, name and kind"}
 	case "ResolverRef":
 		members["resource"] = members["params"]
 	}
 }
 
-// checkRemoved rejects a removed v1beta1 field, unless it is empty or predates the update.
-func (c *checker) checkRemoved(value any, m member, fldPath *field.Path) {
+// checkRemovedField rejects a removed v1beta1 field, unless it is empty or the old object had it too.
+func (c *fieldChecker) checkRemovedField(value any, m jsonField, fldPath *field.Path) {
 	if list, isList := value.([]any); value == "" || isList && len(list) == 0 {
 		return
 	}

@@ -28,21 +28,21 @@ type Node struct {
 	Refs     []reference.Task // references to other tasks, outside when expressions
 	WhenRefs []reference.Task // references to other tasks in when expressions
 
-	// DynamicMatrix means that the matrix uses results, so its size is unknown until they exist.
+	// DynamicMatrix means that the matrix uses task results, so its size is known only at run time.
 	DynamicMatrix bool
 }
 
 // A Fault is a dependency error that makes a pipeline impossible to run.
 type Fault struct {
 	Kind   Kind
-	Place  Place // where the reference is; unused for Cycle and runAfter
-	Final  bool  // the fault is in a finally task
+	Place  Place // the part of the task that has the reference; unused for Cycle and runAfter
+	Final  bool  // the error is in a finally task
 	At     *field.Path
 	Value  string // the invalid value
 	Detail string // the problem and its fix
 }
 
-// A Kind classifies a Fault.
+// A Kind classifies a dependency error.
 type Kind int
 
 const (
@@ -57,20 +57,20 @@ func Draw(spec *crds.PipelineSpec, fldPath *field.Path) (*Graph, []Fault) {
 	g := &Graph{byName: make(map[string]int, len(spec.Tasks)+len(spec.Finally))}
 	g.addNodes(spec.Tasks, false)
 	g.addNodes(spec.Finally, true)
-	l := linker{Graph: g}
+	l := graphBuilder{Graph: g}
 	for i := range spec.Tasks {
-		l.linkTask(i, fldPath.Child("tasks").Index(i))
+		l.addTaskDependencies(i, fldPath.Child("tasks").Index(i))
 	}
 	for i := range spec.Finally {
-		l.linkTask(len(spec.Tasks)+i, fldPath.Child("finally").Index(i))
+		l.addTaskDependencies(len(spec.Tasks)+i, fldPath.Child("finally").Index(i))
 	}
 	if cycle := g.topoSort(len(spec.Tasks)); cycle != "" {
-		l.addFault(Fault{
+		l.addError(Fault{
 			Kind: Cycle, At: fldPath.Child("tasks"), Value: cycle,
 			Detail: "cycle detected among these tasks: remove one of the runAfter entries or result references between them",
 		})
 	}
-	return g, l.faults
+	return g, l.errs
 }
 
 // Find returns a task's index in Nodes. If the name is duplicated, the last task wins.
@@ -89,19 +89,20 @@ func (g *Graph) addNodes(tasks []crds.PipelineTask, final bool) {
 // matrixRefersToTasks reports whether a value of the matrix refers to another task.
 func matrixRefersToTasks(m *crds.Matrix) bool {
 	uses := false
-	textWalker{found: func(text Text) {
+	textWalker{onText: func(text Text) {
 		reference.EachTask(text.Text, func(r reference.Task) { uses = uses || text.Place == Matrix && r.Task != "" })
 	}}.visitMatrix(m, nil)
 	return uses
 }
 
-// hasStaticMatrix reports whether a matrix's length is known without waiting for its task.
+// hasStaticMatrix reports whether the named task has a matrix whose size needs no task results.
 func (g *Graph) hasStaticMatrix(name string) bool {
 	i, ok := g.byName[name]
 	return ok && g.Nodes[i].Matrix != nil && !g.Nodes[i].DynamicMatrix
 }
 
-// withoutEmptyMatrix drops an empty matrix, so the task runs once, as in Tekton, not zero times.
+// withoutEmptyMatrix returns the task with an empty matrix set to nil. As in Tekton, such a task
+// runs once instead of zero times.
 func withoutEmptyMatrix(t *crds.PipelineTask) *crds.PipelineTask {
 	if t.Matrix == nil || len(t.Matrix.Params)+len(t.Matrix.Include) > 0 {
 		return t
@@ -111,29 +112,29 @@ func withoutEmptyMatrix(t *crds.PipelineTask) *crds.PipelineTask {
 	return &copied
 }
 
-type linker struct {
+type graphBuilder struct {
 	*Graph
 
-	faults []Fault
+	errs []Fault
 }
 
-const maxFaults = 100
+const maxDependencyErrors = 100
 
-func (l *linker) addFault(f Fault) {
-	if len(l.faults) < maxFaults || f.Kind == Cycle {
-		l.faults = append(l.faults, f)
+func (l *graphBuilder) addError(f Fault) {
+	if len(l.errs) < maxDependencyErrors || f.Kind == Cycle {
+		l.errs = append(l.errs, f)
 	}
 }
 
-func (l *linker) linkTask(i int, fldPath *field.Path) {
+func (l *graphBuilder) addTaskDependencies(i int, fldPath *field.Path) {
 	t := &l.Nodes[i]
 	for j, name := range t.RunAfter {
 		if t.Final {
-			break // validation reports runAfter in finally tasks
+			break // package validation rejects runAfter in finally tasks
 		}
 		if f, ok := l.addDependency(i, name); !ok {
 			f.At, f.Value = fldPath.Child("runAfter").Index(j), name
-			l.addFault(f)
+			l.addError(f)
 		}
 	}
 	Texts(t.PipelineTask, fldPath, func(text Text) {
@@ -148,7 +149,7 @@ func (l *linker) linkTask(i int, fldPath *field.Path) {
 			}
 			if f, ok := l.addDependency(i, r.Task); !ok {
 				f.At, f.Place, f.Value = text.At, text.Place, "$("+r.Name+")"
-				l.addFault(f)
+				l.addError(f)
 			}
 		})
 	})
@@ -156,13 +157,13 @@ func (l *linker) linkTask(i int, fldPath *field.Path) {
 	t.Needs = slices.Compact(t.Needs)
 }
 
-// addDependency makes node i wait for the named task, or returns a fault.
-func (l *linker) addDependency(i int, name string) (f Fault, ok bool) {
+// addDependency makes node i wait for the named task. If that is invalid, it returns the error.
+func (l *graphBuilder) addDependency(i int, name string) (f Fault, ok bool) {
 	t := &l.Nodes[i]
 	other, exists := l.byName[name]
 	switch {
-	case len(l.faults) >= maxFaults && (!exists || other == i || l.Nodes[other].Final):
-		return f, false // over the limit, so skip formatting the fault
+	case len(l.errs) >= maxDependencyErrors && (!exists || other == i || l.Nodes[other].Final):
+		return f, false // the error list is full, so do not format a message
 	case !exists:
 		return Fault{Kind: Missing, Final: t.Final, Detail: fmt.Sprintf("task %q depends on %q, which is not in this pipeline: add that task, or correct the name", t.Name, name)}, false
 	case other == i:

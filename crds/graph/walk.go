@@ -36,7 +36,7 @@ type Text struct {
 // Texts calls found for each string of a task that may contain variables, in a stable order. It
 // skips an embedded task's params, results and description, which are never substituted.
 func Texts(t *crds.PipelineTask, fldPath *field.Path, found func(Text)) {
-	w := textWalker{found: found}
+	w := textWalker{onText: found}
 	w.visitParams(Params, t.Params, fldPath.Child("params"))
 	w.visitString(DisplayName, t.DisplayName, fldPath, "displayName")
 	w.visitMatrix(t.Matrix, fldPath.Child("matrix"))
@@ -55,13 +55,13 @@ func Texts(t *crds.PipelineTask, fldPath *field.Path, found func(Text)) {
 	}
 	w.visitWhen(t.When, fldPath)
 	if t.TaskSpec != nil {
-		w.visitEmbedded(t.TaskSpec, fldPath.Child("taskSpec"))
+		w.visitEmbeddedTask(t.TaskSpec, fldPath.Child("taskSpec"))
 	}
 }
 
-type textWalker struct{ found func(Text) }
+type textWalker struct{ onText func(Text) }
 
-// mayHaveVariable lets callers avoid allocating a field path for most strings.
+// mayHaveVariable reports whether text contains "$(". Checking it first avoids allocating paths.
 func mayHaveVariable(text string) bool { return strings.Contains(text, "$(") }
 
 func (w textWalker) visitString(place Place, text string, fldPath *field.Path, children ...string) {
@@ -71,7 +71,7 @@ func (w textWalker) visitString(place Place, text string, fldPath *field.Path, c
 	if len(children) > 0 {
 		fldPath = fldPath.Child(children[0], children[1:]...)
 	}
-	w.found(Text{place, fldPath, text})
+	w.onText(Text{place, fldPath, text})
 }
 
 func (w textWalker) visitParams(place Place, params crds.Params, fldPath *field.Path) {
@@ -119,8 +119,8 @@ func (w textWalker) visitWhen(when crds.WhenExpressions, task *field.Path) {
 	}
 }
 
-// visitEmbedded walks the task's JSON, because any string in it can contain variables.
-func (w textWalker) visitEmbedded(spec *crds.EmbeddedTask, fldPath *field.Path) {
+// visitEmbeddedTask visits an embedded task as JSON, because any string in it can have variables.
+func (w textWalker) visitEmbeddedTask(spec *crds.EmbeddedTask, fldPath *field.Path) {
 	stripped := *spec
 	stripped.Description, stripped.Params, stripped.Results = "", nil, nil
 	raw, err := json.Marshal(stripped)

@@ -45,7 +45,7 @@ func EachOf(value crds.ParamValue, found func(name string)) {
 	}
 }
 
-// Whole returns the name if text consists of exactly one reference.
+// Whole returns the reference's name if text consists of exactly one reference.
 func Whole(text string) (name string, ok bool) {
 	name, opened := strings.CutPrefix(text, "$(")
 	name, closed := strings.CutSuffix(name, ")")
@@ -55,7 +55,7 @@ func Whole(text string) (name string, ok bool) {
 	return name, true
 }
 
-// Spellings returns the dotted and bracketed forms of a name in a scope.
+// Spellings returns the ways to write a name in a scope, such as params.x and params["x"].
 func Spellings(scope, name string) []string {
 	return []string{scope + "." + name, scope + "[" + strconv.Quote(name) + "]", scope + "['" + name + "']"}
 }
@@ -66,7 +66,7 @@ type Variable struct {
 	Rest string // the selector: "[0]", "[*]", ".key" or ""
 }
 
-// Of parses a name in any of its spellings. ok is false if the name is not in scope.
+// Of parses a reference such as params.x or params["x"]. ok is false if its prefix is not scope.
 func Of(scope, name string) (v Variable, ok bool) {
 	rest, ok := strings.CutPrefix(name, scope)
 	if !ok {
@@ -109,7 +109,7 @@ func (v Variable) Key() (key string, ok bool) {
 	return inner.Name, ok && inner.Rest == ""
 }
 
-// isSimpleName rejects whitespace, quotes and "$", which suggest shell syntax or a typo.
+// isSimpleName reports whether a name has no whitespace, quotes or "$", which suggest shell code.
 func isSimpleName(name string) bool {
 	return name != "" && !strings.ContainsAny(name, " \t\n'\"$")
 }
@@ -124,7 +124,7 @@ var stepArtifactPattern = regexp.MustCompile(`^steps\.[\w-]+\.(?:in|out)puts\.`)
 
 // IsStepArtifact reports whether a name refers to a step's inputs or outputs.
 func IsStepArtifact(name string) bool {
-	return strings.HasPrefix(name, "steps.") && stepArtifactPattern.MatchString(name[:min(len(name), 128)]) // valid step names fit in this prefix
+	return strings.HasPrefix(name, "steps.") && stepArtifactPattern.MatchString(name[:min(len(name), 128)]) // only the start of the name is matched; any valid step name fits in it
 }
 
 // IsArtifact reports whether a name is one of Tekton's artifact variables.

@@ -11,17 +11,18 @@ import (
 	"millrace/crds"
 )
 
-const maxGroupBytes = 1024
+const maxConcurrencyGroupBytes = 1024
 
-// Annotations validates the concurrency and rerun annotations of an object of that kind.
+// Annotations validates the concurrency and rerun annotations of an object of the given kind.
 func Annotations(kind string, annotations map[string]string) field.ErrorList {
-	r := &report{}
+	r := &validationReport{}
 	r.validateAnnotations(kind, annotations, nil)
 	return r.errs
 }
 
-// validateAnnotations checks parent.metadata.annotations. A nil parent means the object itself.
-func (r *report) validateAnnotations(kind string, annotations map[string]string, parent *field.Path) {
+// validateAnnotations checks the concurrency and rerun annotations. parent is the path of the
+// embedded object that has them, or nil for the top-level object.
+func (r *validationReport) validateAnnotations(kind string, annotations map[string]string, parent *field.Path) {
 	var names []string
 	for name := range annotations {
 		if strings.HasPrefix(name, crds.AnnotationConcurrencyPrefix) || strings.HasPrefix(name, "millrace.dev/rerun") {
@@ -34,35 +35,35 @@ func (r *report) validateAnnotations(kind string, annotations map[string]string,
 	}
 }
 
-func (r *report) validateAnnotation(kind, name, value string, fldPath *field.Path) {
+func (r *validationReport) validateAnnotation(kind, name, value string, fldPath *field.Path) {
 	switch name {
 	case crds.AnnotationConcurrencyGroup:
-		if strings.TrimSpace(value) == "" || len(value) > maxGroupBytes {
-			r.invalid(fldPath, value, "use a group name of 1 to %d bytes, or remove the annotation", maxGroupBytes)
+		if strings.TrimSpace(value) == "" || len(value) > maxConcurrencyGroupBytes {
+			r.addInvalid(fldPath, value, "use a group name of 1 to %d bytes, or remove the annotation", maxConcurrencyGroupBytes)
 		}
 	case crds.AnnotationConcurrencyLimit:
 		if n, err := strconv.ParseInt(value, 10, 32); err != nil || n < 1 {
-			r.invalid(fldPath, value, `use a whole number from 1 to 2147483647, such as "2"`)
+			r.addInvalid(fldPath, value, `use a whole number from 1 to 2147483647, such as "2"`)
 		}
 	case crds.AnnotationConcurrencyPolicy:
 		if known := []string{crds.ConcurrencyQueue, crds.ConcurrencyCancel}; !slices.Contains(known, value) {
-			unsupported(r, fldPath, value, known)
+			addUnsupported(r, fldPath, value, known)
 		}
 	case crds.AnnotationRerunOf:
 		if kind != crds.KindPipelineRun {
-			r.forbidden(fldPath, "only a PipelineRun can be a rerun; remove the annotation")
+			r.addForbidden(fldPath, "only a PipelineRun can be a rerun; remove the annotation")
 		} else if len(validation.IsDNS1123Subdomain(value)) > 0 {
-			r.invalid(fldPath, value, "use the name of a PipelineRun in the same namespace, without the namespace")
+			r.addInvalid(fldPath, value, "use the name of a PipelineRun in the same namespace, without the namespace")
 		}
 	default:
-		r.forbidden(fldPath, "unknown annotation; use %s, %s, %s or %s",
+		r.addForbidden(fldPath, "unknown annotation; use %s, %s, %s or %s",
 			crds.AnnotationConcurrencyGroup, crds.AnnotationConcurrencyLimit, crds.AnnotationConcurrencyPolicy, crds.AnnotationRerunOf)
 	}
 }
 
-// validateRerunUnchanged rejects a rerun annotation that is added too late to have an effect.
-func (r *report) validateRerunUnchanged(updated, old *crds.PipelineRun) {
+// validateRerunUnchanged rejects an update that adds or changes the rerun-of annotation.
+func (r *validationReport) validateRerunUnchanged(updated, old *crds.PipelineRun) {
 	if source := updated.Annotations[crds.AnnotationRerunOf]; source != "" && source != old.Annotations[crds.AnnotationRerunOf] {
-		r.forbidden(field.NewPath("metadata", "annotations").Key(crds.AnnotationRerunOf), "cannot be added or changed; create a new PipelineRun with it")
+		r.addForbidden(field.NewPath("metadata", "annotations").Key(crds.AnnotationRerunOf), "cannot be added or changed; create a new PipelineRun with it")
 	}
 }

@@ -8,14 +8,14 @@ import (
 
 // CustomRun validates a CustomRun, except for the custom task's own spec.
 func CustomRun(run *crds.CustomRun, o Options) (errs field.ErrorList, warnings []string) {
-	r := &report{Options: o}
+	r := &validationReport{Options: o}
 	spec, fldPath := &run.Spec, field.NewPath("spec")
 	r.validateMetadata(&run.ObjectMeta)
 	switch {
 	case spec.CustomRef == nil && spec.CustomSpec == nil:
-		r.required(fldPath.Child("customRef"), "specify customRef or customSpec")
+		r.addRequired(fldPath.Child("customRef"), "specify customRef or customSpec")
 	case spec.CustomRef != nil && spec.CustomSpec != nil:
-		r.forbidden(fldPath.Child("customSpec"), "customRef and customSpec are mutually exclusive: remove one of them")
+		r.addForbidden(fldPath.Child("customSpec"), "customRef and customSpec are mutually exclusive: remove one of them")
 	case spec.CustomRef != nil:
 		r.validateCustomRunKind(spec.CustomRef.APIVersion, spec.CustomRef.Kind, fldPath.Child("customRef"))
 	default:
@@ -30,22 +30,22 @@ func CustomRun(run *crds.CustomRun, o Options) (errs field.ErrorList, warnings [
 	if spec.Timeout != nil && spec.Timeout.Duration < 0 {
 		r.warn(fldPath.Child("timeout"), "a negative timeout is interpreted by the custom task's controller: use a positive duration, or 0 for no timeout")
 	}
-	return r.result()
+	return r.errorsAndWarnings()
 }
 
-func (r *report) validateCustomRunKind(apiVersion, kind string, fldPath *field.Path) {
+func (r *validationReport) validateCustomRunKind(apiVersion, kind string, fldPath *field.Path) {
 	if apiVersion == "" {
-		r.required(fldPath.Child("apiVersion"), "specify the custom task's group/version, such as example.dev/v1")
+		r.addRequired(fldPath.Child("apiVersion"), "specify the custom task's group/version, such as example.dev/v1")
 	}
 	if kind == "" {
-		r.required(fldPath.Child("kind"), "specify the kind of the custom task")
+		r.addRequired(fldPath.Child("kind"), "specify the kind of the custom task")
 	}
 }
 
-func (r *report) validateCustomRunStatus(spec *crds.CustomRunSpec, fldPath *field.Path) {
+func (r *validationReport) validateCustomRunStatus(spec *crds.CustomRunSpec, fldPath *field.Path) {
 	switch {
 	case spec.Status == "" && spec.StatusMessage != "":
-		r.forbidden(fldPath.Child("statusMessage"), "statusMessage requires status: set status, or remove statusMessage")
+		r.addForbidden(fldPath.Child("statusMessage"), "statusMessage requires status: set status, or remove statusMessage")
 	case spec.Status != "" && spec.Status != crds.CustomRunSpecStatusCancelled:
 		r.warn(fldPath.Child("status"), "%q has no effect: use %s to cancel the run, or remove it", spec.Status, crds.CustomRunSpecStatusCancelled)
 	}

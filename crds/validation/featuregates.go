@@ -11,27 +11,27 @@ import (
 
 const artifactsDisabledMessage = `artifacts are not enabled: set enable-artifacts to "true" in the feature-flags ConfigMap`
 
-// validateInlineSpec rejects an embedded spec if disable-inline-spec lists the enclosing kind.
-func (r *report) validateInlineSpec(used bool, kind string, fldPath *field.Path, name string) {
+// validateInlineSpec rejects an embedded spec if the flag disable-inline-spec lists kind.
+func (r *validationReport) validateInlineSpec(used bool, kind string, fldPath *field.Path, name string) {
 	if used && slices.Contains(r.DisableInlineSpec, kind) {
-		r.forbidden(fldPath.Child(name+"Spec"), "disable-inline-spec in the feature-flags ConfigMap lists %q: use %sRef instead", kind, name)
+		r.addForbidden(fldPath.Child(name+"Spec"), "disable-inline-spec in the feature-flags ConfigMap lists %q: use %sRef instead", kind, name)
 	}
 }
 
-// validateBetaField rejects a beta field under enable-api-fields: stable.
-func (r *report) validateBetaField(used bool, fldPath *field.Path, name string) {
+// validateBetaField rejects a beta field if the flag enable-api-fields is "stable".
+func (r *validationReport) validateBetaField(used bool, fldPath *field.Path, name string) {
 	if used && r.Stable {
-		r.forbidden(fldPath.Child(name), `this is a beta field: set enable-api-fields to "beta" in the feature-flags ConfigMap, or remove it`)
+		r.addForbidden(fldPath.Child(name), `this is a beta field: set enable-api-fields to "beta" in the feature-flags ConfigMap, or remove it`)
 	}
 }
 
-func (r *report) validateBetaOverrides(steps, sidecars int, computeResources bool, fldPath *field.Path) {
+func (r *validationReport) validateBetaOverrides(steps, sidecars int, computeResources bool, fldPath *field.Path) {
 	r.validateBetaField(steps > 0, fldPath, "stepSpecs")
 	r.validateBetaField(sidecars > 0, fldPath, "sidecarSpecs")
 	r.validateBetaField(computeResources, fldPath, "computeResources")
 }
 
-func (r *report) validateBetaWorkspaces(spec *crds.TaskSpec, fldPath *field.Path) {
+func (r *validationReport) validateBetaWorkspaces(spec *crds.TaskSpec, fldPath *field.Path) {
 	if !r.Stable {
 		return
 	}
@@ -43,19 +43,19 @@ func (r *report) validateBetaWorkspaces(spec *crds.TaskSpec, fldPath *field.Path
 	}
 }
 
-func (r *report) validateDebug(debug *crds.TaskRunDebug, fldPath *field.Path) {
+func (r *validationReport) validateDebug(debug *crds.TaskRunDebug, fldPath *field.Path) {
 	if !r.Alpha {
-		r.forbidden(fldPath, `breakpoints are not enabled: set enable-api-fields to "alpha" in the feature-flags ConfigMap, or remove debug`)
+		r.addForbidden(fldPath, `breakpoints are not enabled: set enable-api-fields to "alpha" in the feature-flags ConfigMap, or remove debug`)
 	}
 	if debug.Breakpoints == nil {
 		return
 	}
 	fldPath = fldPath.Child("breakpoints")
 	if value := debug.Breakpoints.OnFailure; value != "enabled" {
-		r.invalid(fldPath.Child("onFailure"), value, `must be "enabled", even if only beforeSteps is needed`)
+		r.addInvalid(fldPath.Child("onFailure"), value, `must be "enabled", even if only beforeSteps is needed`)
 	}
 	forEachDuplicate(debug.Breakpoints.BeforeSteps, func(name string) string { return name }, func(i int, name string) {
-		r.invalid(fldPath.Child("beforeSteps").Index(i), name, "duplicate step: remove one of them")
+		r.addInvalid(fldPath.Child("beforeSteps").Index(i), name, "duplicate step: remove one of them")
 	})
 }
 
@@ -63,5 +63,5 @@ func checkArtifactPlacement(name string, rules fieldRules) *refProblem {
 	if rules.allowsStepResults || rules.isScript || !reference.IsStepArtifact(name) {
 		return nil
 	}
-	return &refProblem{rejected: rules.stepIndex >= 0, misplacedStepRef: true, failsRun: rules.stepIndex >= 0, message: "step artifacts are available only in script, env, command and args of later steps: move the reference there"}
+	return &refProblem{isError: rules.stepIndex >= 0, misplacedStepRef: true, failsRun: rules.stepIndex >= 0, message: "step artifacts are available only in script, env, command and args of later steps: move the reference there"}
 }

@@ -12,19 +12,19 @@ import (
 )
 
 // validateGraph checks dependencies between tasks. It rejects only what Tekton rejects.
-func (r *report) validateGraph(spec *crds.PipelineSpec, fldPath *field.Path) {
+func (r *validationReport) validateGraph(spec *crds.PipelineSpec, fldPath *field.Path) {
 	g, faults := graph.Draw(spec, fldPath)
 	for _, f := range faults {
 		switch {
-		case f.Kind == graph.Cycle: // r.invalid would omit the long value that names the tasks
+		case f.Kind == graph.Cycle: // bypass r.invalid, which would omit the long value that lists the cycle's tasks
 			r.addError(field.Invalid(f.At, f.Value, f.Detail))
 		case tektonChecksTaskRefs(f.Final, f.Place):
-			r.invalid(f.At, f.Value, "%s", f.Detail)
+			r.addInvalid(f.At, f.Value, "%s", f.Detail)
 		default:
-			r.willFail(f.At, f.Value, "%s", f.Detail)
+			r.warnRunWillFail(f.At, f.Value, "%s", f.Detail)
 		}
 	}
-	t := taskRefChecker{report: r, graph: g, resultTypes: declaredResults(g)}
+	t := taskRefChecker{validationReport: r, graph: g, resultTypes: declaredResultTypes(g)}
 	for i := range spec.Tasks {
 		t.checkTask(&g.Nodes[i], fldPath.Child("tasks").Index(i))
 	}
@@ -42,17 +42,17 @@ func tektonChecksTaskRefs(final bool, place graph.Place) bool {
 }
 
 type taskRefChecker struct {
-	*report
+	*validationReport
 
 	graph       *graph.Graph
-	current     *graph.Node
+	currentTask *graph.Node
 	resultTypes map[resultKey]crds.ParamType
 }
 
 type resultKey struct{ task, result string }
 
-// declaredResults indexes the types of the results that embedded tasks declare.
-func declaredResults(g *graph.Graph) map[resultKey]crds.ParamType {
+// declaredResultTypes indexes the types of the results that embedded tasks declare.
+func declaredResultTypes(g *graph.Graph) map[resultKey]crds.ParamType {
 	types := map[resultKey]crds.ParamType{}
 	for _, node := range g.Nodes {
 		if node.TaskSpec == nil {
@@ -66,7 +66,7 @@ func declaredResults(g *graph.Graph) map[resultKey]crds.ParamType {
 }
 
 func (t taskRefChecker) checkTask(node *graph.Node, fldPath *field.Path) {
-	t.current = node
+	t.currentTask = node
 	graph.Texts(node.PipelineTask, fldPath, func(text graph.Text) {
 		var found []reference.Task
 		hasResultRef := false
@@ -80,17 +80,17 @@ func (t taskRefChecker) checkTask(node *graph.Node, fldPath *field.Path) {
 	})
 }
 
-// addProblem rejects the reference, or reports that the run will fail.
+// addProblem reports a bad reference as an error if reject is true, and otherwise with warnRunWillFail.
 func (t taskRefChecker) addProblem(reject bool, text graph.Text, ref reference.Task, message string) {
 	detail := "$(" + ref.Name + "): " + message
 	if reject {
-		t.invalid(text.At, field.OmitValueType{}, "%s", detail)
+		t.addInvalid(text.At, field.OmitValueType{}, "%s", detail)
 		return
 	}
-	t.willFail(text.At, field.OmitValueType{}, "%s", detail)
+	t.warnRunWillFail(text.At, field.OmitValueType{}, "%s", detail)
 }
 
-// addMisplacedStatus rejects a task status reference, or warns that it is not substituted.
+// addMisplacedStatus reports a bad $(tasks.NAME.status): an error if reject is true, or a warning.
 func (t taskRefChecker) addMisplacedStatus(reject bool, text graph.Text, ref reference.Task, message string) {
 	if reject {
 		t.addProblem(true, text, ref, message)
@@ -99,7 +99,8 @@ func (t taskRefChecker) addMisplacedStatus(reject bool, text graph.Text, ref ref
 	t.warn(text.At, "$(%s): %s", ref.Name, message)
 }
 
-// checkReference checks one reference. Tekton skips status references if hasResultRef is true.
+// checkReference checks one reference to another task. hasResultRef means that the same string also
+// refers to a result. Tekton then accepts a bad status reference, so it is only a warning.
 func (t taskRefChecker) checkReference(ref reference.Task, text graph.Text, hasResultRef bool) {
 	var source *graph.Node
 	if i, exists := t.graph.Find(ref.Task); exists {
@@ -107,7 +108,7 @@ func (t taskRefChecker) checkReference(ref reference.Task, text graph.Text, hasR
 	}
 	tektonChecks := text.Place == graph.Params || text.Place == graph.When
 	switch {
-	case ref.Kind == reference.State && !t.current.Final:
+	case ref.Kind == reference.State && !t.currentTask.Final:
 		t.addMisplacedStatus(tektonChecks && !hasResultRef, text, ref, "task status is available only in finally tasks: move the task to finally, or use a result")
 	case ref.Kind == reference.State && ref.Task != "" && (source == nil || source.Final):
 		t.addMisplacedStatus(tektonChecks && !hasResultRef, text, ref, fmt.Sprintf("task %q is not in the pipeline's tasks: add it, or correct the name", ref.Task))
@@ -121,9 +122,10 @@ func (t taskRefChecker) checkReference(ref reference.Task, text graph.Text, hasR
 	}
 }
 
-// checkResultRef checks a result reference. Only embedded tasks have known results at admission.
+// checkResultRef checks a reference to a task result. It can check that the result is declared only
+// if the source task is embedded.
 func (t taskRefChecker) checkResultRef(ref reference.Task, text graph.Text, source *graph.Node) {
-	tektonChecks := text.Place == graph.Params && !t.current.Final
+	tektonChecks := text.Place == graph.Params && !t.currentTask.Final
 	if source.Matrix != nil && !ref.Whole {
 		t.addProblem(tektonChecks, text, ref, fmt.Sprintf("task %q has a matrix, so its results are aggregated: use $(tasks.%s.results.%s[*])", ref.Task, ref.Task, ref.Result))
 		return

@@ -8,14 +8,14 @@ import (
 	"millrace/crds/reference"
 )
 
-func (o Options) maxMatrix() int {
+func (o Options) maxMatrixCombinations() int {
 	if o.MaxMatrix == 0 {
 		return 256
 	}
 	return o.MaxMatrix
 }
 
-func (r *report) validateMatrix(t *crds.PipelineTask, fldPath *field.Path) {
+func (r *validationReport) validateMatrix(t *crds.PipelineTask, fldPath *field.Path) {
 	m := t.Matrix
 	if m == nil {
 		return
@@ -35,16 +35,16 @@ func (r *report) validateMatrix(t *crds.PipelineTask, fldPath *field.Path) {
 	names := matrixParamNames(m)
 	for i, param := range t.Params {
 		if names[param.Name] {
-			r.forbidden(fldPath.Child("params").Index(i), "param %q is also in the matrix: remove one of them", param.Name)
+			r.addForbidden(fldPath.Child("params").Index(i), "param %q is also in the matrix: remove one of them", param.Name)
 		}
 	}
-	if limit := r.maxMatrix(); minCombinations(m, limit) > limit {
-		r.invalid(matrixPath, field.OmitValueType{}, "the matrix has more than %d combinations: reduce them, or raise default-max-matrix-combinations-count in the config-defaults ConfigMap", limit)
+	if limit := r.maxMatrixCombinations(); minCombinations(m, limit) > limit {
+		r.addInvalid(matrixPath, field.OmitValueType{}, "the matrix has more than %d combinations: reduce them, or raise default-max-matrix-combinations-count in the config-defaults ConfigMap", limit)
 	}
 }
 
-// validateMatrixValue checks a value's type. The type of a reference is known only at run time.
-func (r *report) validateMatrixValue(param crds.Param, want crds.ParamType, fldPath *field.Path) {
+// validateMatrixValue warns if a value has the wrong type. A variable's type is not known yet.
+func (r *validationReport) validateMatrixValue(param crds.Param, want crds.ParamType, fldPath *field.Path) {
 	_, whole := reference.Whole(param.Value.StringVal)
 	if kind := defaulting.ValueType(param.Value); kind != want && !whole {
 		r.warn(fldPath.Child("value"), "the run will fail: the value has type %s: change it to type %s", kind, want)
@@ -64,7 +64,7 @@ func matrixParamNames(m *crds.Matrix) map[string]bool {
 	return names
 }
 
-// minCombinations returns a lower bound on the number of runs, or any number above limit.
+// minCombinations returns a lower bound on a matrix's size. Above limit, the count is inexact.
 func minCombinations(m *crds.Matrix, limit int) int {
 	if len(m.Params) == 0 {
 		return len(m.Include)
@@ -80,14 +80,14 @@ func minCombinations(m *crds.Matrix, limit int) int {
 		values[param.Name] = valueSet
 	}
 	for _, include := range m.Include {
-		if addsCombination(include, values) {
+		if includeAddsCombination(include, values) {
 			total++
 		}
 	}
 	return total
 }
 
-func addsCombination(include crds.MatrixInclude, values map[string]map[string]bool) bool {
+func includeAddsCombination(include crds.MatrixInclude, values map[string]map[string]bool) bool {
 	for _, param := range include.Params {
 		if valueSet, exists := values[param.Name]; exists && !valueSet[param.Value.StringVal] {
 			return true

@@ -6,12 +6,12 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// maxNameLength applies because object names become label values.
+// maxNameLength limits object names, because they are used as label values.
 const maxNameLength = validation.LabelValueMaxLength
 
 // validateMetadata checks the name's length. The API server truncates generated names to fit.
-func (r *report) validateMetadata(meta *metav1.ObjectMeta) {
+func (r *validationReport) validateMetadata(meta *metav1.ObjectMeta) {
 	if n := len(meta.Name); n > maxNameLength {
-		r.invalid(field.NewPath("metadata", "name"), field.OmitValueType{}, "the name has %d characters but is used as a label value, which allows %d: shorten it", n, maxNameLength)
+		r.addInvalid(field.NewPath("metadata", "name"), field.OmitValueType{}, "the name has %d characters but is used as a label value, which allows %d: shorten it", n, maxNameLength)
 	}
 }

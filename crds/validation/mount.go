@@ -11,42 +11,44 @@ import (
 	"millrace/crds"
 )
 
-// volumePrefix starts the names of the volumes that the controller adds to a pod.
-const volumePrefix = "tekton-internal-"
+// internalVolumePrefix starts the names of the volumes that the controller adds to a pod.
+const internalVolumePrefix = "tekton-internal-"
 
-// validateMounts reserves /tekton. A mount there could block a step or hide its results.
-func (r *report) validateMounts(mounts []corev1.VolumeMount, fldPath *field.Path) {
+// validateMounts rejects mounts under /tekton, which could block a step or hide its results.
+func (r *validationReport) validateMounts(mounts []corev1.VolumeMount, fldPath *field.Path) {
 	for i, mount := range mounts {
 		if isUnderTektonDir(mount.MountPath) {
-			r.invalid(fldPath.Index(i).Child("mountPath"), mount.MountPath, "paths under /tekton are reserved, except %s: choose another mountPath", crds.PathHome)
+			r.addInvalid(fldPath.Index(i).Child("mountPath"), mount.MountPath, "paths under /tekton are reserved, except %s: choose another mountPath", crds.PathHome)
 		}
-		if strings.HasPrefix(mount.Name, volumePrefix) {
-			r.invalid(fldPath.Index(i).Child("name"), mount.Name, "this volume is reserved: use one of the task's volumes")
+		if strings.HasPrefix(mount.Name, internalVolumePrefix) {
+			r.addInvalid(fldPath.Index(i).Child("name"), mount.Name, "this volume is reserved: use one of the task's volumes")
 		}
 	}
 }
 
-// validateActionMountPaths only warns, because Tekton checks these when a step uses the action.
-func (r *report) validateActionMountPaths(mounts []corev1.VolumeMount, fldPath *field.Path) {
+// validateActionMountPaths warns about reserved paths and volumes in a StepAction. Tekton rejects
+// them only when a step uses the StepAction.
+func (r *validationReport) validateActionMountPaths(mounts []corev1.VolumeMount, fldPath *field.Path) {
 	for i, mount := range mounts {
 		switch {
 		case isUnderTektonDir(mount.MountPath):
-			r.willFail(fldPath.Index(i).Child("mountPath"), mount.MountPath, "paths under /tekton are reserved, except %s: choose another mountPath", crds.PathHome)
-		case strings.HasPrefix(mount.Name, volumePrefix):
-			r.willFail(fldPath.Index(i).Child("name"), mount.Name, "this volume is reserved: use one of the task's volumes")
+			r.warnRunWillFail(fldPath.Index(i).Child("mountPath"), mount.MountPath, "paths under /tekton are reserved, except %s: choose another mountPath", crds.PathHome)
+		case strings.HasPrefix(mount.Name, internalVolumePrefix):
+			r.warnRunWillFail(fldPath.Index(i).Child("name"), mount.Name, "this volume is reserved: use one of the task's volumes")
 		}
 	}
 }
 
-// validateSidecarMounts allows the volumes that all steps share, at any unreserved path.
-func (r *report) validateSidecarMounts(mounts []corev1.VolumeMount, fldPath *field.Path) {
+// validateSidecarMounts reports reserved paths and internal volumes in a sidecar's mounts. The
+// workspace, home and results volumes are allowed, because all steps share them.
+func (r *validationReport) validateSidecarMounts(mounts []corev1.VolumeMount, fldPath *field.Path) {
 	for i, mount := range mounts {
-		name, internal := strings.CutPrefix(mount.Name, volumePrefix)
+		name, internal := strings.CutPrefix(mount.Name, internalVolumePrefix)
 		switch {
 		case internal && !slices.Contains([]string{"workspace", "home", "results"}, name):
-			r.willFail(fldPath.Index(i).Child("name"), mount.Name, "this volume is reserved: use one of the task's volumes")
+			r.warnRunWillFail(fldPath.Index(i).Child("name"), mount.Name, "this volume is reserved: use one of the task's volumes")
 		case isReservedPath(mount.MountPath) && InContainer(mount.MountPath) != crds.PathResults:
-			r.willFail(fldPath.Index(i).Child("mountPath"), mount.MountPath, "this path is reserved: choose another mountPath")
+			r.warnRunWillFail(fldPath.Index(i).Child("mountPath"), mount.MountPath, "this path is reserved: choose another mountPath")
 		}
 	}
 }
@@ -69,8 +71,8 @@ func isReservedPath(mountPath string) bool {
 	return slices.ContainsFunc(reserved, func(dir string) bool { return cleaned == dir || strings.HasPrefix(cleaned, dir+"/") })
 }
 
-func (r *report) validateVolumes(volumes []corev1.Volume, fldPath *field.Path) {
+func (r *validationReport) validateVolumes(volumes []corev1.Volume, fldPath *field.Path) {
 	forEachDuplicate(volumes, func(v corev1.Volume) string { return v.Name }, func(i int, name string) {
-		r.invalid(fldPath.Index(i).Child("name"), name, "duplicate volume name: rename one of the volumes")
+		r.addInvalid(fldPath.Index(i).Child("name"), name, "duplicate volume name: rename one of the volumes")
 	})
 }

@@ -2,7 +2,7 @@ package validation
 
 import "millrace/crds/defaulting"
 
-// Options holds the cluster settings that affect validation. The zero value matches Tekton's.
+// Options holds the cluster settings that affect validation. The zero value is Tekton's defaults.
 type Options struct {
 	// Alpha allows the supported alpha fields (enable-api-fields: alpha).
 	Alpha bool
@@ -20,9 +20,10 @@ type Options struct {
 	MaxMatrix int
 	// ForbiddenEnv lists variables that pod templates may not set (default-forbidden-env).
 	ForbiddenEnv []string
-	// Resolver reports whether a resolver is installed, for a warning. Nil accepts all.
+	// Resolver reports whether a resolver is installed. Using any other resolver causes a warning.
+	// If Resolver is nil, all resolvers count as installed.
 	Resolver func(name string) bool
-	// CheckResolver returns why a known resolver is disabled, for a warning. Optional.
+	// CheckResolver, if set, returns an error for a disabled resolver. The error becomes a warning.
 	CheckResolver func(name string) error
 	// Strict turns "the run will fail" warnings into errors. The reconcilers set it.
 	Strict bool

@@ -13,106 +13,107 @@ import (
 )
 
 var (
-	paramNamePattern  = regexp.MustCompile(`^[_a-zA-Z][_a-zA-Z0-9.-]*$`)
-	objectNamePattern = regexp.MustCompile(`^[_a-zA-Z][_a-zA-Z0-9-]*$`) // no dots, because a dot separates an object from its key
+	paramNamePattern       = regexp.MustCompile(`^[_a-zA-Z][_a-zA-Z0-9.-]*$`)
+	objectParamNamePattern = regexp.MustCompile(`^[_a-zA-Z][_a-zA-Z0-9-]*$`) // no dots, because a dot separates an object from its key
 )
 
-// validateParams rejects duplicate names, ignoring case.
-func (r *report) validateParams(params crds.Params, fldPath *field.Path) {
+// validateParams rejects duplicate param names, ignoring case.
+func (r *validationReport) validateParams(params crds.Params, fldPath *field.Path) {
 	forEachDuplicate(params, func(p crds.Param) string { return strings.ToLower(p.Name) }, func(i int, name string) {
-		r.invalid(fldPath.Index(i).Child("name"), params[i].Name, "duplicate param %q (names are case-insensitive): remove one of them", name)
+		r.addInvalid(fldPath.Index(i).Child("name"), params[i].Name, "duplicate param %q (names are case-insensitive): remove one of them", name)
 	})
 }
 
-func (r *report) validateParamSpecs(specs crds.ParamSpecs, fldPath *field.Path) {
+func (r *validationReport) validateParamSpecs(specs crds.ParamSpecs, fldPath *field.Path) {
 	for i, spec := range specs {
 		r.validateParamName(spec, fldPath.Index(i))
 	}
 	r.validateParamTypes(specs, fldPath)
 }
 
-// validateParamTypes checks declarations but not their names, which a pipeline chooses freely.
-func (r *report) validateParamTypes(specs crds.ParamSpecs, fldPath *field.Path) {
+// validateParamTypes checks param declarations, except for the syntax of their names. A Pipeline's
+// params may have any name.
+func (r *validationReport) validateParamTypes(specs crds.ParamSpecs, fldPath *field.Path) {
 	forEachDuplicate(specs, func(p crds.ParamSpec) string { return p.Name }, func(i int, name string) {
-		r.invalid(fldPath.Index(i).Child("name"), name, "duplicate param: remove one of the declarations")
+		r.addInvalid(fldPath.Index(i).Child("name"), name, "duplicate param: remove one of the declarations")
 	})
 	for i, spec := range specs {
 		r.validateParamSpec(spec, fldPath.Index(i))
 	}
 }
 
-func (r *report) validateParamSpec(spec crds.ParamSpec, fldPath *field.Path) {
+func (r *validationReport) validateParamSpec(spec crds.ParamSpec, fldPath *field.Path) {
 	kind := defaulting.ParamType(spec)
 	if !r.validateParamType(kind, fldPath.Child("type")) {
 		return
 	}
 	if spec.Default != nil && defaulting.ValueType(*spec.Default) != kind {
-		r.invalid(fldPath.Child("default"), field.OmitValueType{}, "the default has type %s but the param has type %s: change one of them", defaulting.ValueType(*spec.Default), kind)
+		r.addInvalid(fldPath.Child("default"), field.OmitValueType{}, "the default has type %s but the param has type %s: change one of them", defaulting.ValueType(*spec.Default), kind)
 	}
 	r.validateProperties(spec.Properties, fldPath.Child("properties"))
 	r.validateEnum(spec, kind, fldPath)
 }
 
-func (r *report) validateParamName(spec crds.ParamSpec, fldPath *field.Path) {
+func (r *validationReport) validateParamName(spec crds.ParamSpec, fldPath *field.Path) {
 	if defaulting.ParamType(spec) != crds.ParamTypeObject {
 		if !paramNamePattern.MatchString(spec.Name) {
-			r.invalid(fldPath.Child("name"), spec.Name, "invalid param name: use letters, digits, _, - and ., starting with a letter or _")
+			r.addInvalid(fldPath.Child("name"), spec.Name, "invalid param name: use letters, digits, _, - and ., starting with a letter or _")
 		}
 		return
 	}
-	if !objectNamePattern.MatchString(spec.Name) {
-		r.invalid(fldPath.Child("name"), spec.Name, "invalid object param name: use letters, digits, _ and -, starting with a letter or _")
+	if !objectParamNamePattern.MatchString(spec.Name) {
+		r.addInvalid(fldPath.Child("name"), spec.Name, "invalid object param name: use letters, digits, _ and -, starting with a letter or _")
 	}
 	for _, key := range slices.Sorted(maps.Keys(spec.Properties)) {
-		r.validateKeyName(key, fldPath.Child("properties").Key(key))
+		r.validateObjectKeyName(key, fldPath.Child("properties").Key(key))
 	}
 }
 
-func (r *report) validateKeyName(key string, fldPath *field.Path) {
-	if !objectNamePattern.MatchString(key) {
-		r.invalid(fldPath, key, "invalid key: use letters, digits, _ and -, starting with a letter or _")
+func (r *validationReport) validateObjectKeyName(key string, fldPath *field.Path) {
+	if !objectParamNamePattern.MatchString(key) {
+		r.addInvalid(fldPath, key, "invalid key: use letters, digits, _ and -, starting with a letter or _")
 	}
 }
 
-func (r *report) validateParamType(kind crds.ParamType, fldPath *field.Path) bool {
+func (r *validationReport) validateParamType(kind crds.ParamType, fldPath *field.Path) bool {
 	types := []crds.ParamType{crds.ParamTypeString, crds.ParamTypeArray, crds.ParamTypeObject}
 	if slices.Contains(types, kind) {
 		return true
 	}
-	unsupported(r, fldPath, kind, types)
+	addUnsupported(r, fldPath, kind, types)
 	return false
 }
 
-func (r *report) validateProperties(properties map[string]crds.PropertySpec, fldPath *field.Path) {
+func (r *validationReport) validateProperties(properties map[string]crds.PropertySpec, fldPath *field.Path) {
 	for _, key := range slices.Sorted(maps.Keys(properties)) {
 		if kind := properties[key].Type; kind != "" && kind != crds.ParamTypeString {
-			unsupported(r, fldPath.Key(key).Child("type"), kind, []crds.ParamType{crds.ParamTypeString})
+			addUnsupported(r, fldPath.Key(key).Child("type"), kind, []crds.ParamType{crds.ParamTypeString})
 		}
 	}
 }
 
-func (r *report) requireObjectProperties(specs crds.ParamSpecs, fldPath *field.Path) {
+func (r *validationReport) requireObjectProperties(specs crds.ParamSpecs, fldPath *field.Path) {
 	for i, spec := range specs {
 		if defaulting.ParamType(spec) == crds.ParamTypeObject && spec.Properties == nil {
-			r.required(fldPath.Index(i).Child("properties"), "declare the keys of the object: properties: {<key>: {type: string}}")
+			r.addRequired(fldPath.Index(i).Child("properties"), "declare the keys of the object: properties: {<key>: {type: string}}")
 		}
 	}
 }
 
-func (r *report) validateEnum(spec crds.ParamSpec, kind crds.ParamType, fldPath *field.Path) {
+func (r *validationReport) validateEnum(spec crds.ParamSpec, kind crds.ParamType, fldPath *field.Path) {
 	fldPath = fldPath.Child("enum")
 	switch {
 	case len(spec.Enum) == 0:
 		return
 	case !r.ParamEnum:
-		r.forbidden(fldPath, "enum is disabled: set enable-param-enum to \"true\" in the feature-flags ConfigMap, or remove enum")
+		r.addForbidden(fldPath, "enum is disabled: set enable-param-enum to \"true\" in the feature-flags ConfigMap, or remove enum")
 	case kind != crds.ParamTypeString:
-		r.forbidden(fldPath, "enum requires type string but the param has type %s: remove enum", kind)
+		r.addForbidden(fldPath, "enum requires type string but the param has type %s: remove enum", kind)
 	}
 	forEachDuplicate(spec.Enum, func(value string) string { return value }, func(i int, value string) {
-		r.invalid(fldPath.Index(i), value, "duplicate enum value: remove one of them")
+		r.addInvalid(fldPath.Index(i), value, "duplicate enum value: remove one of them")
 	})
 	if spec.Default != nil && spec.Default.StringVal != "" && !slices.Contains(spec.Enum, spec.Default.StringVal) {
-		r.invalid(fldPath, field.OmitValueType{}, "the default is not in the enum: add it, or choose another default")
+		r.addInvalid(fldPath, field.OmitValueType{}, "the default is not in the enum: add it, or choose another default")
 	}
 }

@@ -10,23 +10,23 @@ import (
 
 // Pipeline validates a Pipeline, which must declare everything that its tasks use.
 func Pipeline(pipeline *crds.Pipeline, o Options) (field.ErrorList, []string) {
-	r := &report{Options: o}
+	r := &validationReport{Options: o}
 	r.validateMetadata(&pipeline.ObjectMeta)
 	r.validateAnnotations(crds.KindPipeline, pipeline.Annotations, nil)
 	fldPath := field.NewPath("spec")
 	r.validatePipelineSpec(&pipeline.Spec, fldPath)
 	r.validatePipelineVariables(&pipeline.Spec, fldPath)
-	return r.result()
+	return r.errorsAndWarnings()
 }
 
 // PipelineSpec validates a run's embedded or resolved pipeline, which may use undeclared params.
 func PipelineSpec(spec *crds.PipelineSpec, fldPath *field.Path, o Options) (field.ErrorList, []string) {
-	r := &report{Options: o}
+	r := &validationReport{Options: o}
 	r.validatePipelineSpec(spec, fldPath)
-	return r.result()
+	return r.errorsAndWarnings()
 }
 
-func (r *report) validatePipelineSpec(spec *crds.PipelineSpec, fldPath *field.Path) {
+func (r *validationReport) validatePipelineSpec(spec *crds.PipelineSpec, fldPath *field.Path) {
 	r.validateParamTypes(spec.Params, fldPath.Child("params"))
 	r.validatePipelineTasks(spec, fldPath)
 	r.validateGraph(spec, fldPath)
@@ -34,15 +34,15 @@ func (r *report) validatePipelineSpec(spec *crds.PipelineSpec, fldPath *field.Pa
 	r.validatePipelineResults(spec, fldPath.Child("results"))
 }
 
-func (r *report) validatePipelineTasks(spec *crds.PipelineSpec, fldPath *field.Path) {
+func (r *validationReport) validatePipelineTasks(spec *crds.PipelineSpec, fldPath *field.Path) {
 	tasks, finally := fldPath.Child("tasks"), fldPath.Child("finally")
 	switch {
 	case len(spec.Tasks) == 0 && len(spec.Finally) > 0:
-		r.required(tasks, "tasks must not be empty when finally is set: add a task, or move one from finally")
+		r.addRequired(tasks, "tasks must not be empty when finally is set: add a task, or move one from finally")
 	case len(spec.Tasks) == 0 && isEmptyPipeline(spec):
-		r.required(tasks, "a pipeline needs at least one task")
+		r.addRequired(tasks, "a pipeline needs at least one task")
 	case len(spec.Tasks) == 0:
-		r.willFail(tasks, field.OmitValueType{}, "a pipeline needs at least one task")
+		r.warnRunWillFail(tasks, field.OmitValueType{}, "a pipeline needs at least one task")
 	}
 	names := map[string]bool{}
 	for i := range spec.Tasks {
@@ -52,7 +52,7 @@ func (r *report) validatePipelineTasks(spec *crds.PipelineSpec, fldPath *field.P
 		t, fldPath := &spec.Finally[i], finally.Index(i)
 		r.validatePipelineTask(t, names, fldPath)
 		if len(t.RunAfter) > 0 {
-			r.forbidden(fldPath.Child("runAfter"), "finally tasks run in parallel after all other tasks: remove runAfter")
+			r.addForbidden(fldPath.Child("runAfter"), "finally tasks run in parallel after all other tasks: remove runAfter")
 		}
 	}
 	r.validateContextVariables(spec.Tasks, tasks)
@@ -64,20 +64,20 @@ func isEmptyPipeline(spec *crds.PipelineSpec) bool {
 		len(spec.Params)+len(spec.Tasks)+len(spec.Finally)+len(spec.Workspaces)+len(spec.Results) == 0
 }
 
-func (r *report) validatePipelineWorkspaces(declared []crds.PipelineWorkspaceDeclaration, fldPath *field.Path) {
+func (r *validationReport) validatePipelineWorkspaces(declared []crds.PipelineWorkspaceDeclaration, fldPath *field.Path) {
 	forEachDuplicate(declared, func(w crds.PipelineWorkspaceDeclaration) string { return w.Name }, func(i int, name string) {
-		r.invalid(fldPath.Index(i).Child("name"), name, "duplicate workspace: remove one of the declarations")
+		r.addInvalid(fldPath.Index(i).Child("name"), name, "duplicate workspace: remove one of the declarations")
 	})
 	for i, w := range declared {
 		if w.Name == "" {
-			r.required(fldPath.Index(i).Child("name"), "specify the name of the workspace")
+			r.addRequired(fldPath.Index(i).Child("name"), "specify the name of the workspace")
 		}
 	}
 }
 
 // validatePipelineVariables checks that tasks use only declared params and workspaces.
-func (r *report) validatePipelineVariables(spec *crds.PipelineSpec, fldPath *field.Path) {
-	known := &scope{params: indexParams(spec.Params), workspaces: map[string]bool{}, isPipeline: true}
+func (r *validationReport) validatePipelineVariables(spec *crds.PipelineSpec, fldPath *field.Path) {
+	known := &variableScope{params: indexParams(spec.Params), workspaces: map[string]bool{}, isPipeline: true}
 	for _, w := range spec.Workspaces {
 		known.workspaces[w.Name] = true
 	}
@@ -88,7 +88,7 @@ func (r *report) validatePipelineVariables(spec *crds.PipelineSpec, fldPath *fie
 	}
 }
 
-func (r *report) validateTaskListVariables(tasks []crds.PipelineTask, known *scope, fldPath *field.Path) {
+func (r *validationReport) validateTaskListVariables(tasks []crds.PipelineTask, known *variableScope, fldPath *field.Path) {
 	for i := range tasks {
 		t, fldPath := &tasks[i], fldPath.Index(i)
 		r.validateTaskParamRefs(t, known, fldPath)
@@ -116,10 +116,11 @@ func passedParams(t *crds.PipelineTask) map[string]bool {
 	return passed
 }
 
-// validateEmbeddedVariables checks an embedded task's variables, including inherited ones.
-func (r *report) validateEmbeddedVariables(t *crds.PipelineTask, known *scope, fldPath *field.Path) {
+// validateEmbeddedVariables checks the variables in an embedded task, which may also use the
+// pipeline's params and workspaces.
+func (r *validationReport) validateEmbeddedVariables(t *crds.PipelineTask, known *variableScope, fldPath *field.Path) {
 	s := taskScope(&t.TaskSpec.TaskSpec)
-	s.parent, s.passedParams = known, passedParams(t)
+	s.pipelineScope, s.passedParams = known, passedParams(t)
 	for _, w := range t.Workspaces {
 		s.workspaces[w.Name] = true
 	}

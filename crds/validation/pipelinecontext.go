@@ -11,9 +11,9 @@ import (
 	"millrace/crds/reference"
 )
 
-// validateContextVariables finds unknown $(context.*) variables. Tekton rejects them only in the
-// params and matrix of a list's last task, so the others are warnings.
-func (r *report) validateContextVariables(tasks []crds.PipelineTask, fldPath *field.Path) {
+// validateContextVariables reports unknown $(context.*) variables. As in Tekton, they are errors
+// only in the params and matrix of the last task in the list. Elsewhere they are warnings.
+func (r *validationReport) validateContextVariables(tasks []crds.PipelineTask, fldPath *field.Path) {
 	known := pipelineContextVariables()
 	for i := range tasks {
 		graph.Texts(&tasks[i], fldPath.Index(i), func(text graph.Text) {
@@ -24,7 +24,7 @@ func (r *report) validateContextVariables(tasks []crds.PipelineTask, fldPath *fi
 			reference.Each(text.Text, func(name string) {
 				for scope, names := range known {
 					if v, ok := reference.Of(scope, name); ok && !slices.Contains(names, v.Name) {
-						r.addUnknownContext(tektonChecks, scope, name, names, text.At)
+						r.addUnknownContextVariable(tektonChecks, scope, name, names, text.At)
 					}
 				}
 			})
@@ -32,10 +32,10 @@ func (r *report) validateContextVariables(tasks []crds.PipelineTask, fldPath *fi
 	}
 }
 
-func (r *report) addUnknownContext(tektonChecks bool, scope, name string, names []string, fldPath *field.Path) {
+func (r *validationReport) addUnknownContextVariable(tektonChecks bool, scope, name string, names []string, fldPath *field.Path) {
 	const format = "unknown variable $(%s), %s has only %s: correct the name"
 	if tektonChecks {
-		r.invalid(fldPath, "$("+name+")", format, name, scope, strings.Join(names, ", "))
+		r.addInvalid(fldPath, "$("+name+")", format, name, scope, strings.Join(names, ", "))
 		return
 	}
 	r.warn(fldPath, format, name, scope, strings.Join(names, ", "))

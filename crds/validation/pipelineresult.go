@@ -11,7 +11,7 @@ import (
 	"millrace/crds/reference"
 )
 
-func (r *report) validatePipelineResults(spec *crds.PipelineSpec, fldPath *field.Path) {
+func (r *validationReport) validatePipelineResults(spec *crds.PipelineSpec, fldPath *field.Path) {
 	if len(spec.Results) == 0 {
 		return
 	}
@@ -30,62 +30,62 @@ func (r *report) validatePipelineResults(spec *crds.PipelineSpec, fldPath *field
 	}
 }
 
-func (r *report) validatePipelineResult(value crds.ParamValue, sources map[string]bool, fldPath *field.Path) {
+func (r *validationReport) validatePipelineResult(value crds.ParamValue, sources map[string]bool, fldPath *field.Path) {
 	found := 0
-	forEachResultSource(value, func(source string) {
+	forEachResultSourceTask(value, func(source string) {
 		if found++; source == "" || sources[source] || value.StringVal != "" {
 			return
 		}
-		r.willFail(fldPath, field.OmitValueType{}, "%s is not in the pipeline: correct the name", source)
+		r.warnRunWillFail(fldPath, field.OmitValueType{}, "%s is not in the pipeline: correct the name", source)
 	})
 	if found == 0 {
-		r.invalid(fldPath, field.OmitValueType{}, "a pipeline result must refer to a task result: use $(tasks.<task>.results.<name>) or $(finally.<task>.results.<name>)")
+		r.addInvalid(fldPath, field.OmitValueType{}, "a pipeline result must refer to a task result: use $(tasks.<task>.results.<name>) or $(finally.<task>.results.<name>)")
 		return
 	}
 	r.validateResultString(value.StringVal, sources, fldPath)
 }
 
-// validateResultString allows only references to results of existing tasks. A literal prefix works
-// at run time, but Tekton's admission rejects it.
-func (r *report) validateResultString(text string, sources map[string]bool, fldPath *field.Path) {
+// validateResultString checks that a pipeline result refers only to results of existing tasks. Text
+// before the first reference is rejected at admission, as in Tekton, but not at run time.
+func (r *validationReport) validateResultString(text string, sources map[string]bool, fldPath *field.Path) {
 	first, rest, refers := strings.Cut(text, "$")
 	if refers && first != "" && !r.Strict {
-		r.invalid(fldPath, text, "a pipeline result must start with a result reference: remove the prefix, or add it in the task")
+		r.addInvalid(fldPath, text, "a pipeline result must start with a result reference: remove the prefix, or add it in the task")
 		return
 	}
 	reference.Each("$"+rest, func(name string) {
-		switch source := resultSource(name); {
+		switch source := resultSourceTask(name); {
 		case source == "":
-			r.invalid(fldPath, "$("+name+")", "only task results are allowed here: use $(tasks.<task>.results.<name>) or $(finally.<task>.results.<name>)")
+			r.addInvalid(fldPath, "$("+name+")", "only task results are allowed here: use $(tasks.<task>.results.<name>) or $(finally.<task>.results.<name>)")
 		case !sources[source]:
-			r.invalid(fldPath, "$("+name+")", "task not found: correct the name, and use the prefix finally for finally tasks and tasks for the others")
+			r.addInvalid(fldPath, "$("+name+")", "task not found: correct the name, and use the prefix finally for finally tasks and tasks for the others")
 		}
 	})
 }
 
-func forEachResultSource(value crds.ParamValue, found func(source string)) {
+func forEachResultSourceTask(value crds.ParamValue, found func(source string)) {
 	texts := slices.Concat([]string{value.StringVal}, value.ArrayVal)
 	for _, key := range slices.Sorted(maps.Keys(value.ObjectVal)) {
 		texts = append(texts, value.ObjectVal[key])
 	}
 	for _, text := range texts {
 		reference.Each(text, func(name string) {
-			if source := resultSource(name); source != "" {
+			if source := resultSourceTask(name); source != "" {
 				found(source)
 			}
 		})
 	}
 }
 
-// resultSource returns tasks.TASK or finally.TASK for a result reference, and "" otherwise.
-func resultSource(name string) string {
+// resultSourceTask returns tasks.TASK or finally.TASK for a result reference, and "" otherwise.
+func resultSourceTask(name string) string {
 	scope, rest, _ := strings.Cut(name, ".")
 	if scope != "tasks" && scope != "finally" {
 		return ""
 	}
 	ref, ok := reference.OfTask("tasks." + rest)
 	if !ok || ref.Kind != reference.Result || !strings.ContainsAny(name, `"'`) && strings.Count(name, ".") > 4 {
-		return "" // object keys cannot be nested
+		return "" // not a result reference, or it has more than one object key
 	}
 	return scope + "." + ref.Task
 }

@@ -14,7 +14,7 @@ import (
 // PipelineRun validates a PipelineRun and its embedded pipeline, which may use the run's params and
 // workspaces without declaring them.
 func PipelineRun(run *crds.PipelineRun, o Options) (errs field.ErrorList, warnings []string) {
-	r := &report{Options: o}
+	r := &validationReport{Options: o}
 	r.validatePipelineRun(run)
 	if spec := run.Spec.PipelineSpec; spec != nil {
 		fldPath := field.NewPath("spec", "pipelineSpec")
@@ -22,18 +22,19 @@ func PipelineRun(run *crds.PipelineRun, o Options) (errs field.ErrorList, warnin
 		r.validateInlineVariables(run, fldPath)
 		r.validateRunInputs(run, fldPath)
 	}
-	return r.result()
+	return r.errorsAndWarnings()
 }
 
-// RunningPipelineRun strictly validates a run before it starts. [PipelineSpec] checks its pipeline.
+// RunningPipelineRun validates a run in the reconciler, before the run starts, with Options.Strict
+// set. It does not check the run's pipeline; use [PipelineSpec] for that.
 func RunningPipelineRun(run *crds.PipelineRun, o Options) field.ErrorList {
 	o.Strict = true
-	r := &report{Options: o}
+	r := &validationReport{Options: o}
 	r.validatePipelineRun(run)
 	return r.errs
 }
 
-func (r *report) validatePipelineRun(run *crds.PipelineRun) {
+func (r *validationReport) validatePipelineRun(run *crds.PipelineRun) {
 	spec, fldPath := &run.Spec, field.NewPath("spec")
 	r.validateMetadata(&run.ObjectMeta)
 	r.validateAnnotations(crds.KindPipelineRun, run.Annotations, nil)
@@ -48,38 +49,38 @@ func (r *report) validatePipelineRun(run *crds.PipelineRun) {
 	r.validateTaskRunSpecs(spec, fldPath.Child("taskRunSpecs"))
 	r.validatePodTemplate(spec.TaskRunTemplate.PodTemplate, fldPath.Child("taskRunTemplate", "podTemplate"))
 	forEachDuplicate(spec.Workspaces, func(b crds.WorkspaceBinding) string { return b.Name }, func(i int, name string) {
-		r.invalid(fldPath.Child("workspaces").Index(i).Child("name"), name, "duplicate workspace binding: remove one of them")
+		r.addInvalid(fldPath.Child("workspaces").Index(i).Child("name"), name, "duplicate workspace binding: remove one of them")
 	})
 	for i, b := range spec.Workspaces {
 		r.validateWorkspaceBinding(b, fldPath.Child("workspaces").Index(i))
 	}
 }
 
-func (r *report) validatePipelineRefOrSpec(spec *crds.PipelineRunSpec, fldPath *field.Path) {
+func (r *validationReport) validatePipelineRefOrSpec(spec *crds.PipelineRunSpec, fldPath *field.Path) {
 	switch {
 	case spec.PipelineRef == nil && spec.PipelineSpec == nil:
-		r.required(fldPath.Child("pipelineRef"), "specify pipelineRef or pipelineSpec")
+		r.addRequired(fldPath.Child("pipelineRef"), "specify pipelineRef or pipelineSpec")
 	case spec.PipelineRef != nil && spec.PipelineSpec != nil:
-		r.forbidden(fldPath.Child("pipelineSpec"), "pipelineRef and pipelineSpec are mutually exclusive: remove one of them")
+		r.addForbidden(fldPath.Child("pipelineSpec"), "pipelineRef and pipelineSpec are mutually exclusive: remove one of them")
 	}
 	if ref := spec.PipelineRef; ref != nil {
 		r.validateRef(ref.Name, ref.ResolverRef, fldPath.Child("pipelineRef"))
 	}
 }
 
-func (r *report) rejectResultRefs(param crds.Param, fldPath *field.Path) {
+func (r *validationReport) rejectResultRefs(param crds.Param, fldPath *field.Path) {
 	first := ""
 	reference.EachOf(param.Value, func(name string) {
-		if resultSource(name) != "" && first == "" {
+		if resultSourceTask(name) != "" && first == "" {
 			first = name
 		}
 	})
 	if first != "" {
-		r.invalid(fldPath, field.OmitValueType{}, "$(%s): task results are not available in a run's params: use it in a task's params or in the pipeline's results", first)
+		r.addInvalid(fldPath, field.OmitValueType{}, "$(%s): task results are not available in a run's params: use it in a task's params or in the pipeline's results", first)
 	}
 }
 
-func (r *report) validatePipelineRunStatus(run *crds.PipelineRun, fldPath *field.Path) {
+func (r *validationReport) validatePipelineRunStatus(run *crds.PipelineRun, fldPath *field.Path) {
 	known := []crds.PipelineRunSpecStatus{
 		crds.PipelineRunSpecStatusCancelled, crds.PipelineRunSpecStatusCancelledRunFinally,
 		crds.PipelineRunSpecStatusStoppedRunFinally, crds.PipelineRunSpecStatusPending,
@@ -88,11 +89,11 @@ func (r *report) validatePipelineRunStatus(run *crds.PipelineRun, fldPath *field
 	case run.Spec.Status != "" && !slices.Contains(known, run.Spec.Status):
 		r.addError(field.NotSupported(fldPath, run.Spec.Status, known))
 	case run.IsPending() && run.HasStarted():
-		r.forbidden(fldPath, "a run that has started cannot become pending: to stop it, use %s", crds.PipelineRunSpecStatusCancelled)
+		r.addForbidden(fldPath, "a run that has started cannot become pending: to stop it, use %s", crds.PipelineRunSpecStatusCancelled)
 	}
 }
 
-func (r *report) validateTaskRunSpecs(spec *crds.PipelineRunSpec, fldPath *field.Path) {
+func (r *validationReport) validateTaskRunSpecs(spec *crds.PipelineRunSpec, fldPath *field.Path) {
 	forEachDuplicate(spec.TaskRunSpecs, func(s crds.PipelineTaskRunSpec) string { return s.PipelineTaskName }, func(i int, name string) {
 		r.warn(fldPath.Index(i).Child("pipelineTaskName"), "duplicate entry for task %q, only the last one applies: merge them", name)
 	})
@@ -113,7 +114,7 @@ func (r *report) validateTaskRunSpecs(spec *crds.PipelineRunSpec, fldPath *field
 }
 
 // validateRunInputs warns of missing params and workspaces, and of overrides for unknown tasks.
-func (r *report) validateRunInputs(run *crds.PipelineRun, fldPath *field.Path) {
+func (r *validationReport) validateRunInputs(run *crds.PipelineRun, fldPath *field.Path) {
 	spec := run.Spec.PipelineSpec
 	r.validateSuppliedParams(run.Spec.Params, spec.Params, fldPath.Child("params"))
 	bound := map[string]bool{}
@@ -136,9 +137,10 @@ func (r *report) validateRunInputs(run *crds.PipelineRun, fldPath *field.Path) {
 	}
 }
 
-// validateInlineVariables checks the variables of a run's embedded pipeline. As in Tekton, a param
-// passed to one task is in scope for all, and finally tasks are never rejected.
-func (r *report) validateInlineVariables(run *crds.PipelineRun, fldPath *field.Path) {
+// validateInlineVariables checks the variables of a run's embedded pipeline. As in Tekton, every
+// task may use a param that is passed to any task, and undeclared params in finally tasks are not
+// errors.
+func (r *validationReport) validateInlineVariables(run *crds.PipelineRun, fldPath *field.Path) {
 	spec := run.Spec.PipelineSpec
 	known := embeddedPipelineScope(run)
 	for i := range spec.Tasks {
@@ -150,7 +152,7 @@ func (r *report) validateInlineVariables(run *crds.PipelineRun, fldPath *field.P
 	}
 	for i := range spec.Finally {
 		t, fldPath := &spec.Finally[i], fldPath.Child("finally").Index(i)
-		r.validateTaskParamRefs(t, &scope{parent: known, allowsUndeclared: true}, fldPath)
+		r.validateTaskParamRefs(t, &variableScope{pipelineScope: known, allowsUndeclared: true}, fldPath)
 		if hasEmbeddedSteps(*t) {
 			s := taskScope(&t.TaskSpec.TaskSpec)
 			s.allowsUndeclared = true
@@ -159,15 +161,16 @@ func (r *report) validateInlineVariables(run *crds.PipelineRun, fldPath *field.P
 	}
 	if slices.ContainsFunc(spec.Tasks, hasEmbeddedSteps) {
 		r.requireObjectProperties(spec.Params, fldPath.Child("params"))
-		r.validateInlineNames(run, fldPath)
+		r.validateInlineParamNames(run, fldPath)
 	}
 }
 
-// validateInlineNames checks every param name, as Tekton does if any task embeds steps.
-func (r *report) validateInlineNames(run *crds.PipelineRun, fldPath *field.Path) {
+// validateInlineParamNames checks the syntax of all param names in a run and its embedded pipeline.
+// Tekton does this only if a task embeds steps.
+func (r *validationReport) validateInlineParamNames(run *crds.PipelineRun, fldPath *field.Path) {
 	spec := run.Spec.PipelineSpec
 	declared := indexParams(spec.Params)
-	r.validateSuppliedNames(run.Spec.Params, declared, field.NewPath("spec", "params"))
+	r.validateSuppliedParamNames(run.Spec.Params, declared, field.NewPath("spec", "params"))
 	for i, p := range spec.Params {
 		r.validateParamName(p, fldPath.Child("params").Index(i))
 	}
@@ -175,24 +178,24 @@ func (r *report) validateInlineNames(run *crds.PipelineRun, fldPath *field.Path)
 		if t.TaskSpec != nil {
 			maps.Copy(declared, indexParams(t.TaskSpec.Params))
 		}
-		r.validateSuppliedNames(t.Params, declared, fldPath.Child("tasks").Index(i).Child("params"))
+		r.validateSuppliedParamNames(t.Params, declared, fldPath.Child("tasks").Index(i).Child("params"))
 	}
 }
 
-// addTaskParam adds a param that a pipeline task passes, merging the keys of an object.
-func (s *scope) addTaskParam(p crds.Param) {
+// addTaskParam adds a pipeline task's param to the scope. A known object param gains the new keys.
+func (s *variableScope) addTaskParam(p crds.Param) {
 	known, ok := s.params[p.Name]
 	switch {
 	case !ok:
-		s.params[p.Name] = paramInfo{kind: defaulting.ValueType(p.Value), keys: objectKeys(p.Value)}
-	case known.keys != nil:
-		maps.Copy(known.keys, objectKeys(p.Value))
+		s.params[p.Name] = paramInfo{paramType: defaulting.ValueType(p.Value), objectKeys: objectKeys(p.Value)}
+	case known.objectKeys != nil:
+		maps.Copy(known.objectKeys, objectKeys(p.Value))
 	}
 }
 
-func embeddedPipelineScope(run *crds.PipelineRun) *scope {
+func embeddedPipelineScope(run *crds.PipelineRun) *variableScope {
 	spec := run.Spec.PipelineSpec
-	s := &scope{params: indexParams(spec.Params), workspaces: map[string]bool{}}
+	s := &variableScope{params: indexParams(spec.Params), workspaces: map[string]bool{}}
 	s.addRunInputs(run.Spec.Params, run.Spec.Workspaces)
 	for _, w := range spec.Workspaces {
 		s.workspaces[w.Name] = true

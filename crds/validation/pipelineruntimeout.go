@@ -9,7 +9,7 @@ import (
 	"millrace/crds"
 )
 
-func (r *report) validateTimeouts(spec *crds.PipelineRunSpec, fldPath *field.Path) {
+func (r *validationReport) validateTimeouts(spec *crds.PipelineRunSpec, fldPath *field.Path) {
 	timeouts := spec.Timeouts
 	if timeouts == nil {
 		timeouts = &crds.TimeoutFields{}
@@ -30,28 +30,28 @@ func (r *report) validateTimeouts(spec *crds.PipelineRunSpec, fldPath *field.Pat
 	r.validateTaskTimeouts(spec, pipelineTimeout, fldPath.Child("taskRunSpecs"))
 }
 
-func (r *report) validatePhaseTimeout(timeout *metav1.Duration, pipelineTimeout time.Duration, fldPath *field.Path) {
+func (r *validationReport) validatePhaseTimeout(timeout *metav1.Duration, pipelineTimeout time.Duration, fldPath *field.Path) {
 	switch {
 	case timeout == nil || pipelineTimeout <= 0 || timeout.Duration < 0:
 	case timeout.Duration == 0:
-		r.invalid(fldPath, "0s", "0 means no timeout, but timeouts.pipeline is %s: set a duration, or set timeouts.pipeline to 0", pipelineTimeout)
+		r.addInvalid(fldPath, "0s", "0 means no timeout, but timeouts.pipeline is %s: set a duration, or set timeouts.pipeline to 0", pipelineTimeout)
 	case timeout.Duration > pipelineTimeout:
-		r.invalid(fldPath, timeout.Duration.String(), "exceeds timeouts.pipeline (%s): shorten it, or raise timeouts.pipeline", pipelineTimeout)
+		r.addInvalid(fldPath, timeout.Duration.String(), "exceeds timeouts.pipeline (%s): shorten it, or raise timeouts.pipeline", pipelineTimeout)
 	}
 }
 
-// validateTimeoutSum checks tasks plus finally. Setting both under an unlimited pipeline timeout
-// works at run time, but Tekton's admission rejects it.
-func (r *report) validateTimeoutSum(tasks, finally, pipelineTimeout time.Duration, fldPath *field.Path) {
+// validateTimeoutSum checks that the tasks and finally timeouts together fit in the pipeline
+// timeout. If the pipeline timeout is 0, admission rejects setting both, as Tekton's does.
+func (r *validationReport) validateTimeoutSum(tasks, finally, pipelineTimeout time.Duration, fldPath *field.Path) {
 	switch {
 	case pipelineTimeout == 0 && tasks+finally > 0 && !r.Strict:
-		r.forbidden(fldPath.Child("finally"), "tasks and finally cannot both be set when timeouts.pipeline is 0: remove one of them, or set timeouts.pipeline to at least %s", tasks+finally)
+		r.addForbidden(fldPath.Child("finally"), "tasks and finally cannot both be set when timeouts.pipeline is 0: remove one of them, or set timeouts.pipeline to at least %s", tasks+finally)
 	case pipelineTimeout > 0 && tasks <= pipelineTimeout && finally <= pipelineTimeout && tasks+finally > pipelineTimeout:
-		r.invalid(fldPath.Child("finally"), finally.String(), "tasks plus finally (%s) exceeds timeouts.pipeline (%s): shorten one of them, or raise timeouts.pipeline", tasks+finally, pipelineTimeout)
+		r.addInvalid(fldPath.Child("finally"), finally.String(), "tasks plus finally (%s) exceeds timeouts.pipeline (%s): shorten one of them, or raise timeouts.pipeline", tasks+finally, pipelineTimeout)
 	}
 }
 
-func (r *report) validateTaskTimeouts(spec *crds.PipelineRunSpec, pipelineTimeout time.Duration, fldPath *field.Path) {
+func (r *validationReport) validateTaskTimeouts(spec *crds.PipelineRunSpec, pipelineTimeout time.Duration, fldPath *field.Path) {
 	limit, name := pipelineTimeout, "timeouts.pipeline"
 	if spec.Timeouts != nil && spec.Timeouts.Tasks != nil {
 		limit, name = spec.Timeouts.Tasks.Duration, "timeouts.tasks"
@@ -61,7 +61,7 @@ func (r *report) validateTaskTimeouts(spec *crds.PipelineRunSpec, pipelineTimeou
 	}
 	for i, override := range spec.TaskRunSpecs {
 		if override.Timeout != nil && override.Timeout.Duration > limit {
-			r.invalid(fldPath.Index(i).Child("timeout"), override.Timeout.Duration.String(), "exceeds %s (%s): shorten it, or raise that timeout", name, limit)
+			r.addInvalid(fldPath.Index(i).Child("timeout"), override.Timeout.Duration.String(), "exceeds %s (%s): shorten it, or raise that timeout", name, limit)
 		}
 	}
 }

@@ -8,7 +8,7 @@ import (
 
 // PipelineRunUpdate is like [TaskRunUpdate], but only spec.status may change.
 func PipelineRunUpdate(updated, old *crds.PipelineRun, o Options) field.ErrorList {
-	r := &report{Options: o}
+	r := &validationReport{Options: o}
 	r.validateImmutable(changedFields(updated, old, func(run *crds.PipelineRun) crds.PipelineRunSpec { return run.Spec }, o.Defaults.PipelineRun), updatePolicy{
 		started:        old.HasStarted() || old.Status.PipelineSpec != nil,
 		completed:      old.IsDone(),

@@ -11,15 +11,15 @@ import (
 )
 
 // validatePipelineTask checks one task in isolation. names holds the names of earlier tasks.
-func (r *report) validatePipelineTask(t *crds.PipelineTask, names map[string]bool, fldPath *field.Path) {
+func (r *validationReport) validatePipelineTask(t *crds.PipelineTask, names map[string]bool, fldPath *field.Path) {
 	switch {
 	case len(validation.IsDNS1123Label(t.Name)) > 0:
-		r.invalid(fldPath.Child("name"), t.Name, "invalid task name: use at most %d lowercase letters, digits and -, starting and ending with a letter or digit", maxNameLength)
+		r.addInvalid(fldPath.Child("name"), t.Name, "invalid task name: use at most %d lowercase letters, digits and -, starting and ending with a letter or digit", maxNameLength)
 	case names[t.Name]:
-		r.invalid(fldPath.Child("name"), t.Name, "duplicate task name: rename one of the tasks")
+		r.addInvalid(fldPath.Child("name"), t.Name, "duplicate task name: rename one of the tasks")
 	}
 	names[t.Name] = true
-	r.validateTaskSource(t, fldPath)
+	r.validateTaskRefOrEmbedded(t, fldPath)
 	r.validateBetaField(t.OnError != "", fldPath, "onError")
 	r.validateBetaField(t.Matrix != nil && len(t.Matrix.Params)+len(t.Matrix.Include) > 0, fldPath, "matrix")
 	r.validateTaskOnError(t, fldPath)
@@ -30,20 +30,20 @@ func (r *report) validatePipelineTask(t *crds.PipelineTask, names map[string]boo
 		r.warn(fldPath.Child("retries"), "a negative value is treated as 0: remove it")
 	}
 	if t.Timeout != nil && t.Timeout.Duration < 0 {
-		r.willFail(fldPath.Child("timeout"), t.Timeout.Duration.String(), "must not be negative: use a duration such as 90s or 1h30m, or 0 for no timeout")
+		r.warnRunWillFail(fldPath.Child("timeout"), t.Timeout.Duration.String(), "must not be negative: use a duration such as 90s or 1h30m, or 0 for no timeout")
 	}
 }
 
-func (r *report) validateTaskSource(t *crds.PipelineTask, fldPath *field.Path) {
-	r.validateNestedPipelineGate(t, fldPath)
+func (r *validationReport) validateTaskRefOrEmbedded(t *crds.PipelineTask, fldPath *field.Path) {
+	r.validateNestedPipelineEnabled(t, fldPath)
 	r.validateInlineSpec(t.TaskSpec != nil, "pipeline", fldPath, "task")
 	r.validateInlineSpec(t.PipelineSpec != nil, "pipeline", fldPath, "pipeline")
 	switch given := taskSourceFields(t); len(given) {
 	case 0:
-		r.required(fldPath.Child("taskRef"), "specify taskRef or taskSpec")
+		r.addRequired(fldPath.Child("taskRef"), "specify taskRef or taskSpec")
 	case 1:
 	default:
-		r.forbidden(fldPath.Child(given[1]), "%s are mutually exclusive: keep only one", strings.Join(given, " and "))
+		r.addForbidden(fldPath.Child(given[1]), "%s are mutually exclusive: keep only one", strings.Join(given, " and "))
 	}
 	if t.TaskRef != nil {
 		r.validateTaskRef(t.TaskRef, fldPath.Child("taskRef"))
@@ -75,60 +75,60 @@ func taskSourceFields(t *crds.PipelineTask) []string {
 	return given
 }
 
-func (r *report) validateNestedPipelineGate(t *crds.PipelineTask, fldPath *field.Path) {
+func (r *validationReport) validateNestedPipelineEnabled(t *crds.PipelineTask, fldPath *field.Path) {
 	const message = "nested pipelines are disabled: set enable-api-fields to \"alpha\" in the feature-flags ConfigMap, or move the tasks into this pipeline"
 	if t.PipelineRef != nil && !r.Alpha {
-		r.forbidden(fldPath.Child("pipelineRef"), message)
+		r.addForbidden(fldPath.Child("pipelineRef"), message)
 	}
 	if t.PipelineSpec != nil && !r.Alpha {
-		r.forbidden(fldPath.Child("pipelineSpec"), message)
+		r.addForbidden(fldPath.Child("pipelineSpec"), message)
 	}
 }
 
-// validateTaskRef treats a reference with an apiVersion or another kind as a custom task.
-func (r *report) validateTaskRef(ref *crds.TaskRef, fldPath *field.Path) {
+// validateTaskRef checks a taskRef. An apiVersion, or a kind other than Task, means a custom task.
+func (r *validationReport) validateTaskRef(ref *crds.TaskRef, fldPath *field.Path) {
 	switch {
 	case ref.Kind == "ClusterTask" && ref.APIVersion == "":
-		r.invalid(fldPath.Child("apiVersion"), "", "ClusterTasks were removed: create a Task and refer to it with resolver: cluster")
+		r.addInvalid(fldPath.Child("apiVersion"), "", "ClusterTasks were removed: create a Task and refer to it with resolver: cluster")
 	case ref.APIVersion != "" || ref.Kind != "" && ref.Kind != crds.KindTask:
-		r.validateCustomKind(ref.APIVersion, ref.Kind, fldPath)
+		r.validateCustomTaskKind(ref.APIVersion, ref.Kind, fldPath)
 	default:
 		r.validateRef(ref.Name, ref.ResolverRef, fldPath)
 	}
 }
 
-func (r *report) validateEmbeddedTask(t *crds.EmbeddedTask, fldPath *field.Path) {
+func (r *validationReport) validateEmbeddedTask(t *crds.EmbeddedTask, fldPath *field.Path) {
 	r.validateAnnotations(crds.KindTask, t.Metadata.Annotations, fldPath)
 	if len(t.Steps) > 0 && t.APIVersion != "" {
-		r.forbidden(fldPath.Child("apiVersion"), "this field is for custom tasks and cannot be combined with steps: remove one of them")
+		r.addForbidden(fldPath.Child("apiVersion"), "this field is for custom tasks and cannot be combined with steps: remove one of them")
 	}
 	if len(t.Steps) > 0 && t.Kind != "" {
-		r.forbidden(fldPath.Child("kind"), "this field is for custom tasks and cannot be combined with steps: remove one of them")
+		r.addForbidden(fldPath.Child("kind"), "this field is for custom tasks and cannot be combined with steps: remove one of them")
 	}
 	if t.APIVersion != "" || t.Kind != "" && t.Kind != crds.KindTask {
-		r.validateCustomKind(t.APIVersion, t.Kind, fldPath)
+		r.validateCustomTaskKind(t.APIVersion, t.Kind, fldPath)
 		return
 	}
-	// The TaskRun validates its task again, so a problem fails only that TaskRun.
+	// Do not fail the whole PipelineRun for an embedded task. Its TaskRun validates it again.
 	defer func(strict bool) { r.Strict = strict }(r.Strict)
 	r.Strict = false
 	r.validateTaskSpec(&t.TaskSpec, fldPath)
 }
 
-func (r *report) validateCustomKind(apiVersion, kind string, fldPath *field.Path) {
+func (r *validationReport) validateCustomTaskKind(apiVersion, kind string, fldPath *field.Path) {
 	group, version, _ := strings.Cut(apiVersion, "/")
 	switch {
 	case apiVersion == "":
-		r.required(fldPath.Child("apiVersion"), "a custom task requires apiVersion: specify group/version, or remove kind to run a Task")
+		r.addRequired(fldPath.Child("apiVersion"), "a custom task requires apiVersion: specify group/version, or remove kind to run a Task")
 	case group == "" || version == "" || strings.Contains(version, "/"):
-		r.invalid(fldPath.Child("apiVersion"), apiVersion, "invalid apiVersion: use group/version, such as example.dev/v1")
+		r.addInvalid(fldPath.Child("apiVersion"), apiVersion, "invalid apiVersion: use group/version, such as example.dev/v1")
 	}
 	if kind == "" {
-		r.required(fldPath.Child("kind"), "a custom task requires kind: specify it, or remove apiVersion to run a Task")
+		r.addRequired(fldPath.Child("kind"), "a custom task requires kind: specify it, or remove apiVersion to run a Task")
 	}
 }
 
-func (r *report) validateTaskOnError(t *crds.PipelineTask, fldPath *field.Path) {
+func (r *validationReport) validateTaskOnError(t *crds.PipelineTask, fldPath *field.Path) {
 	fldPath = fldPath.Child("onError")
 	known := []crds.PipelineTaskOnErrorType{crds.PipelineTaskContinue, crds.PipelineTaskStopAndFail}
 	switch {
@@ -137,13 +137,13 @@ func (r *report) validateTaskOnError(t *crds.PipelineTask, fldPath *field.Path) 
 	case !slices.Contains(known, t.OnError):
 		r.addError(field.NotSupported(fldPath, t.OnError, known))
 	case t.OnError == crds.PipelineTaskContinue && t.Retries > 0:
-		r.forbidden(fldPath, "onError: continue cannot be combined with retries: remove one of them")
+		r.addForbidden(fldPath, "onError: continue cannot be combined with retries: remove one of them")
 	}
 }
 
 // validateTaskParams rejects duplicate names. Unlike validateParams, it is case-sensitive.
-func (r *report) validateTaskParams(params crds.Params, fldPath *field.Path) {
+func (r *validationReport) validateTaskParams(params crds.Params, fldPath *field.Path) {
 	forEachDuplicate(params, func(p crds.Param) string { return p.Name }, func(i int, name string) {
-		r.invalid(fldPath.Index(i).Child("name"), name, "duplicate param: remove one of them")
+		r.addInvalid(fldPath.Index(i).Child("name"), name, "duplicate param: remove one of them")
 	})
 }

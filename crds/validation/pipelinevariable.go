@@ -11,9 +11,9 @@ import (
 	"millrace/crds/reference"
 )
 
-func (r *report) validateTaskWorkspaces(bindings []crds.WorkspacePipelineTaskBinding, declared map[string]bool, fldPath *field.Path) {
+func (r *validationReport) validateTaskWorkspaces(bindings []crds.WorkspacePipelineTaskBinding, declared map[string]bool, fldPath *field.Path) {
 	forEachDuplicate(bindings, func(w crds.WorkspacePipelineTaskBinding) string { return w.Name }, func(i int, name string) {
-		r.invalid(fldPath.Index(i).Child("name"), name, "duplicate workspace binding: remove one of them")
+		r.addInvalid(fldPath.Index(i).Child("name"), name, "duplicate workspace binding: remove one of them")
 	})
 	for i, w := range bindings {
 		name := w.Name
@@ -21,7 +21,7 @@ func (r *report) validateTaskWorkspaces(bindings []crds.WorkspacePipelineTaskBin
 			name = w.Workspace
 		}
 		if !declared[name] {
-			r.invalid(fldPath.Index(i), name, "undeclared workspace: add it to the pipeline's workspaces, or correct the name")
+			r.addInvalid(fldPath.Index(i), name, "undeclared workspace: add it to the pipeline's workspaces, or correct the name")
 		}
 	}
 }
@@ -29,19 +29,19 @@ func (r *report) validateTaskWorkspaces(bindings []crds.WorkspacePipelineTaskBin
 type valuePosition int
 
 const (
-	stringOnly          valuePosition = iota // only a string fits here
-	arrayElement                             // an array element, which a whole array can replace
-	starredArrayElement                      // an array element, which only an array with [*] can replace
-	wholeValue                               // a whole value, which an array or object with [*] can replace
+	stringOnly           valuePosition = iota // only a string param is allowed
+	arrayElement                              // a list element; an array param is allowed, with or without [*]
+	wildcardArrayElement                      // a list element; an array param is allowed only with [*]
+	wholeValue                                // an entire value; an array or object param is allowed with [*]
 )
 
-func (r *report) validateTaskParamRefs(t *crds.PipelineTask, known *scope, fldPath *field.Path) {
+func (r *validationReport) validateTaskParamRefs(t *crds.PipelineTask, known *variableScope, fldPath *field.Path) {
 	for i, param := range t.Params {
 		r.validateValueParamRefs(param.Value, known, wholeValue, fldPath.Child("params").Index(i).Child("value"))
 	}
 	if t.Matrix != nil {
 		for i, param := range t.Matrix.Params {
-			param.Value.StringVal = "" // Tekton checks only array elements
+			param.Value.StringVal = "" // skip a string value, because Tekton checks only array elements here
 			r.validateValueParamRefs(param.Value, known, stringOnly, fldPath.Child("matrix", "params").Index(i).Child("value"))
 		}
 		for i, include := range t.Matrix.Include {
@@ -53,12 +53,12 @@ func (r *report) validateTaskParamRefs(t *crds.PipelineTask, known *scope, fldPa
 	for i, w := range t.When {
 		r.validateParamRefs(w.Input, known, stringOnly, fldPath.Child("when").Index(i).Child("input"))
 		for j, value := range w.Values {
-			r.validateParamRefs(value, known, starredArrayElement, fldPath.Child("when").Index(i).Child("values").Index(j))
+			r.validateParamRefs(value, known, wildcardArrayElement, fldPath.Child("when").Index(i).Child("values").Index(j))
 		}
 	}
 }
 
-func (r *report) validateValueParamRefs(value crds.ParamValue, known *scope, position valuePosition, fldPath *field.Path) {
+func (r *validationReport) validateValueParamRefs(value crds.ParamValue, known *variableScope, position valuePosition, fldPath *field.Path) {
 	r.validateParamRefs(value.StringVal, known, position, fldPath)
 	for i, element := range value.ArrayVal {
 		r.validateParamRefs(element, known, arrayElement, fldPath.Index(i))
@@ -68,8 +68,9 @@ func (r *report) validateValueParamRefs(value crds.ParamValue, known *scope, pos
 	}
 }
 
-// validateParamRefs reports the first invalid param reference in a string, preferring errors.
-func (r *report) validateParamRefs(text string, known *scope, position valuePosition, fldPath *field.Path) {
+// validateParamRefs reports one invalid param reference in a string: the first error, or else the
+// first warning.
+func (r *validationReport) validateParamRefs(text string, known *variableScope, position valuePosition, fldPath *field.Path) {
 	if !strings.Contains(text, "$(params") {
 		return
 	}
@@ -79,41 +80,41 @@ func (r *report) validateParamRefs(text string, known *scope, position valuePosi
 		if !strings.HasPrefix(refName, "params.") && !strings.HasPrefix(refName, "params[") {
 			return
 		}
-		if f := known.checkPipelineParam(refName, text, position); f != nil && (first == nil || f.rejected && !first.rejected) {
+		if f := known.checkPipelineParam(refName, text, position); f != nil && (first == nil || f.isError && !first.isError) {
 			first, name = f, refName
 		}
 	})
 	v, _ := reference.Of("params", name)
 	switch {
 	case first == nil:
-	case known.allowsUndeclared && (known.declaresParam(v.Name) || known.declaresParam(v.Name+v.Rest)): // depends on the run's values
+	case known.allowsUndeclared && (known.declaresParam(v.Name) || known.declaresParam(v.Name+v.Rest)): // only a warning, because the run's param values decide whether it is valid
 		r.warn(fldPath, "$(%s): %s", name, first.message)
-	case first.rejected && !known.allowsUndeclared:
-		r.invalid(fldPath, field.OmitValueType{}, "$(%s): %s", name, first.message)
+	case first.isError && !known.allowsUndeclared:
+		r.addInvalid(fldPath, field.OmitValueType{}, "$(%s): %s", name, first.message)
 	default:
-		r.willFail(fldPath, field.OmitValueType{}, "$(%s): %s", name, first.message)
+		r.warnRunWillFail(fldPath, field.OmitValueType{}, "$(%s): %s", name, first.message)
 	}
 }
 
-func (s *scope) checkPipelineParam(name, text string, position valuePosition) *refProblem {
+func (s *variableScope) checkPipelineParam(name, text string, position valuePosition) *refProblem {
 	v, ok := reference.Of("params", name)
 	_, isolated := reference.Whole(text)
 	info, declared := s.lookupParam(v.Name)
 	_, indexed := v.Index()
 	key, keyed := v.Key()
-	_, hasKey := info.keys[key]
+	_, hasKey := info.objectKeys[key]
 	switch {
 	case hasTooManyDots(v) && strings.HasPrefix(name, "params."):
 		return refError("too many dots: if the param's name contains dots, use $(params[\"<name>\"])")
 	case isUnquotedBracket(name, ok):
 		return unquotedBracketWarning()
 	case !ok || !declared:
-		return s.unknownParam(name)
-	case info.kind == crds.ParamTypeArray && (indexed || isolated && position == arrayElement || isolated && v.Whole() && position != stringOnly):
+		return s.unknownParamProblem(name)
+	case info.paramType == crds.ParamTypeArray && (indexed || isolated && position == arrayElement || isolated && v.Whole() && position != stringOnly):
 		return nil
-	case info.kind == crds.ParamTypeArray:
+	case info.paramType == crds.ParamTypeArray:
 		return refError("array param %q cannot be part of a string: use $(params.%s[*]) as a whole value or element, or index it as in $(params.%s[0])", v.Name, v.Name, v.Name)
-	case info.kind != crds.ParamTypeObject, keyed && (hasKey || len(info.keys) == 0), isolated && v.Whole() && position == wholeValue:
+	case info.paramType != crds.ParamTypeObject, keyed && (hasKey || len(info.objectKeys) == 0), isolated && v.Whole() && position == wholeValue:
 		return nil
 	case keyed:
 		return refError("object %q has no key %q: declare it in its properties, or correct the name", v.Name, key)

@@ -12,16 +12,16 @@ import (
 
 var urlPattern = regexp.MustCompile(`[\w-]+:/`)
 
-func (r *report) validateRef(name string, from crds.ResolverRef, fldPath *field.Path) {
+func (r *validationReport) validateRef(name string, from crds.ResolverRef, fldPath *field.Path) {
 	switch {
 	case from.Resolver != "" && name != "":
-		r.forbidden(fldPath.Child("name"), "name and resolver are mutually exclusive: remove one of them")
+		r.addForbidden(fldPath.Child("name"), "name and resolver are mutually exclusive: remove one of them")
 	case from.Resolver == "" && len(from.Params) > 0 && name == "":
-		r.required(fldPath.Child("resolver"), "a reference's params require a resolver: set resolver, or move params one level up")
+		r.addRequired(fldPath.Child("resolver"), "a reference's params require a resolver: set resolver, or move params one level up")
 	case from.Resolver == "" && len(from.Params) > 0:
-		r.forbidden(fldPath.Child("params"), "a reference's params require a resolver: set resolver, or move params one level up")
+		r.addForbidden(fldPath.Child("params"), "a reference's params require a resolver: set resolver, or move params one level up")
 	case from.Resolver == "" && name == "":
-		r.required(fldPath.Child("name"), "specify name or resolver")
+		r.addRequired(fldPath.Child("name"), "specify name or resolver")
 	case from.Resolver == "":
 		r.validateRefName(name, fldPath.Child("name"))
 	case from.Resolver != crds.ResolverCluster && r.Resolver != nil && !r.Resolver(from.Resolver):
@@ -35,11 +35,11 @@ func (r *report) validateRef(name string, from crds.ResolverRef, fldPath *field.
 	r.validateParams(from.Params, fldPath.Child("params"))
 }
 
-func (r *report) validateRefName(name string, fldPath *field.Path) {
+func (r *validationReport) validateRefName(name string, fldPath *field.Path) {
 	switch {
 	case urlPattern.MatchString(name):
-		r.invalid(fldPath, name, "a URL requires a resolver: set resolver and pass the location in its params")
+		r.addInvalid(fldPath, name, "a URL requires a resolver: set resolver and pass the location in its params")
 	case len(validation.IsQualifiedName(name)) > 0:
-		r.invalid(fldPath, name, "invalid object name: %s", strings.Join(validation.IsQualifiedName(name), "; "))
+		r.addInvalid(fldPath, name, "invalid object name: %s", strings.Join(validation.IsQualifiedName(name), "; "))
 	}
 }

@@ -14,50 +14,50 @@ const (
 	maxWarnings = 20
 )
 
-// A report accumulates errors and warnings.
-type report struct {
+// A validationReport accumulates errors and warnings.
+type validationReport struct {
 	Options
 
-	resolved bool // variables are already substituted; CEL is checked when it is evaluated
+	variablesSubstituted bool // variables are already substituted; CEL is checked when it is evaluated
 
-	errs     field.ErrorList
-	warnings []string
-	celBytes int // bytes of CEL compiled so far; see maxCELBytes
+	errs             field.ErrorList
+	warnings         []string
+	compiledCELBytes int // bytes of CEL compiled so far; see maxCELBytes
 }
 
-func (r *report) result() (field.ErrorList, []string) { return r.errs, r.warnings }
+func (r *validationReport) errorsAndWarnings() (field.ErrorList, []string) { return r.errs, r.warnings }
 
-func (r *report) addError(err *field.Error) {
+func (r *validationReport) addError(err *field.Error) {
 	if !r.atErrorLimit() {
 		r.errs = append(r.errs, err)
 	}
 }
 
-func (r *report) atErrorLimit() bool { return len(r.errs) >= maxErrors }
+func (r *validationReport) atErrorLimit() bool { return len(r.errs) >= maxErrors }
 
-func (r *report) invalid(fldPath *field.Path, value any, format string, args ...any) {
+func (r *validationReport) addInvalid(fldPath *field.Path, value any, format string, args ...any) {
 	if !r.atErrorLimit() {
 		r.addError(field.Invalid(fldPath, omitIfLong(value), fmt.Sprintf(format, args...)))
 	}
 }
 
-func (r *report) required(fldPath *field.Path, format string, args ...any) {
+func (r *validationReport) addRequired(fldPath *field.Path, format string, args ...any) {
 	if !r.atErrorLimit() {
 		r.addError(field.Required(fldPath, fmt.Sprintf(format, args...)))
 	}
 }
 
-func (r *report) forbidden(fldPath *field.Path, format string, args ...any) {
+func (r *validationReport) addForbidden(fldPath *field.Path, format string, args ...any) {
 	if !r.atErrorLimit() {
 		r.addError(field.Forbidden(fldPath, fmt.Sprintf(format, args...)))
 	}
 }
 
-func unsupported[T ~string](r *report, fldPath *field.Path, value T, known []T) {
+func addUnsupported[T ~string](r *validationReport, fldPath *field.Path, value T, known []T) {
 	r.addError(field.NotSupported(fldPath, T(truncate(string(value))), known))
 }
 
-func (r *report) warn(fldPath *field.Path, format string, args ...any) {
+func (r *validationReport) warn(fldPath *field.Path, format string, args ...any) {
 	if len(r.warnings) >= maxWarnings {
 		return
 	}
@@ -67,10 +67,11 @@ func (r *report) warn(fldPath *field.Path, format string, args ...any) {
 	}
 }
 
-// willFail reports a problem that Tekton's admission accepts but that always fails the run.
-func (r *report) willFail(fldPath *field.Path, value any, format string, args ...any) {
+// warnRunWillFail reports a problem that Tekton's admission accepts but that always fails the run.
+// It is a warning, or an error if Options.Strict is set.
+func (r *validationReport) warnRunWillFail(fldPath *field.Path, value any, format string, args ...any) {
 	if r.Strict {
-		r.invalid(fldPath, value, format, args...)
+		r.addInvalid(fldPath, value, format, args...)
 		return
 	}
 	r.warn(fldPath, "the run will fail: "+format, args...)

@@ -8,9 +8,9 @@ import (
 
 // ResolutionRequest validates that a request has the label that selects its resolver.
 func ResolutionRequest(request *crds.ResolutionRequest, o Options) (errs field.ErrorList, warnings []string) {
-	r := &report{Options: o}
+	r := &validationReport{Options: o}
 	if request.Labels[crds.LabelResolver] == "" {
-		r.required(field.NewPath("metadata", "labels").Key(crds.LabelResolver), "specify the name of the resolver, such as git")
+		r.addRequired(field.NewPath("metadata", "labels").Key(crds.LabelResolver), "specify the name of the resolver, such as git")
 	}
-	return r.result()
+	return r.errorsAndWarnings()
 }

@@ -15,7 +15,7 @@ import (
 // resultNamePattern excludes path separators, because a result name is a file name.
 var resultNamePattern = regexp.MustCompile(`^[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$`)
 
-func (r *report) validateTaskResults(spec *crds.TaskSpec, fldPath *field.Path) {
+func (r *validationReport) validateTaskResults(spec *crds.TaskSpec, fldPath *field.Path) {
 	steps := indexSteps(spec.Steps)
 	for i, result := range spec.Results {
 		r.validateResultDeclaration(result.Name, result.Type, result.Properties, fldPath.Index(i))
@@ -25,7 +25,7 @@ func (r *report) validateTaskResults(spec *crds.TaskSpec, fldPath *field.Path) {
 	}
 }
 
-func (r *report) validateStepResults(results []crds.StepResult, fldPath *field.Path) {
+func (r *validationReport) validateStepResults(results []crds.StepResult, fldPath *field.Path) {
 	for i, result := range results {
 		r.validateResultDeclaration(result.Name, result.Type, result.Properties, fldPath.Index(i))
 	}
@@ -34,9 +34,9 @@ func (r *report) validateStepResults(results []crds.StepResult, fldPath *field.P
 	})
 }
 
-func (r *report) validateResultDeclaration(name string, kind crds.ParamType, properties map[string]crds.PropertySpec, fldPath *field.Path) {
+func (r *validationReport) validateResultDeclaration(name string, kind crds.ParamType, properties map[string]crds.PropertySpec, fldPath *field.Path) {
 	if !resultNamePattern.MatchString(name) {
-		r.invalid(fldPath.Child("name"), name, "invalid result name: use letters, digits, -, _ and ., starting and ending with a letter or digit")
+		r.addInvalid(fldPath.Child("name"), name, "invalid result name: use letters, digits, -, _ and ., starting and ending with a letter or digit")
 	}
 	if kind != "" && !r.validateParamType(kind, fldPath.Child("type")) {
 		return
@@ -44,13 +44,13 @@ func (r *report) validateResultDeclaration(name string, kind crds.ParamType, pro
 	switch {
 	case defaulting.ParamType(crds.ParamSpec{Type: kind, Properties: properties}) != crds.ParamTypeObject: // properties are ignored for other types
 	case properties == nil:
-		r.required(fldPath.Child("properties"), "declare the keys of the object: properties: {<key>: {type: string}}")
+		r.addRequired(fldPath.Child("properties"), "declare the keys of the object: properties: {<key>: {type: string}}")
 	default:
 		r.validateProperties(properties, fldPath.Child("properties"))
 	}
 }
 
-func (r *report) validateResultValue(value crds.ParamValue, steps stepIndex, fldPath *field.Path) {
+func (r *validationReport) validateResultValue(value crds.ParamValue, steps stepsByName, fldPath *field.Path) {
 	name := ""
 	reference.EachOf(value, func(refName string) {
 		if name == "" && reference.IsStepResult(refName) {
@@ -61,11 +61,11 @@ func (r *report) validateResultValue(value crds.ParamValue, steps stepIndex, fld
 	result = strings.TrimSuffix(result, "[*]")
 	switch {
 	case value.Type == crds.ParamTypeArray || value.Type == crds.ParamTypeObject:
-		r.invalid(fldPath, field.OmitValueType{}, "must be a string, also for array and object results: use $(steps.<step>.results.<result>)")
+		r.addInvalid(fldPath, field.OmitValueType{}, "must be a string, also for array and object results: use $(steps.<step>.results.<result>)")
 	case value.StringVal == "":
 	case name == "" || len(validation.IsDNS1123Label(step)) > 0 || !resultNamePattern.MatchString(result):
-		r.invalid(fldPath, value.StringVal, "must refer to a step result: use $(steps.<step>.results.<result>)")
+		r.addInvalid(fldPath, value.StringVal, "must refer to a step result: use $(steps.<step>.results.<result>)")
 	case !steps.declaresResult(step, result):
-		r.willFail(fldPath, value.StringVal, "undeclared step result: add it to that step's results, or correct the name")
+		r.warnRunWillFail(fldPath, value.StringVal, "undeclared step result: add it to that step's results, or correct the name")
 	}
 }

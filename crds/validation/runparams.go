@@ -11,9 +11,9 @@ import (
 	"millrace/crds/reference"
 )
 
-// validateSuppliedParams finds params that are missing or have the wrong type. Most are warnings,
-// because Tekton rejects only an object passed to a param without declared properties.
-func (r *report) validateSuppliedParams(supplied crds.Params, declared crds.ParamSpecs, fldPath *field.Path) {
+// validateSuppliedParams warns about a run's params that are missing or have the wrong type. As in
+// Tekton, the only error is an object passed to a param that declares no properties.
+func (r *validationReport) validateSuppliedParams(supplied crds.Params, declared crds.ParamSpecs, fldPath *field.Path) {
 	values := make(map[string]crds.ParamValue, len(supplied))
 	for _, p := range supplied {
 		values[p.Name] = p.Value
@@ -27,15 +27,16 @@ func (r *report) validateSuppliedParams(supplied crds.Params, declared crds.Para
 			r.warn(fldPath.Index(i), "the run will fail: param %q has no value and no default: add it to spec.params", truncate(spec.Name))
 		case !ok || got == want || whole:
 		case got == crds.ParamTypeObject && spec.Properties == nil:
-			r.required(fldPath.Index(i).Child("properties"), "param %q has type %s but the run passes an object: declare its properties, or pass a value of the declared type", truncate(spec.Name), truncate(string(want)))
+			r.addRequired(fldPath.Index(i).Child("properties"), "param %q has type %s but the run passes an object: declare its properties, or pass a value of the declared type", truncate(spec.Name), truncate(string(want)))
 		default:
 			r.warn(fldPath.Index(i), "the run will fail: param %q has type %s but the run passes a value of type %s: change one of them", truncate(spec.Name), truncate(string(want)), got)
 		}
 	}
 }
 
-// validateSuppliedNames checks param names, because embedded steps can use undeclared params.
-func (r *report) validateSuppliedNames(supplied crds.Params, declared map[string]paramInfo, fldPath *field.Path) {
+// validateSuppliedParamNames checks the syntax of the param names that a run or task passes.
+// Embedded steps can use these params without declaring them.
+func (r *validationReport) validateSuppliedParamNames(supplied crds.Params, declared map[string]paramInfo, fldPath *field.Path) {
 	for i, p := range supplied {
 		spec := crds.ParamSpec{Name: p.Name, Type: defaulting.ValueType(p.Value)}
 		r.validateParamName(spec, fldPath.Index(i))
@@ -43,7 +44,7 @@ func (r *report) validateSuppliedNames(supplied crds.Params, declared map[string
 			continue
 		}
 		for _, key := range slices.Sorted(maps.Keys(p.Value.ObjectVal)) {
-			r.validateKeyName(key, fldPath.Index(i).Child("value").Key(key))
+			r.validateObjectKeyName(key, fldPath.Index(i).Child("value").Key(key))
 		}
 	}
 }

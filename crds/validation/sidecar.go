@@ -7,38 +7,38 @@ import (
 	"millrace/crds"
 )
 
-// resultsSidecar names the container that collects results too large for termination messages.
-const resultsSidecar = "tekton-log-results"
+// resultsSidecarName names the container that collects results too large for termination messages.
+const resultsSidecarName = "tekton-log-results"
 
-// validateSidecars also reports problems that would make the API server reject the pod.
-func (r *report) validateSidecars(spec *crds.TaskSpec, fldPath *field.Path) {
+// validateSidecars checks a task's sidecars, including names that would make the pod invalid.
+func (r *validationReport) validateSidecars(spec *crds.TaskSpec, fldPath *field.Path) {
 	taken, workspaces := map[string]bool{}, declaredWorkspaces(spec)
 	for i := range spec.Sidecars {
 		sidecar, fldPath := &spec.Sidecars[i], fldPath.Index(i)
 		r.validateSidecarName(sidecar.Name, fldPath.Child("name"), taken)
 		if sidecar.Image == "" {
-			r.required(fldPath.Child("image"), "specify the image to run")
+			r.addRequired(fldPath.Child("image"), "specify the image to run")
 		}
 		if sidecar.Script != "" && len(sidecar.Command) > 0 {
-			r.forbidden(fldPath.Child("script"), "script and command are mutually exclusive: remove one of them")
+			r.addForbidden(fldPath.Child("script"), "script and command are mutually exclusive: remove one of them")
 		}
 		r.validateSidecarMounts(sidecar.VolumeMounts, fldPath.Child("volumeMounts"))
 		r.validateWorkspaceUsages(sidecar.Workspaces, workspaces, fldPath.Child("workspaces"))
 	}
 }
 
-func (r *report) validateSidecarName(name string, fldPath *field.Path, taken map[string]bool) {
+func (r *validationReport) validateSidecarName(name string, fldPath *field.Path, taken map[string]bool) {
 	container := "sidecar-" + name
 	container = container[:min(len(container), validation.DNS1123LabelMaxLength)]
 	switch {
-	case name == "", mayHaveVariable(name) && !r.resolved:
+	case name == "", mayHaveVariable(name) && !r.variablesSubstituted:
 		return
-	case name == resultsSidecar:
-		r.invalid(fldPath, name, "this name is reserved: rename the sidecar")
+	case name == resultsSidecarName:
+		r.addInvalid(fldPath, name, "this name is reserved: rename the sidecar")
 	case len(validation.IsDNS1123Label(container)) > 0:
-		r.willFail(fldPath, name, "invalid container name: use lowercase letters, digits and -, starting and ending with a letter or digit")
+		r.warnRunWillFail(fldPath, name, "invalid container name: use lowercase letters, digits and -, starting and ending with a letter or digit")
 	case taken[container]:
-		r.willFail(fldPath, name, "duplicate sidecar container name: rename one of the sidecars")
+		r.warnRunWillFail(fldPath, name, "duplicate sidecar container name: rename one of the sidecars")
 	}
 	taken[container] = true
 }

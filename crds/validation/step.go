@@ -15,10 +15,10 @@ import (
 // MaxContainers limits a task's steps and sidecars, which share 12 KiB of termination messages.
 const MaxContainers = 100
 
-func (r *report) validateSteps(spec *crds.TaskSpec, fldPath *field.Path) {
+func (r *validationReport) validateSteps(spec *crds.TaskSpec, fldPath *field.Path) {
 	workspaces := declaredWorkspaces(spec)
 	if len(spec.Steps) == 0 {
-		r.required(fldPath, "a task needs at least one step")
+		r.addRequired(fldPath, "a task needs at least one step")
 	}
 	r.validateContainerCount(spec, fldPath)
 	names := make(map[string]bool, len(spec.Steps))
@@ -34,48 +34,49 @@ func (r *report) validateSteps(spec *crds.TaskSpec, fldPath *field.Path) {
 	}
 }
 
-func (r *report) validateContainerCount(spec *crds.TaskSpec, fldPath *field.Path) {
+func (r *validationReport) validateContainerCount(spec *crds.TaskSpec, fldPath *field.Path) {
 	if n := len(spec.Steps) + len(spec.Sidecars); n > MaxContainers {
-		r.willFail(fldPath, field.OmitValueType{}, "the task has %d steps and sidecars and the limit is %d, because they share the pod's termination message space: merge some steps", n, MaxContainers)
+		r.warnRunWillFail(fldPath, field.OmitValueType{}, "the task has %d steps and sidecars and the limit is %d, because they share the pod's termination message space: merge some steps", n, MaxContainers)
 	}
 }
 
-// validateStepName checks the declared name and the effective name, which may be generated.
-func (r *report) validateStepName(declaredName, name string, fldPath *field.Path, taken map[string]bool) {
+// validateStepName checks that a step's name is valid and unique. For an unnamed step, declaredName
+// is empty and name is the generated name.
+func (r *validationReport) validateStepName(declaredName, name string, fldPath *field.Path, taken map[string]bool) {
 	if declaredName != "" && len(validation.IsDNS1123Label(declaredName)) > 0 {
-		r.invalid(fldPath, declaredName, "invalid container name: use at most %d lowercase letters, digits and -, starting and ending with a letter or digit", validation.DNS1123LabelMaxLength)
+		r.addInvalid(fldPath, declaredName, "invalid container name: use at most %d lowercase letters, digits and -, starting and ending with a letter or digit", validation.DNS1123LabelMaxLength)
 	}
 	container := "step-" + name
 	container = container[:min(len(container), validation.DNS1123LabelMaxLength)]
 	switch {
 	case declaredName != "" && taken["step "+declaredName]:
-		r.invalid(fldPath, declaredName, "duplicate step name: rename one of the steps")
+		r.addInvalid(fldPath, declaredName, "duplicate step name: rename one of the steps")
 	case taken[container]:
-		r.willFail(fldPath, name, "duplicate container name, only the first %d characters of a step name count: rename one of the steps", len(container)-len("step-"))
+		r.warnRunWillFail(fldPath, name, "duplicate container name, only the first %d characters of a step name count: rename one of the steps", len(container)-len("step-"))
 	}
 	taken["step "+declaredName], taken[container] = true, true
 }
 
-func (r *report) validateInlineStep(spec *crds.TaskSpec, step *crds.Step, fldPath *field.Path) {
+func (r *validationReport) validateInlineStep(spec *crds.TaskSpec, step *crds.Step, fldPath *field.Path) {
 	if step.Image == "" && (spec.StepTemplate == nil || spec.StepTemplate.Image == "") {
-		r.required(fldPath.Child("image"), "specify the image, here or in stepTemplate")
+		r.addRequired(fldPath.Child("image"), "specify the image, here or in stepTemplate")
 	}
 	if step.Script != "" && len(step.Command) > 0 {
-		r.forbidden(fldPath.Child("script"), "script and command are mutually exclusive: remove one of them")
+		r.addForbidden(fldPath.Child("script"), "script and command are mutually exclusive: remove one of them")
 	}
 	if len(step.Params) > 0 {
-		r.forbidden(fldPath.Child("params"), "step params require a StepAction: set ref, or use the task's params")
+		r.addForbidden(fldPath.Child("params"), "step params require a StepAction: set ref, or use the task's params")
 	}
 	r.rejectWindowsScript(step.Script, fldPath.Child("script"))
 }
 
-func (r *report) rejectWindowsScript(script string, fldPath *field.Path) {
+func (r *validationReport) rejectWindowsScript(script string, fldPath *field.Path) {
 	if strings.HasPrefix(strings.TrimSpace(script), "#!win") {
-		r.forbidden(fldPath, "Windows scripts are not supported: use a Linux script")
+		r.addForbidden(fldPath, "Windows scripts are not supported: use a Linux script")
 	}
 }
 
-func (r *report) validateStepWithRef(step *crds.Step, fldPath *field.Path) {
+func (r *validationReport) validateStepWithRef(step *crds.Step, fldPath *field.Path) {
 	r.validateRef(step.Ref.Name, step.Ref.ResolverRef, fldPath.Child("ref"))
 	for _, candidate := range []struct {
 		field string
@@ -86,31 +87,31 @@ func (r *report) validateStepWithRef(step *crds.Step, fldPath *field.Path) {
 		{"volumeMounts", len(step.VolumeMounts) > 0}, {"results", len(step.Results) > 0},
 	} {
 		if candidate.isSet {
-			r.forbidden(fldPath.Child(candidate.field), "this field cannot be combined with ref: set it in the StepAction, or remove ref")
+			r.addForbidden(fldPath.Child(candidate.field), "this field cannot be combined with ref: set it in the StepAction, or remove ref")
 		}
 	}
 }
 
-func (r *report) validateCommonStepFields(spec *crds.TaskSpec, step *crds.Step, workspaces map[string]bool, fldPath *field.Path) {
+func (r *validationReport) validateCommonStepFields(spec *crds.TaskSpec, step *crds.Step, workspaces map[string]bool, fldPath *field.Path) {
 	r.validateTimeout(step.Timeout, fldPath.Child("timeout"))
 	r.validateStepOnError(step.OnError, fldPath.Child("onError"))
 	r.validateMounts(step.VolumeMounts, fldPath.Child("volumeMounts"))
 	r.validateWorkspaceUsages(step.Workspaces, workspaces, fldPath.Child("workspaces"))
 	r.validateStepResults(step.Results, fldPath.Child("results"))
 	r.validateWhen(step.When, fldPath.Child("when"))
-	r.validateRequests(spec, step, fldPath.Child("computeResources", "requests"))
+	r.validateResourceRequests(spec, step, fldPath.Child("computeResources", "requests"))
 }
 
-func (r *report) validateStepOnError(onError crds.OnErrorType, fldPath *field.Path) {
+func (r *validationReport) validateStepOnError(onError crds.OnErrorType, fldPath *field.Path) {
 	known := []crds.OnErrorType{crds.OnErrorContinue, crds.OnErrorStopAndFail}
-	if onError == "" || slices.Contains(known, onError) || strings.HasPrefix(string(onError), "$(params") && !r.resolved {
+	if onError == "" || slices.Contains(known, onError) || strings.HasPrefix(string(onError), "$(params") && !r.variablesSubstituted {
 		return
 	}
-	unsupported(r, fldPath, onError, known)
+	addUnsupported(r, fldPath, onError, known)
 }
 
-// validateRequests reports a request above its limit at the step, before pod creation fails.
-func (r *report) validateRequests(spec *crds.TaskSpec, step *crds.Step, fldPath *field.Path) {
+// validateResourceRequests reports a request that exceeds its limit, which would fail pod creation.
+func (r *validationReport) validateResourceRequests(spec *crds.TaskSpec, step *crds.Step, fldPath *field.Path) {
 	for _, resource := range sortedResources(step.ComputeResources.Requests) {
 		request := step.ComputeResources.Requests[resource]
 		limit, ok := step.ComputeResources.Limits[resource]
@@ -118,7 +119,7 @@ func (r *report) validateRequests(spec *crds.TaskSpec, step *crds.Step, fldPath 
 			limit, ok = spec.StepTemplate.ComputeResources.Limits[resource]
 		}
 		if ok && limit.Cmp(request) < 0 {
-			r.willFail(fldPath.Key(string(resource)), request.String(), "the request exceeds the limit of %s: lower the request, or raise the limit", limit.String())
+			r.warnRunWillFail(fldPath.Key(string(resource)), request.String(), "the request exceeds the limit of %s: lower the request, or raise the limit", limit.String())
 		}
 	}
 }
@@ -132,49 +133,49 @@ func sortedResources(list corev1.ResourceList) []corev1.ResourceName {
 	return names
 }
 
-func (r *report) validateStepVariables(step *crds.Step, i int, fldPath *field.Path, s *scope) {
-	text := fieldRules{checksAllRefs: true, stepIndex: i}
-	script := fieldRules{checksAllRefs: true, stepIndex: i, isScript: true, ownResults: stepResultNames(step.Results)}
+func (r *validationReport) validateStepVariables(step *crds.Step, i int, fldPath *field.Path, s *variableScope) {
+	text := fieldRules{tektonChecksAllRefs: true, stepIndex: i}
+	script := fieldRules{tektonChecksAllRefs: true, stepIndex: i, isScript: true, declaredStepResults: stepResultNames(step.Results)}
 	for _, item := range []struct {
-		field, validateString string
-		rules                 fieldRules
+		field, validateStringVariables string
+		rules                          fieldRules
 	}{
 		{"name", step.Name, text}, {"image", step.Image, text}, {"workingDir", step.WorkingDir, text},
 		{"onError", string(step.OnError), text}, {"script", step.Script, script},
 	} {
-		if mayHaveVariable(item.validateString) {
-			r.validateString(fldPath.Child(item.field), item.validateString, s, item.rules)
+		if mayHaveVariable(item.validateStringVariables) {
+			r.validateStringVariables(fldPath.Child(item.field), item.validateStringVariables, s, item.rules)
 		}
 	}
-	element := fieldRules{checksAllRefs: true, stepIndex: i, allowsArrayElement: true, allowsStepResults: true}
+	element := fieldRules{tektonChecksAllRefs: true, stepIndex: i, allowsArrayElement: true, allowsStepResults: true}
 	r.validateListVariables(fldPath.Child("command"), step.Command, s, element)
 	r.validateListVariables(fldPath.Child("args"), step.Args, s, element)
-	r.validateEnvVariables(fldPath.Child("env"), step.Env, s, fieldRules{checksAllRefs: true, stepIndex: i, allowsStepResults: true})
+	r.validateEnvVariables(fldPath.Child("env"), step.Env, s, fieldRules{tektonChecksAllRefs: true, stepIndex: i, allowsStepResults: true})
 	r.validateMountVariables(fldPath.Child("volumeMounts"), step.VolumeMounts, s, text)
 	r.validateOtherStepVariables(step, i, fldPath, s)
 }
 
-func (r *report) validateListVariables(fldPath *field.Path, list []string, s *scope, rules fieldRules) {
+func (r *validationReport) validateListVariables(fldPath *field.Path, list []string, s *variableScope, rules fieldRules) {
 	for i, item := range list {
 		if mayHaveVariable(item) {
-			r.validateString(fldPath.Index(i), item, s, rules)
+			r.validateStringVariables(fldPath.Index(i), item, s, rules)
 		}
 	}
 }
 
-func (r *report) validateEnvVariables(fldPath *field.Path, env []corev1.EnvVar, s *scope, rules fieldRules) {
+func (r *validationReport) validateEnvVariables(fldPath *field.Path, env []corev1.EnvVar, s *variableScope, rules fieldRules) {
 	for i, item := range env {
 		if mayHaveVariable(item.Value) {
-			r.validateString(fldPath.Index(i).Child("value"), item.Value, s, rules)
+			r.validateStringVariables(fldPath.Index(i).Child("value"), item.Value, s, rules)
 		}
 	}
 }
 
-func (r *report) validateMountVariables(fldPath *field.Path, mounts []corev1.VolumeMount, s *scope, rules fieldRules) {
+func (r *validationReport) validateMountVariables(fldPath *field.Path, mounts []corev1.VolumeMount, s *variableScope, rules fieldRules) {
 	for i, mount := range mounts {
-		r.validateString(fldPath.Index(i).Child("name"), mount.Name, s, rules)
-		r.validateString(fldPath.Index(i).Child("mountPath"), mount.MountPath, s, rules)
-		r.validateString(fldPath.Index(i).Child("subPath"), mount.SubPath, s, rules)
+		r.validateStringVariables(fldPath.Index(i).Child("name"), mount.Name, s, rules)
+		r.validateStringVariables(fldPath.Index(i).Child("mountPath"), mount.MountPath, s, rules)
+		r.validateStringVariables(fldPath.Index(i).Child("subPath"), mount.SubPath, s, rules)
 	}
 }
 
@@ -186,19 +187,20 @@ func stepResultNames(results []crds.StepResult) map[string]bool {
 	return names
 }
 
-// validateOtherStepVariables covers the fields that Tekton mostly checks only at run time.
-func (r *report) validateOtherStepVariables(step *crds.Step, i int, fldPath *field.Path, s *scope) {
+// validateOtherStepVariables checks the variables in a step's remaining fields, such as params and
+// when. Tekton checks most of these fields only at run time.
+func (r *validationReport) validateOtherStepVariables(step *crds.Step, i int, fldPath *field.Path, s *variableScope) {
 	given := fieldRules{stepIndex: i, allowsWholeValue: true, allowsStepResults: true}
 	inlined := given
-	inlined.isActionParam = true
-	walkStrings(step.Params, fldPath.Child("params"), func(fldPath *field.Path, text string) { r.validateString(fldPath, text, s, inlined) })
-	walkStrings(step.When, fldPath.Child("when"), func(fldPath *field.Path, text string) { r.validateString(fldPath, text, s, given) })
+	inlined.isStepActionParam = true
+	walkStrings(step.Params, fldPath.Child("params"), func(fldPath *field.Path, text string) { r.validateStringVariables(fldPath, text, s, inlined) })
+	walkStrings(step.When, fldPath.Child("when"), func(fldPath *field.Path, text string) { r.validateStringVariables(fldPath, text, s, given) })
 	walkStrings(step.Ref, fldPath.Child("ref"), func(fldPath *field.Path, text string) {
-		r.validateString(fldPath, text, s, fieldRules{stepIndex: i, allowsWholeValue: true})
+		r.validateStringVariables(fldPath, text, s, fieldRules{stepIndex: i, allowsWholeValue: true})
 	})
 	container := crds.Step{EnvFrom: step.EnvFrom, VolumeDevices: step.VolumeDevices, ImagePullPolicy: step.ImagePullPolicy}
 	walkStrings(container, fldPath, func(fldPath *field.Path, text string) {
-		r.validateString(fldPath, text, s, fieldRules{stepIndex: i, checksStepRefs: true})
+		r.validateStringVariables(fldPath, text, s, fieldRules{stepIndex: i, tektonChecksStepRefs: true})
 	})
 	rest := crds.Step{
 		ComputeResources: step.ComputeResources, SecurityContext: step.SecurityContext, Workspaces: step.Workspaces,
@@ -206,8 +208,12 @@ func (r *report) validateOtherStepVariables(step *crds.Step, i int, fldPath *fie
 	}
 	for j, env := range step.Env {
 		if env.ValueFrom != nil {
-			walkStrings(env.ValueFrom, fldPath.Child("env").Index(j).Child("valueFrom"), func(fldPath *field.Path, text string) { r.validateString(fldPath, text, s, fieldRules{stepIndex: i}) })
+			walkStrings(env.ValueFrom, fldPath.Child("env").Index(j).Child("valueFrom"), func(fldPath *field.Path, text string) {
+				r.validateStringVariables(fldPath, text, s, fieldRules{stepIndex: i})
+			})
 		}
 	}
-	walkStrings(rest, fldPath, func(fldPath *field.Path, text string) { r.validateString(fldPath, text, s, fieldRules{stepIndex: i}) })
+	walkStrings(rest, fldPath, func(fldPath *field.Path, text string) {
+		r.validateStringVariables(fldPath, text, s, fieldRules{stepIndex: i})
+	})
 }

@@ -11,15 +11,15 @@ import (
 
 // StepAction validates a StepAction, which cannot use its task's params or volumes.
 func StepAction(action *crds.StepAction, o Options) (errs field.ErrorList, warnings []string) {
-	r := &report{Options: o}
+	r := &validationReport{Options: o}
 	fldPath := field.NewPath("spec")
 	spec := &action.Spec
 	r.validateMetadata(&action.ObjectMeta)
 	if spec.Image == "" {
-		r.required(fldPath.Child("image"), "specify the image to run")
+		r.addRequired(fldPath.Child("image"), "specify the image to run")
 	}
 	if spec.Script != "" && len(spec.Command) > 0 {
-		r.forbidden(fldPath.Child("script"), "script and command are mutually exclusive: remove one of them")
+		r.addForbidden(fldPath.Child("script"), "script and command are mutually exclusive: remove one of them")
 	}
 	r.rejectWindowsScript(spec.Script, fldPath.Child("script"))
 	params := slices.Clone(spec.Params)
@@ -34,41 +34,42 @@ func StepAction(action *crds.StepAction, o Options) (errs field.ErrorList, warni
 	r.validateStepResults(spec.Results, fldPath.Child("results"))
 	r.validateActionMounts(spec, fldPath.Child("volumeMounts"))
 	r.validateActionVariables(spec, fldPath)
-	return r.result()
+	return r.errorsAndWarnings()
 }
 
-// validateActionMounts requires volume names to be params, because the task owns the volumes.
-func (r *report) validateActionMounts(spec *crds.StepActionSpec, fldPath *field.Path) {
+// validateActionMounts requires a StepAction to take its volume names from params, because the task
+// declares the volumes.
+func (r *validationReport) validateActionMounts(spec *crds.StepActionSpec, fldPath *field.Path) {
 	for i, mount := range spec.VolumeMounts {
 		name, whole := reference.Whole(mount.Name)
 		if _, isParam := reference.Of("params", name); !whole || !isParam {
-			r.invalid(fldPath.Index(i).Child("name"), mount.Name, "a StepAction must take its volume names from params: use $(params.<name>)")
+			r.addInvalid(fldPath.Index(i).Child("name"), mount.Name, "a StepAction must take its volume names from params: use $(params.<name>)")
 		}
 	}
 	r.validateActionMountPaths(spec.VolumeMounts, fldPath)
 }
 
-func (r *report) validateActionVariables(spec *crds.StepActionSpec, fldPath *field.Path) {
-	s := &scope{params: indexParams(spec.Params), isStepAction: true}
-	text := fieldRules{checksAllRefs: true, stepIndex: -1}
+func (r *validationReport) validateActionVariables(spec *crds.StepActionSpec, fldPath *field.Path) {
+	s := &variableScope{params: indexParams(spec.Params), isStepAction: true}
+	text := fieldRules{tektonChecksAllRefs: true, stepIndex: -1}
 	inScript := false
 	reference.Each(spec.Script, func(name string) {
 		_, isParam := reference.Of("params", name)
 		if isParam && !inScript {
-			r.forbidden(fldPath.Child("script"), "$(%s) in a script allows command injection: pass it in env, {name: X, value: $(%s)}, and use \"$X\"", name, name)
+			r.addForbidden(fldPath.Child("script"), "$(%s) in a script allows command injection: pass it in env, {name: X, value: $(%s)}, and use \"$X\"", name, name)
 		}
 		inScript = inScript || isParam
 	})
 	if !inScript {
-		r.validateString(fldPath.Child("script"), spec.Script, s, fieldRules{checksAllRefs: true, stepIndex: -1, ownResults: stepResultNames(spec.Results)})
+		r.validateStringVariables(fldPath.Child("script"), spec.Script, s, fieldRules{tektonChecksAllRefs: true, stepIndex: -1, declaredStepResults: stepResultNames(spec.Results)})
 	}
-	r.validateString(fldPath.Child("image"), spec.Image, s, text)
-	r.validateString(fldPath.Child("workingDir"), spec.WorkingDir, s, fieldRules{stepIndex: -1})
-	element := fieldRules{checksAllRefs: true, stepIndex: -1, allowsArrayElement: true, allowsStepResults: true}
+	r.validateStringVariables(fldPath.Child("image"), spec.Image, s, text)
+	r.validateStringVariables(fldPath.Child("workingDir"), spec.WorkingDir, s, fieldRules{stepIndex: -1})
+	element := fieldRules{tektonChecksAllRefs: true, stepIndex: -1, allowsArrayElement: true, allowsStepResults: true}
 	r.validateListVariables(fldPath.Child("command"), spec.Command, s, element)
 	r.validateListVariables(fldPath.Child("args"), spec.Args, s, element)
-	r.validateEnvVariables(fldPath.Child("env"), spec.Env, s, fieldRules{checksAllRefs: true, stepIndex: -1, allowsStepResults: true})
+	r.validateEnvVariables(fldPath.Child("env"), spec.Env, s, fieldRules{tektonChecksAllRefs: true, stepIndex: -1, allowsStepResults: true})
 	for i, mount := range spec.VolumeMounts {
-		r.validateString(fldPath.Child("volumeMounts").Index(i).Child("name"), mount.Name, s, text)
+		r.validateStringVariables(fldPath.Child("volumeMounts").Index(i).Child("name"), mount.Name, s, text)
 	}
 }

@@ -7,16 +7,16 @@ import (
 	"millrace/crds"
 )
 
-// stepIndex maps step names to steps. lookup also accepts the container name, step-NAME.
-type stepIndex map[string]indexedStep
+// stepsByName indexes a task's steps. Its lookup method also accepts a container name, step-NAME.
+type stepsByName map[string]indexedStep
 
 type indexedStep struct {
 	index   int
 	results map[string]bool // nil if a StepAction declares the results
 }
 
-func indexSteps(list []crds.Step) stepIndex {
-	all := make(stepIndex, len(list))
+func indexSteps(list []crds.Step) stepsByName {
+	all := make(stepsByName, len(list))
 	for i, step := range list {
 		n := indexedStep{index: i}
 		if step.Ref == nil {
@@ -34,12 +34,12 @@ func effectiveStepName(step crds.Step, i int) string {
 	return step.Name
 }
 
-func (s stepIndex) declaresResult(step, result string) bool {
+func (s stepsByName) declaresResult(step, result string) bool {
 	n, ok := s.lookup(step)
 	return ok && (n.results == nil || n.results[result])
 }
 
-func (s stepIndex) lookup(step string) (indexedStep, bool) {
+func (s stepsByName) lookup(step string) (indexedStep, bool) {
 	n, ok := s[step]
 	if !ok {
 		n, ok = s[strings.TrimPrefix(step, "step-")]
@@ -47,9 +47,9 @@ func (s stepIndex) lookup(step string) (indexedStep, bool) {
 	return n, ok
 }
 
-// earlierStepDeclares reports whether a step before the given index declares the result, which may
-// end in an index or key. A step that uses a StepAction may declare any result.
-func (s stepIndex) earlierStepDeclares(step, result string, before int) bool {
+// earlierStepDeclares reports whether the named step comes before the given index and declares the
+// result. result may end in an index or key. A step with a StepAction may declare any result.
+func (s stepsByName) earlierStepDeclares(step, result string, before int) bool {
 	n, ok := s.lookup(step)
 	if !ok || n.index >= before {
 		return false

@@ -9,61 +9,62 @@ import (
 
 // Task validates a Task, which must declare every param that it uses.
 func Task(task *crds.Task, o Options) (errs field.ErrorList, warnings []string) {
-	r := &report{Options: o}
+	r := &validationReport{Options: o}
 	fldPath := field.NewPath("spec")
 	r.validateMetadata(&task.ObjectMeta)
 	r.validateAnnotations(crds.KindTask, task.Annotations, nil)
 	r.validateTaskSpec(&task.Spec, fldPath)
 	r.requireObjectProperties(task.Spec.Params, fldPath.Child("params"))
 	r.validateTaskVariables(&task.Spec, fldPath, taskScope(&task.Spec))
-	return r.result()
+	return r.errorsAndWarnings()
 }
 
-// ResolvedTask strictly validates a task after variable substitution.
+// ResolvedTask validates a task after variable substitution, with Options.Strict set.
 func ResolvedTask(spec *crds.TaskSpec, fldPath *field.Path, o Options) field.ErrorList {
 	o.Strict = true
-	r := &report{Options: o, resolved: true}
+	r := &validationReport{Options: o, variablesSubstituted: true}
 	r.validateTaskSpec(spec, fldPath)
 	return r.errs
 }
 
-// TaskVariables returns the variable references in a task that fail a run with these param values.
+// TaskVariables returns an error for each variable in a task that is invalid for these param
+// values.
 func TaskVariables(spec *crds.TaskSpec, values map[string]crds.ParamValue, fldPath *field.Path) field.ErrorList {
-	r := &report{Options: Options{Strict: true, Artifacts: true}} // substitution enforces enable-artifacts
+	r := &validationReport{Options: Options{Strict: true, Artifacts: true}} // enable-artifacts is enforced later, during substitution
 	s := taskScope(spec)
-	s.suppliedRefs = map[string]bool{}
+	s.runSuppliedRefs = map[string]bool{}
 	for name, value := range values {
-		p := paramInfo{kind: defaulting.ValueType(value), keys: objectKeys(value)}
+		p := paramInfo{paramType: defaulting.ValueType(value), objectKeys: objectKeys(value)}
 		s.params[name] = p
-		// Admission requires brackets around a name with dots; a run does not.
-		s.suppliedRefs["params."+name] = p.kind == crds.ParamTypeString
+		// Accept $(params.a.b) for a string param named "a.b". Only admission requires brackets.
+		s.runSuppliedRefs["params."+name] = p.paramType == crds.ParamTypeString
 	}
 	r.validateTaskVariables(spec, fldPath, s)
 	return r.errs
 }
 
-// TooMany enforces MaxContainers. Call it before doing work for each step.
+// TooMany returns an error if a task exceeds MaxContainers. Call it before any per-step work.
 func TooMany(spec *crds.TaskSpec, fldPath *field.Path) field.ErrorList {
-	r := &report{Options: Options{Strict: true}}
+	r := &validationReport{Options: Options{Strict: true}}
 	r.validateContainerCount(spec, fldPath.Child("steps"))
 	return r.errs
 }
 
 // ReferringStep validates a step that refers to a StepAction.
 func ReferringStep(step *crds.Step, fldPath *field.Path, o Options) field.ErrorList {
-	r := &report{Options: o}
+	r := &validationReport{Options: o}
 	r.validateStepWithRef(step, fldPath)
 	return r.errs
 }
 
 // DeclaredParams validates param declarations.
 func DeclaredParams(specs crds.ParamSpecs, fldPath *field.Path, o Options) field.ErrorList {
-	r := &report{Options: o}
+	r := &validationReport{Options: o}
 	r.validateParamSpecs(specs, fldPath)
 	return r.errs
 }
 
-func (r *report) validateTaskSpec(spec *crds.TaskSpec, fldPath *field.Path) {
+func (r *validationReport) validateTaskSpec(spec *crds.TaskSpec, fldPath *field.Path) {
 	r.validateSteps(spec, fldPath.Child("steps"))
 	if spec.StepTemplate != nil {
 		r.validateMounts(spec.StepTemplate.VolumeMounts, fldPath.Child("stepTemplate", "volumeMounts"))
@@ -76,23 +77,26 @@ func (r *report) validateTaskSpec(spec *crds.TaskSpec, fldPath *field.Path) {
 	r.validateTaskResults(spec, fldPath.Child("results"))
 }
 
-func (r *report) validateTaskVariables(spec *crds.TaskSpec, fldPath *field.Path, s *scope) {
+func (r *validationReport) validateTaskVariables(spec *crds.TaskSpec, fldPath *field.Path, s *variableScope) {
 	for i := range spec.Steps {
 		r.validateStepVariables(&spec.Steps[i], i, fldPath.Child("steps").Index(i), s)
 	}
-	validate := func(fldPath *field.Path, text string) { r.validateString(fldPath, text, s, fieldRules{stepIndex: -1}) }
+	validate := func(fldPath *field.Path, text string) {
+		r.validateStringVariables(fldPath, text, s, fieldRules{stepIndex: -1})
+	}
 	r.validateTemplateVariables(spec, fldPath.Child("stepTemplate"), s)
 	for i := range spec.Sidecars {
 		r.validateSidecarVariables(&spec.Sidecars[i], fldPath.Child("sidecars").Index(i), s)
 	}
 	walkStrings(spec.Volumes, fldPath.Child("volumes"), validate)
 	for i, w := range spec.Workspaces {
-		r.validateString(fldPath.Child("workspaces").Index(i).Child("mountPath"), w.MountPath, s, fieldRules{stepIndex: -1})
+		r.validateStringVariables(fldPath.Child("workspaces").Index(i).Child("mountPath"), w.MountPath, s, fieldRules{stepIndex: -1})
 	}
 }
 
-// validateTemplateVariables rejects only misplaced step results and artifacts, as Tekton does.
-func (r *report) validateTemplateVariables(spec *crds.TaskSpec, fldPath *field.Path, s *scope) {
+// validateTemplateVariables checks the variables in stepTemplate. As in Tekton, the only errors are
+// step results or artifacts in fields that do not support them.
+func (r *validationReport) validateTemplateVariables(spec *crds.TaskSpec, fldPath *field.Path, s *variableScope) {
 	if spec.StepTemplate == nil {
 		return
 	}
@@ -103,15 +107,15 @@ func (r *report) validateTemplateVariables(spec *crds.TaskSpec, fldPath *field.P
 	}
 	withStepResults.Image, withStepResults.WorkingDir, withStepResults.ImagePullPolicy = "", "", ""
 	withStepResults.EnvFrom, withStepResults.VolumeMounts, withStepResults.VolumeDevices = nil, nil, nil
-	rules := fieldRules{stepIndex: len(spec.Steps), allowsArrayElement: true, checksStepRefs: true}
-	walkStrings(withoutStepResults, fldPath, func(fldPath *field.Path, text string) { r.validateString(fldPath, text, s, rules) })
+	rules := fieldRules{stepIndex: len(spec.Steps), allowsArrayElement: true, tektonChecksStepRefs: true}
+	walkStrings(withoutStepResults, fldPath, func(fldPath *field.Path, text string) { r.validateStringVariables(fldPath, text, s, rules) })
 	rules.allowsStepResults = true
-	walkStrings(withStepResults, fldPath, func(fldPath *field.Path, text string) { r.validateString(fldPath, text, s, rules) })
+	walkStrings(withStepResults, fldPath, func(fldPath *field.Path, text string) { r.validateStringVariables(fldPath, text, s, rules) })
 }
 
-func (r *report) validateSidecarVariables(sidecar *crds.Sidecar, fldPath *field.Path, s *scope) {
+func (r *validationReport) validateSidecarVariables(sidecar *crds.Sidecar, fldPath *field.Path, s *variableScope) {
 	walkStrings(sidecar, fldPath, func(fldPath *field.Path, text string) {
-		r.validateString(fldPath, text, s, fieldRules{stepIndex: -1, allowsArrayElement: true})
+		r.validateStringVariables(fldPath, text, s, fieldRules{stepIndex: -1, allowsArrayElement: true})
 	})
-	r.warnInjection(fldPath.Child("script"), sidecar.Script)
+	r.warnScriptInjection(fldPath.Child("script"), sidecar.Script)
 }

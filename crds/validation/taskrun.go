@@ -15,7 +15,7 @@ import (
 // TaskRun validates a TaskRun and its embedded task, which may use the run's params and workspaces
 // without declaring them.
 func TaskRun(run *crds.TaskRun, o Options) (errs field.ErrorList, warnings []string) {
-	r := &report{Options: o}
+	r := &validationReport{Options: o}
 	r.validateMetadata(&run.ObjectMeta)
 	r.validateAnnotations(crds.KindTaskRun, run.Annotations, nil)
 	r.validateTaskRunSpec(&run.Spec, field.NewPath("spec"))
@@ -23,27 +23,28 @@ func TaskRun(run *crds.TaskRun, o Options) (errs field.ErrorList, warnings []str
 	if task := run.Spec.TaskSpec; task != nil {
 		fldPath := field.NewPath("spec", "taskSpec")
 		s := taskScope(task)
-		r.validateSuppliedNames(run.Spec.Params, s.params, field.NewPath("spec", "params"))
+		r.validateSuppliedParamNames(run.Spec.Params, s.params, field.NewPath("spec", "params"))
 		s.addRunInputs(run.Spec.Params, run.Spec.Workspaces)
-		s.keepArrays(task.Params)
+		s.restoreArrayTypes(task.Params)
 		r.validateTaskSpec(task, fldPath)
 		r.requireObjectProperties(task.Params, fldPath.Child("params"))
 		r.validateTaskVariables(task, fldPath, s)
 		r.validateSuppliedParams(run.Spec.Params, task.Params, fldPath.Child("params"))
 	}
-	return r.result()
+	return r.errorsAndWarnings()
 }
 
-// RunningTaskRun strictly validates a run before it starts. [ResolvedTask] checks its task.
+// RunningTaskRun validates a run in the reconciler, before the run starts, with Options.Strict set.
+// It does not check the run's task; use [ResolvedTask] for that.
 func RunningTaskRun(run *crds.TaskRun, o Options) field.ErrorList {
 	o.Strict = true
-	r := &report{Options: o}
+	r := &validationReport{Options: o}
 	r.validateMetadata(&run.ObjectMeta)
 	r.validateTaskRunSpec(&run.Spec, field.NewPath("spec"))
 	return r.errs
 }
 
-func (r *report) validateTaskRunSpec(spec *crds.TaskRunSpec, fldPath *field.Path) {
+func (r *validationReport) validateTaskRunSpec(spec *crds.TaskRunSpec, fldPath *field.Path) {
 	r.validateTaskRefOrSpec(spec, fldPath)
 	r.validateInlineSpec(spec.TaskSpec != nil, "taskrun", fldPath, "task")
 	r.validateBetaOverrides(len(spec.StepSpecs), len(spec.SidecarSpecs), spec.ComputeResources != nil, fldPath)
@@ -59,18 +60,18 @@ func (r *report) validateTaskRunSpec(spec *crds.TaskRunSpec, fldPath *field.Path
 	}
 	r.validateTaskRunStatus(spec, fldPath)
 	if spec.Retries < 0 {
-		r.invalid(fldPath.Child("retries"), spec.Retries, "must not be negative: use 0 for no retries")
+		r.addInvalid(fldPath.Child("retries"), spec.Retries, "must not be negative: use 0 for no retries")
 	}
 	r.validateTimeout(spec.Timeout, fldPath.Child("timeout"))
 	r.validatePodTemplate(spec.PodTemplate, fldPath.Child("podTemplate"))
 }
 
-func (r *report) validateTaskRefOrSpec(spec *crds.TaskRunSpec, fldPath *field.Path) {
+func (r *validationReport) validateTaskRefOrSpec(spec *crds.TaskRunSpec, fldPath *field.Path) {
 	switch {
 	case spec.TaskRef == nil && spec.TaskSpec == nil:
-		r.required(fldPath.Child("taskRef"), "specify taskRef or taskSpec")
+		r.addRequired(fldPath.Child("taskRef"), "specify taskRef or taskSpec")
 	case spec.TaskRef != nil && spec.TaskSpec != nil:
-		r.forbidden(fldPath.Child("taskSpec"), "taskRef and taskSpec are mutually exclusive: remove one of them")
+		r.addForbidden(fldPath.Child("taskSpec"), "taskRef and taskSpec are mutually exclusive: remove one of them")
 	}
 	if ref := spec.TaskRef; ref != nil {
 		r.validateRef(ref.Name, ref.ResolverRef, fldPath.Child("taskRef"))
@@ -78,81 +79,82 @@ func (r *report) validateTaskRefOrSpec(spec *crds.TaskRunSpec, fldPath *field.Pa
 	}
 }
 
-func (r *report) validateTaskKindAndName(ref *crds.TaskRef, fldPath *field.Path) {
+func (r *validationReport) validateTaskKindAndName(ref *crds.TaskRef, fldPath *field.Path) {
 	if ref.Kind != "" && !strings.EqualFold(ref.Kind, crds.KindTask) && ref.Resolver == "" {
 		r.warn(fldPath.Child("kind"), "kind %q is ignored and the Task of this name is used: set it to %s, or remove it", truncate(ref.Kind), crds.KindTask)
 	}
 	if len(ref.Name) > maxNameLength {
-		r.willFail(fldPath.Child("name"), ref.Name, "the name is used as a label value, which allows %d characters: shorten the Task's name", maxNameLength)
+		r.warnRunWillFail(fldPath.Child("name"), ref.Name, "the name is used as a label value, which allows %d characters: shorten the Task's name", maxNameLength)
 	}
 }
 
-func (r *report) validateTaskRunStatus(spec *crds.TaskRunSpec, fldPath *field.Path) {
+func (r *validationReport) validateTaskRunStatus(spec *crds.TaskRunSpec, fldPath *field.Path) {
 	known := []crds.TaskRunSpecStatus{crds.TaskRunSpecStatusCancelled, crds.TaskRunSpecStatusPending}
 	if spec.Status != "" && !slices.Contains(known, spec.Status) {
-		unsupported(r, fldPath.Child("status"), spec.Status, known)
+		addUnsupported(r, fldPath.Child("status"), spec.Status, known)
 	}
 }
 
-// validateStatusMessage applies only at admission, because a stray message does not harm a run.
-func (r *report) validateStatusMessage(spec *crds.TaskRunSpec, fldPath *field.Path) {
+// validateStatusMessage rejects a statusMessage without a status. Only admission calls it, because
+// the message does not harm a run.
+func (r *validationReport) validateStatusMessage(spec *crds.TaskRunSpec, fldPath *field.Path) {
 	if spec.Status == "" && spec.StatusMessage != "" {
-		r.forbidden(fldPath.Child("statusMessage"), "statusMessage requires status: set status, or remove statusMessage")
+		r.addForbidden(fldPath.Child("statusMessage"), "statusMessage requires status: set status, or remove statusMessage")
 	}
 }
 
-func (r *report) validateTimeout(limit *metav1.Duration, fldPath *field.Path) {
+func (r *validationReport) validateTimeout(limit *metav1.Duration, fldPath *field.Path) {
 	if limit != nil && limit.Duration < 0 {
-		r.invalid(fldPath, limit.Duration.String(), "must not be negative: use a duration such as 90s or 1h30m, or 0 for no timeout")
+		r.addInvalid(fldPath, limit.Duration.String(), "must not be negative: use a duration such as 90s or 1h30m, or 0 for no timeout")
 	}
 }
 
-func (r *report) validateStepSpecs(specs []crds.TaskRunStepSpec, fldPath *field.Path) {
+func (r *validationReport) validateStepSpecs(specs []crds.TaskRunStepSpec, fldPath *field.Path) {
 	r.validateOverrideNames(len(specs), func(i int) string { return specs[i].Name }, "step", fldPath)
 }
 
-func (r *report) validateSidecarSpecs(specs []crds.TaskRunSidecarSpec, fldPath *field.Path) {
+func (r *validationReport) validateSidecarSpecs(specs []crds.TaskRunSidecarSpec, fldPath *field.Path) {
 	r.validateOverrideNames(len(specs), func(i int) string { return specs[i].Name }, "sidecar", fldPath)
 }
 
-func (r *report) validateOverrideNames(n int, name func(int) string, containerKind string, fldPath *field.Path) {
+func (r *validationReport) validateOverrideNames(n int, name func(int) string, containerKind string, fldPath *field.Path) {
 	seen := make(map[string]bool, n)
 	for i := range n {
 		switch lower := strings.ToLower(name(i)); {
 		case lower == "":
-			r.required(fldPath.Index(i).Child("name"), "specify the name of the %s", containerKind)
+			r.addRequired(fldPath.Index(i).Child("name"), "specify the name of the %s", containerKind)
 		case seen[lower]:
-			r.invalid(fldPath.Index(i).Child("name"), name(i), "duplicate entry for this %s (names are case-insensitive): remove one of them", containerKind)
+			r.addInvalid(fldPath.Index(i).Child("name"), name(i), "duplicate entry for this %s (names are case-insensitive): remove one of them", containerKind)
 		default:
 			seen[lower] = true
 		}
 	}
 }
 
-func (r *report) rejectStepLevelResources(specs []crds.TaskRunStepSpec, fldPath *field.Path) {
+func (r *validationReport) rejectStepLevelResources(specs []crds.TaskRunStepSpec, fldPath *field.Path) {
 	for i, spec := range specs {
 		c := spec.ComputeResources
 		if len(c.Limits) > 0 || len(c.Requests) > 0 || len(c.Claims) > 0 {
-			r.forbidden(fldPath.Index(i).Child("computeResources"), "step-level and task-level computeResources are mutually exclusive: remove one of them")
+			r.addForbidden(fldPath.Index(i).Child("computeResources"), "step-level and task-level computeResources are mutually exclusive: remove one of them")
 			continue
 		}
 		r.warn(fldPath.Index(i), "this entry has no effect with task-level computeResources: remove it")
 	}
 }
 
-// validatePodTemplate rejects forbidden variables, unless the default pod template set them.
-func (r *report) validatePodTemplate(template *crds.PodTemplate, fldPath *field.Path) {
+// validatePodTemplate rejects forbidden env variables, unless the default pod template set them.
+func (r *validationReport) validatePodTemplate(template *crds.PodTemplate, fldPath *field.Path) {
 	if template == nil {
 		return
 	}
 	for i, env := range template.Env {
-		if slices.Contains(r.ForbiddenEnv, env.Name) && !r.isDefaultEnv(env) {
-			r.forbidden(fldPath.Child("env").Index(i).Child("name"), "%s is listed in default-forbidden-env in the config-defaults ConfigMap: remove it from the pod template", env.Name)
+		if slices.Contains(r.ForbiddenEnv, env.Name) && !r.isInDefaultPodTemplate(env) {
+			r.addForbidden(fldPath.Child("env").Index(i).Child("name"), "%s is listed in default-forbidden-env in the config-defaults ConfigMap: remove it from the pod template", env.Name)
 		}
 	}
 }
 
-func (r *report) isDefaultEnv(env corev1.EnvVar) bool {
+func (r *validationReport) isInDefaultPodTemplate(env corev1.EnvVar) bool {
 	template := r.Defaults.PodTemplate
 	return template != nil && slices.ContainsFunc(template.Env, func(e corev1.EnvVar) bool { return equality.Semantic.DeepEqual(e, env) })
 }

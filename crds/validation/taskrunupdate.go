@@ -9,7 +9,7 @@ import (
 // TaskRunUpdate rejects spec changes, except to status and statusMessage before the run completes.
 // It compares the specs after defaulting, so omitting a default is not a change.
 func TaskRunUpdate(updated, old *crds.TaskRun, o Options) field.ErrorList {
-	r := &report{Options: o}
+	r := &validationReport{Options: o}
 	r.validateImmutable(changedFields(updated, old, func(run *crds.TaskRun) crds.TaskRunSpec { return run.Spec }, o.Defaults.TaskRun), updatePolicy{
 		started:        old.HasStarted() || old.Status.TaskSpec != nil || len(old.Status.RetriesStatus) > 0,
 		completed:      old.IsDone(),

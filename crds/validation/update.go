@@ -18,23 +18,24 @@ type updatePolicy struct {
 	cancelStatus       string   // the spec.status value that cancels the run
 }
 
-// validateImmutable rejects changes to immutable fields. As in Tekton, pending runs are included.
-func (r *report) validateImmutable(changed []string, policy updatePolicy) {
+// validateImmutable rejects changes to immutable spec fields, even in a pending run, as Tekton
+// does.
+func (r *validationReport) validateImmutable(changed []string, policy updatePolicy) {
 	fldPath := field.NewPath("spec")
 	for _, name := range changed {
 		switch fldPath := fldPath.Child(name); {
 		case name == "managedBy":
-			r.forbidden(fldPath, "managedBy cannot be changed: create a new run")
+			r.addForbidden(fldPath, "managedBy cannot be changed: create a new run")
 		case policy.completed:
-			r.forbidden(fldPath, "the run has completed and cannot be changed: create a new run")
+			r.addForbidden(fldPath, "the run has completed and cannot be changed: create a new run")
 		case policy.started && !slices.Contains(policy.mutableFields, name):
-			r.forbidden(fldPath, "the run has started and only %s can be changed: create a new run", strings.Join(policy.mutableFields, " and "))
+			r.addForbidden(fldPath, "the run has started and only %s can be changed: create a new run", strings.Join(policy.mutableFields, " and "))
 		case !slices.Contains(policy.mutableFields, name):
-			r.forbidden(fldPath, "only %s can be changed, even before the run starts: create a new run", strings.Join(policy.mutableFields, " and "))
+			r.addForbidden(fldPath, "only %s can be changed, even before the run starts: create a new run", strings.Join(policy.mutableFields, " and "))
 		}
 	}
 	if policy.started && !policy.completed && policy.becomesPending {
-		r.forbidden(fldPath.Child("status"), "a run that has started cannot become pending: to stop it, use %s", policy.cancelStatus)
+		r.addForbidden(fldPath.Child("status"), "a run that has started cannot become pending: to stop it, use %s", policy.cancelStatus)
 	}
 }
 
@@ -48,7 +49,8 @@ func changedFields[T, S any](updated, old *T, spec func(*T) S, applyDefaults fun
 	return names
 }
 
-// diffFields compares semantically: a nil list equals an empty list, and 60m equals 1h.
+// diffFields returns the JSON names of the fields that differ. It compares semantically: a nil list
+// equals an empty list, and 60m equals 1h.
 func diffFields[S any](updated, old S) []string {
 	var names []string
 	a, b := reflect.ValueOf(updated), reflect.ValueOf(old)

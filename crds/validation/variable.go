@@ -13,28 +13,28 @@ import (
 	"millrace/crds/reference"
 )
 
-// A scope holds the names that the variables in one task can refer to.
-type scope struct {
+// A variableScope holds the names that the variables in one task can refer to.
+type variableScope struct {
 	params           map[string]paramInfo
-	parent           *scope          // the enclosing pipeline's scope, or nil
-	suppliedRefs     map[string]bool // references that the run replaces although they are not declared
+	pipelineScope    *variableScope  // the enclosing pipeline's scope, or nil
+	runSuppliedRefs  map[string]bool // variables that are valid because the run supplies their values
 	passedParams     map[string]bool // undeclared params that the pipeline task passes
 	results          map[string]bool
 	workspaces       map[string]bool
-	steps            stepIndex
+	steps            stepsByName
 	allowsUndeclared bool // an enclosing pipeline may supply more params and workspaces
-	isStepAction     bool // the scope of a StepAction, whose task declares workspaces and results
-	isPipeline       bool // the scope of a Pipeline; Tekton does not check its arrays in embedded tasks
+	isStepAction     bool // the scope is a StepAction's, so the task's workspaces and results are unknown
+	isPipeline       bool // the scope is a Pipeline's; misusing its array params in an embedded task is only a warning
 }
 
 type paramInfo struct {
-	kind  crds.ParamType
-	keys  map[string]crds.PropertySpec // an object's keys, or nil if unknown
-	value *crds.ParamValue             // the run's value, or nil if unknown
+	paramType  crds.ParamType
+	objectKeys map[string]crds.PropertySpec // an object's keys, or nil if unknown
+	runValue   *crds.ParamValue             // the run's value, or nil if unknown
 }
 
-func taskScope(spec *crds.TaskSpec) *scope {
-	s := &scope{
+func taskScope(spec *crds.TaskSpec) *variableScope {
+	s := &variableScope{
 		params:     indexParams(spec.Params),
 		results:    make(map[string]bool, len(spec.Results)),
 		workspaces: declaredWorkspaces(spec),
@@ -57,21 +57,22 @@ func declaredWorkspaces(spec *crds.TaskSpec) map[string]bool {
 func indexParams(specs crds.ParamSpecs) map[string]paramInfo {
 	params := make(map[string]paramInfo, len(specs))
 	for _, spec := range specs {
-		params[spec.Name] = paramInfo{kind: defaulting.ParamType(spec), keys: maps.Clone(spec.Properties)}
+		params[spec.Name] = paramInfo{paramType: defaulting.ParamType(spec), objectKeys: maps.Clone(spec.Properties)}
 	}
 	return params
 }
 
-// addRunInputs adds a run's params and workspaces. Values set the type; declared keys are kept.
-func (s *scope) addRunInputs(params crds.Params, workspaces []crds.WorkspaceBinding) {
+// addRunInputs adds a run's params and workspaces to the scope. A param takes the type of the run's
+// value, but keeps its declared object keys.
+func (s *variableScope) addRunInputs(params crds.Params, workspaces []crds.WorkspaceBinding) {
 	for i, p := range params {
 		declared := s.params[p.Name]
-		if !slices.ContainsFunc(p.Value.ArrayVal, mayHaveVariable) { // a reference could change the array's length
-			declared.value = &params[i].Value
+		if !slices.ContainsFunc(p.Value.ArrayVal, mayHaveVariable) { // skip an array with variables, whose final length is unknown
+			declared.runValue = &params[i].Value
 		}
-		declared.kind = defaulting.ValueType(p.Value)
-		if declared.keys == nil {
-			declared.keys = objectKeys(p.Value)
+		declared.paramType = defaulting.ValueType(p.Value)
+		if declared.objectKeys == nil {
+			declared.objectKeys = objectKeys(p.Value)
 		}
 		s.params[p.Name] = declared
 	}
@@ -80,11 +81,12 @@ func (s *scope) addRunInputs(params crds.Params, workspaces []crds.WorkspaceBind
 	}
 }
 
-// keepArrays restores declared array types, which Tekton checks regardless of the value.
-func (s *scope) keepArrays(specs crds.ParamSpecs) {
+// restoreArrayTypes resets params declared as arrays to type array, whatever value the run passes.
+// Tekton validates them by their declared type.
+func (s *variableScope) restoreArrayTypes(specs crds.ParamSpecs) {
 	for _, spec := range specs {
 		if p := s.params[spec.Name]; defaulting.ParamType(spec) == crds.ParamTypeArray {
-			p.kind = crds.ParamTypeArray
+			p.paramType = crds.ParamTypeArray
 			s.params[spec.Name] = p
 		}
 	}
@@ -103,34 +105,34 @@ func objectKeys(value crds.ParamValue) map[string]crds.PropertySpec {
 
 // A fieldRules value specifies which variables a string field accepts.
 type fieldRules struct {
-	checksAllRefs      bool            // Tekton's admission checks all variables in this field
-	allowsArrayElement bool            // an array can replace a whole element, as in command and args
-	allowsWholeValue   bool            // an array or object can replace the whole string
-	checksStepRefs     bool            // Tekton's admission checks step results and artifacts in this field
-	allowsStepResults  bool            // results of earlier steps are available
-	isActionParam      bool            // a param of a StepAction, which Tekton validates after inlining it
-	isScript           bool            // the field is a script
-	stepIndex          int             // the step's index, or -1 outside steps
-	ownResults         map[string]bool // the step's own results; set only for its script
+	tektonChecksAllRefs  bool            // Tekton's admission checks all variables in this field
+	allowsArrayElement   bool            // an array param may be a whole list element, as in command and args
+	allowsWholeValue     bool            // an array or object param may be the field's entire value
+	tektonChecksStepRefs bool            // Tekton's admission checks step results and artifacts in this field
+	allowsStepResults    bool            // results of earlier steps are available
+	isStepActionParam    bool            // the field is a param passed to a StepAction, which Tekton checks only at run time
+	isScript             bool            // the field is a script
+	stepIndex            int             // the step's index, or -1 outside steps
+	declaredStepResults  map[string]bool // the results that this step declares; set only for the script field
 }
 
 // A refProblem explains why a variable reference is invalid.
 type refProblem struct {
-	rejected         bool // an error where Tekton checks the field; otherwise a warning
+	isError          bool // the problem is an error in fields that Tekton checks, and a warning in others
 	failsRun         bool // the run fails even if admission accepts the reference
-	misplacedStepRef bool // an error in fields with checksStepRefs
+	misplacedStepRef bool // a step result or artifact is not allowed here; see fieldRules.tektonChecksStepRefs
 	message          string
 }
 
 func refError(format string, args ...any) *refProblem {
-	return &refProblem{rejected: true, message: fmt.Sprintf(format, args...)}
+	return &refProblem{isError: true, message: fmt.Sprintf(format, args...)}
 }
 func refWarning(format string, args ...any) *refProblem {
 	return &refProblem{message: fmt.Sprintf(format, args...)}
 }
 
-// validateString checks the variable references in a string and reports at most one rejection.
-func (r *report) validateString(fldPath *field.Path, text string, s *scope, rules fieldRules) {
+// validateStringVariables checks the variable references in a string. It adds at most one error.
+func (r *validationReport) validateStringVariables(fldPath *field.Path, text string, s *variableScope, rules fieldRules) {
 	if !mayHaveVariable(text) {
 		return
 	}
@@ -141,31 +143,31 @@ func (r *report) validateString(fldPath *field.Path, text string, s *scope, rule
 			f = checkArtifactPlacement(name, rules)
 		}
 		switch {
-		case f == nil || rejected || s.suppliedRefs[name]:
-		case f.rejected && rules.checksAllRefs, f.misplacedStepRef && rules.checksStepRefs:
+		case f == nil || rejected || s.runSuppliedRefs[name]:
+		case f.isError && rules.tektonChecksAllRefs, f.misplacedStepRef && rules.tektonChecksStepRefs:
 			rejected = true
-			r.invalid(fldPath, field.OmitValueType{}, "$(%s): %s", truncate(name), f.message)
-		case s.isPassed(name):
-		case f.failsRun || f.rejected && rules.isActionParam:
-			r.willFail(fldPath, field.OmitValueType{}, "$(%s): %s", truncate(name), f.message)
+			r.addInvalid(fldPath, field.OmitValueType{}, "$(%s): %s", truncate(name), f.message)
+		case s.isPassedParam(name):
+		case f.failsRun || f.isError && rules.isStepActionParam:
+			r.warnRunWillFail(fldPath, field.OmitValueType{}, "$(%s): %s", truncate(name), f.message)
 		default:
 			r.warn(fldPath, "$(%s): %s", truncate(name), f.message)
 		}
 	})
 	if rules.isScript {
-		r.warnInjection(fldPath, text)
+		r.warnScriptInjection(fldPath, text)
 	}
 }
 
-func (s *scope) isPassed(name string) bool {
+func (s *variableScope) isPassedParam(name string) bool {
 	v, ok := reference.Of("params", name)
 	return ok && s.passedParams[v.Name]
 }
 
 func mayHaveVariable(text string) bool { return strings.Contains(text, "$(") }
 
-// warnInjection warns of params in a script, because their values can inject commands.
-func (r *report) warnInjection(fldPath *field.Path, script string) {
+// warnScriptInjection warns of params in a script, because their values can inject commands.
+func (r *validationReport) warnScriptInjection(fldPath *field.Path, script string) {
 	first := ""
 	reference.Each(script, func(name string) {
 		if _, ok := reference.Of("params", strings.TrimPrefix(name, "inputs.")); ok && first == "" {
@@ -177,21 +179,22 @@ func (r *report) warnInjection(fldPath *field.Path, script string) {
 	}
 }
 
-// checkReference returns nil for a valid reference or a non-Tekton one, such as $(date).
-func (s *scope) checkReference(name, text string, rules fieldRules) *refProblem {
+// checkReference returns the problem with a variable reference, or nil if it is valid. It ignores
+// shell syntax such as $(date).
+func (s *variableScope) checkReference(name, text string, rules fieldRules) *refProblem {
 	switch {
 	case strings.HasPrefix(name, "params.") || strings.HasPrefix(name, "params["):
 		return s.checkParam(name, text, rules)
 	case strings.HasPrefix(name, "inputs.params."):
 		return s.checkLegacyParam(strings.TrimPrefix(name, "inputs."), text, rules)
 	case strings.HasPrefix(name, "context.task"):
-		return checkContext(name, rules)
+		return checkContextVariable(name, rules)
 	case strings.HasPrefix(name, "results.") || strings.HasPrefix(name, "results["):
 		return s.checkResult(name, rules)
-	case strings.HasPrefix(name, "step.results.") && rules.ownResults != nil:
-		return checkOwnResult(name, rules)
+	case strings.HasPrefix(name, "step.results.") && rules.declaredStepResults != nil:
+		return checkCurrentStepResult(name, rules)
 	case reference.IsArtifact(name):
-		return &refProblem{rejected: true, misplacedStepRef: true, failsRun: rules.stepIndex >= 0, message: artifactsDisabledMessage}
+		return &refProblem{isError: true, misplacedStepRef: true, failsRun: rules.stepIndex >= 0, message: artifactsDisabledMessage}
 	case reference.IsStepResult(name):
 		return s.checkStepResult(name, rules)
 	case strings.HasPrefix(name, "workspaces.") && !s.allowsUndeclared && !s.isStepAction:
@@ -201,15 +204,16 @@ func (s *scope) checkReference(name, text string, rules fieldRules) *refProblem 
 	}
 }
 
-// checkLegacyParam never rejects, because Tekton substitutes $(inputs.params.*) unchecked.
-func (s *scope) checkLegacyParam(name, text string, rules fieldRules) *refProblem {
+// checkLegacyParam checks a deprecated $(inputs.params.*) reference. Admission only warns about it,
+// because Tekton does not check this form.
+func (s *variableScope) checkLegacyParam(name, text string, rules fieldRules) *refProblem {
 	if f := s.checkParam(name, text, rules); f != nil {
 		return &refProblem{failsRun: f.failsRun, message: f.message}
 	}
 	return &refProblem{message: fmt.Sprintf("deprecated syntax: use $(%s)", truncate(name))}
 }
 
-func (s *scope) checkParam(name, text string, rules fieldRules) *refProblem {
+func (s *variableScope) checkParam(name, text string, rules fieldRules) *refProblem {
 	v, ok := reference.Of("params", name)
 	if hasTooManyDots(v) && strings.HasPrefix(name, "params.") {
 		return refError("too many dots: if the param's name contains dots, use $(params[\"<name>\"])")
@@ -221,14 +225,14 @@ func (s *scope) checkParam(name, text string, rules fieldRules) *refProblem {
 	case isUnquotedBracket(name, ok):
 		return unquotedBracketWarning()
 	case !ok || !declared:
-		return s.unknownParam(name)
-	case known.kind == crds.ParamTypeArray:
+		return s.unknownParamProblem(name)
+	case known.paramType == crds.ParamTypeArray:
 		f := checkArrayParam(v, known, text, rules)
-		if _, isLocal := s.params[v.Name]; f != nil && !isLocal && s.parent.isPipeline {
-			f.rejected, f.failsRun = false, rules.checksAllRefs
+		if _, isLocal := s.params[v.Name]; f != nil && !isLocal && s.pipelineScope.isPipeline {
+			f.isError, f.failsRun = false, rules.tektonChecksAllRefs
 		}
 		return f
-	case known.kind == crds.ParamTypeObject:
+	case known.paramType == crds.ParamTypeObject:
 		return s.checkObjectParam(v, known, rules)
 	case v.Rest == "" || v.Whole() && rules.allowsWholeValue || s.declaresParam(v.Name+v.Rest):
 		return nil
@@ -246,35 +250,35 @@ func unquotedBracketWarning() *refProblem {
 	return refWarning("invalid param reference: use $(params.<name>) or $(params[\"<name>\"])")
 }
 
-func (s *scope) lookupParam(name string) (paramInfo, bool) {
+func (s *variableScope) lookupParam(name string) (paramInfo, bool) {
 	known, declared := s.params[name]
-	if !declared && s.parent != nil {
-		return s.parent.lookupParam(name)
+	if !declared && s.pipelineScope != nil {
+		return s.pipelineScope.lookupParam(name)
 	}
 	return known, declared
 }
 
-func (s *scope) declaresParam(name string) bool {
+func (s *variableScope) declaresParam(name string) bool {
 	_, declared := s.lookupParam(name)
 	return declared
 }
 
-func (s *scope) unknownParam(name string) *refProblem {
+func (s *variableScope) unknownParamProblem(name string) *refProblem {
 	if dotted := strings.TrimPrefix(name, "params."); s.declaresParam(dotted) {
 		return refError("a param name that contains a dot needs brackets: use $(params[%q])", truncate(dotted))
 	}
 	return refError("non-existent variable: declare it in params, or correct the name")
 }
 
-// hasTooManyDots reports whether a variable has more parts than OBJECT.KEY.
+// hasTooManyDots reports whether a variable selects a nested key, as in $(params.a.b.c).
 func hasTooManyDots(v reference.Variable) bool {
 	return strings.HasPrefix(v.Rest, ".") && strings.Contains(v.Rest[1:], ".")
 }
 
 func checkArrayParam(v reference.Variable, info paramInfo, text string, rules fieldRules) *refProblem {
 	if index, indexed := v.Index(); indexed {
-		if info.value != nil && (index < 0 || index >= len(info.value.ArrayVal)) {
-			return &refProblem{failsRun: true, message: fmt.Sprintf("index out of range, param %q has %d elements: pass more, or use a lower index (the first is 0)", truncate(v.Name), len(info.value.ArrayVal))}
+		if info.runValue != nil && (index < 0 || index >= len(info.runValue.ArrayVal)) {
+			return &refProblem{failsRun: true, message: fmt.Sprintf("index out of range, param %q has %d elements: pass more, or use a lower index (the first is 0)", truncate(v.Name), len(info.runValue.ArrayVal))}
 		}
 		return nil
 	}
@@ -288,12 +292,12 @@ func checkArrayParam(v reference.Variable, info paramInfo, text string, rules fi
 	return refError("array param %q is not properly isolated: use it as a whole element of command or args, or index it as in $(params.%s[0])", truncate(v.Name), truncate(v.Name))
 }
 
-func (s *scope) checkObjectParam(v reference.Variable, info paramInfo, rules fieldRules) *refProblem {
-	f := &refProblem{rejected: !s.allowsUndeclared}
+func (s *variableScope) checkObjectParam(v reference.Variable, info paramInfo, rules fieldRules) *refProblem {
+	f := &refProblem{isError: !s.allowsUndeclared}
 	key, keyed := v.Key()
-	_, known := info.keys[key]
+	_, known := info.objectKeys[key]
 	switch {
-	case keyed && (known || info.keys == nil), !keyed && rules.allowsWholeValue:
+	case keyed && (known || info.objectKeys == nil), !keyed && rules.allowsWholeValue:
 		return nil
 	case keyed:
 		f.message = fmt.Sprintf("object %q has no key %q: declare it in its properties, or correct the name", truncate(v.Name), truncate(key))
@@ -303,8 +307,9 @@ func (s *scope) checkObjectParam(v reference.Variable, info paramInfo, rules fie
 	return f
 }
 
-// checkContext only warns outside steps, because Tekton does not check StepActions.
-func checkContext(name string, rules fieldRules) *refProblem {
+// checkContextVariable checks a $(context.task*) variable. An unknown name is an error in a step.
+// In a StepAction it is only a warning, because Tekton does not check StepActions.
+func checkContextVariable(name string, rules fieldRules) *refProblem {
 	const hint = "use context.taskRun.name, .namespace or .uid, or context.task.name or .retry-count"
 	for scope, names := range map[string][]string{
 		"context.taskRun": {"name", "namespace", "uid"},
@@ -314,7 +319,7 @@ func checkContext(name string, rules fieldRules) *refProblem {
 		switch {
 		case !ok:
 		case !slices.Contains(names, v.Name) || hasTooManyDots(v):
-			return &refProblem{rejected: rules.stepIndex >= 0, message: "non-existent variable: " + hint}
+			return &refProblem{isError: rules.stepIndex >= 0, message: "non-existent variable: " + hint}
 		case v.Rest != "":
 			return refWarning("context variables have no index or key: %s", hint)
 		default:
@@ -324,8 +329,8 @@ func checkContext(name string, rules fieldRules) *refProblem {
 	return nil
 }
 
-// checkResult rejects undeclared results only in scripts, as Tekton does.
-func (s *scope) checkResult(name string, rules fieldRules) *refProblem {
+// checkResult checks a $(results.*) variable. As in Tekton, only scripts reject an undeclared one.
+func (s *variableScope) checkResult(name string, rules fieldRules) *refProblem {
 	v, ok := reference.Of("results", name)
 	switch {
 	case ok && (s.results[v.Name] || s.isStepAction) && v.Rest == ".path":
@@ -333,26 +338,26 @@ func (s *scope) checkResult(name string, rules fieldRules) *refProblem {
 	case ok && s.results[v.Name] && !hasTooManyDots(v):
 		return refWarning("a result has only a path: use $(results.%s.path)", truncate(v.Name))
 	default:
-		return &refProblem{rejected: rules.isScript, message: "undeclared result: add it to results, or correct the name; for a name with dots use $(results[\"<name>\"].path)"}
+		return &refProblem{isError: rules.isScript, message: "undeclared result: add it to results, or correct the name; for a name with dots use $(results[\"<name>\"].path)"}
 	}
 }
 
-func checkOwnResult(name string, rules fieldRules) *refProblem {
+func checkCurrentStepResult(name string, rules fieldRules) *refProblem {
 	v, ok := reference.Of("step.results", name)
 	switch {
-	case ok && rules.ownResults[v.Name] && !hasTooManyDots(v):
+	case ok && rules.declaredStepResults[v.Name] && !hasTooManyDots(v):
 		return nil
-	case len(rules.ownResults) == 0 && rules.stepIndex >= 0: // Tekton does not check this case
+	case len(rules.declaredStepResults) == 0 && rules.stepIndex >= 0: // only a warning: Tekton skips steps that declare no results
 		return &refProblem{message: "undeclared step result, so the reference is not replaced: add it to the step's results"}
 	}
 	return refError("undeclared step result: add it to the step's results, or correct the name")
 }
 
-func (s *scope) checkStepResult(name string, rules fieldRules) *refProblem {
+func (s *variableScope) checkStepResult(name string, rules fieldRules) *refProblem {
 	step, rest, _ := strings.Cut(strings.TrimPrefix(name, "steps."), ".results.")
 	switch {
 	case !rules.allowsStepResults:
-		return &refProblem{rejected: rules.stepIndex >= 0, misplacedStepRef: true, failsRun: rules.stepIndex >= 0, message: "step results are available only in env, command, args and when of later steps: pass it in env"}
+		return &refProblem{isError: rules.stepIndex >= 0, misplacedStepRef: true, failsRun: rules.stepIndex >= 0, message: "step results are available only in env, command, args and when of later steps: pass it in env"}
 	case rules.stepIndex >= 0 && !s.steps.earlierStepDeclares(step, rest, rules.stepIndex):
 		return refWarning("no earlier step declares this result: add it to that step's results, or correct the name")
 	default:
@@ -360,9 +365,9 @@ func (s *scope) checkStepResult(name string, rules fieldRules) *refProblem {
 	}
 }
 
-func (s *scope) checkWorkspace(name string) *refProblem {
+func (s *variableScope) checkWorkspace(name string) *refProblem {
 	workspace, _, _ := strings.Cut(strings.TrimPrefix(name, "workspaces."), ".")
-	if s.workspaces[workspace] || s.parent != nil && s.parent.workspaces[workspace] {
+	if s.workspaces[workspace] || s.pipelineScope != nil && s.pipelineScope.workspaces[workspace] {
 		return nil
 	}
 	return &refProblem{message: "undeclared workspace, so the reference is not replaced: add it to workspaces, or correct the name"}

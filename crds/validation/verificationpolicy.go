@@ -10,44 +10,44 @@ import (
 	"millrace/crds"
 )
 
-// VerificationPolicy validates a VerificationPolicy. Keys are parsed when they are used.
+// VerificationPolicy validates a VerificationPolicy. It does not parse the public keys.
 func VerificationPolicy(policy *crds.VerificationPolicy, o Options) (errs field.ErrorList, warnings []string) {
-	r := &report{Options: o}
+	r := &validationReport{Options: o}
 	spec, fldPath := policy.Spec, field.NewPath("spec")
 	r.validateMetadata(&policy.ObjectMeta)
 	if len(spec.Resources) == 0 {
-		r.required(fldPath.Child("resources"), "specify at least one pattern")
+		r.addRequired(fldPath.Child("resources"), "specify at least one pattern")
 	}
 	for i, resource := range spec.Resources {
 		if _, err := regexp.Compile(resource.Pattern); err != nil {
-			r.invalid(fldPath.Child("resources").Index(i).Child("pattern"), resource.Pattern, "%s: use RE2 syntax, such as .* for any text", truncate(err.Error()))
+			r.addInvalid(fldPath.Child("resources").Index(i).Child("pattern"), resource.Pattern, "%s: use RE2 syntax, such as .* for any text", truncate(err.Error()))
 		}
 	}
 	if len(spec.Authorities) == 0 {
-		r.required(fldPath.Child("authorities"), "specify at least one key")
+		r.addRequired(fldPath.Child("authorities"), "specify at least one key")
 	}
 	for i, authority := range spec.Authorities {
 		r.validatePublicKey(authority.Key, fldPath.Child("authorities").Index(i).Child("key"))
 	}
 	if modes := []crds.VerificationMode{crds.VerificationEnforce, crds.VerificationWarn}; spec.Mode != "" && !slices.Contains(modes, spec.Mode) {
-		unsupported(r, fldPath.Child("mode"), spec.Mode, modes)
+		addUnsupported(r, fldPath.Child("mode"), spec.Mode, modes)
 	}
-	return r.result()
+	return r.errorsAndWarnings()
 }
 
-func (r *report) validatePublicKey(key *crds.KeyRef, fldPath *field.Path) {
+func (r *validationReport) validatePublicKey(key *crds.KeyRef, fldPath *field.Path) {
 	if key == nil {
 		r.warn(fldPath, "verification will fail without a key: specify data or secretRef")
 		return
 	}
 	given := slices.DeleteFunc([]bool{key.Data != "", key.SecretRef != nil, key.KMS != ""}, func(set bool) bool { return !set })
 	if len(given) != 1 {
-		r.invalid(fldPath, field.OmitValueType{}, "specify exactly one of data, secretRef and kms")
+		r.addInvalid(fldPath, field.OmitValueType{}, "specify exactly one of data, secretRef and kms")
 	}
 	if key.KMS != "" {
 		r.warn(fldPath.Child("kms"), "KMS keys are not supported, so verification will fail: export the public key to data or secretRef")
 	}
 	if hashes := []string{"sha224", "sha256", "sha384", "sha512"}; key.HashAlgorithm != "" && !slices.Contains(hashes, strings.ToLower(key.HashAlgorithm)) {
-		unsupported(r, fldPath.Child("hashAlgorithm"), key.HashAlgorithm, hashes)
+		addUnsupported(r, fldPath.Child("hashAlgorithm"), key.HashAlgorithm, hashes)
 	}
 }

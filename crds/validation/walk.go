@@ -10,7 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// walkStrings visits each string in value's JSON in a stable order, if any contains "$(".
+// walkStrings calls found for each string in value's JSON, in a stable order. It does nothing if no
+// string contains "$(".
 func walkStrings(value any, fldPath *field.Path, found func(fldPath *field.Path, text string)) {
 	if reflect.ValueOf(value).IsZero() {
 		return

@@ -10,47 +10,47 @@ import (
 	"millrace/crds"
 )
 
-func (r *report) validateWorkspaceBindings(bindings []crds.WorkspaceBinding, fldPath *field.Path) {
+func (r *validationReport) validateWorkspaceBindings(bindings []crds.WorkspaceBinding, fldPath *field.Path) {
 	forEachDuplicate(bindings, func(b crds.WorkspaceBinding) string { return strings.ToLower(b.Name) }, func(i int, name string) {
-		r.invalid(fldPath.Index(i).Child("name"), bindings[i].Name, "duplicate binding for workspace %q (names are case-insensitive): remove one of them", name)
+		r.addInvalid(fldPath.Index(i).Child("name"), bindings[i].Name, "duplicate binding for workspace %q (names are case-insensitive): remove one of them", name)
 	})
 	for i, b := range bindings {
 		r.validateWorkspaceBinding(b, fldPath.Index(i))
 	}
 }
 
-func (r *report) validateWorkspaceBinding(b crds.WorkspaceBinding, fldPath *field.Path) {
+func (r *validationReport) validateWorkspaceBinding(b crds.WorkspaceBinding, fldPath *field.Path) {
 	if b.Name == "" {
 		r.warn(fldPath.Child("name"), "the name is empty: use the name that the task declares")
 	}
 	sources := b.Sources()
 	switch {
 	case len(sources) == 0:
-		r.required(fldPath, "specify a volume source: emptyDir, persistentVolumeClaim, volumeClaimTemplate, configMap, secret, projected or csi")
+		r.addRequired(fldPath, "specify a volume source: emptyDir, persistentVolumeClaim, volumeClaimTemplate, configMap, secret, projected or csi")
 	case len(sources) > 1:
-		r.forbidden(fldPath.Child(sources[1]), "%s are mutually exclusive: keep only one", strings.Join(sources, " and "))
+		r.addForbidden(fldPath.Child(sources[1]), "%s are mutually exclusive: keep only one", strings.Join(sources, " and "))
 	default:
 		r.validateWorkspaceSource(b, fldPath)
 	}
 }
 
-func (r *report) validateWorkspaceSource(b crds.WorkspaceBinding, fldPath *field.Path) {
+func (r *validationReport) validateWorkspaceSource(b crds.WorkspaceBinding, fldPath *field.Path) {
 	switch {
 	case b.PersistentVolumeClaim != nil && b.PersistentVolumeClaim.ClaimName == "":
-		r.required(fldPath.Child("persistentVolumeClaim", "claimName"), "specify the name of the PVC")
+		r.addRequired(fldPath.Child("persistentVolumeClaim", "claimName"), "specify the name of the PVC")
 	case b.ConfigMap != nil && b.ConfigMap.Name == "":
-		r.required(fldPath.Child("configMap", "name"), "specify the name of the ConfigMap")
+		r.addRequired(fldPath.Child("configMap", "name"), "specify the name of the ConfigMap")
 	case b.Secret != nil && b.Secret.SecretName == "":
-		r.required(fldPath.Child("secret", "secretName"), "specify the name of the Secret")
+		r.addRequired(fldPath.Child("secret", "secretName"), "specify the name of the Secret")
 	case b.Projected != nil && len(b.Projected.Sources) == 0:
-		r.required(fldPath.Child("projected", "sources"), "specify at least one source")
+		r.addRequired(fldPath.Child("projected", "sources"), "specify at least one source")
 	case b.CSI != nil && b.CSI.Driver == "":
-		r.required(fldPath.Child("csi", "driver"), "specify the CSI driver")
+		r.addRequired(fldPath.Child("csi", "driver"), "specify the CSI driver")
 	}
 }
 
 // validateWorkspaceDeclarations rejects duplicate names and conflicting mount paths.
-func (r *report) validateWorkspaceDeclarations(spec *crds.TaskSpec, fldPath *field.Path) {
+func (r *validationReport) validateWorkspaceDeclarations(spec *crds.TaskSpec, fldPath *field.Path) {
 	taken := map[string]bool{}
 	for _, mount := range stepMounts(spec) {
 		taken[path.Clean(mount.MountPath)] = true
@@ -58,16 +58,16 @@ func (r *report) validateWorkspaceDeclarations(spec *crds.TaskSpec, fldPath *fie
 	names := map[string]bool{}
 	for i, w := range spec.Workspaces {
 		if names[w.Name] {
-			r.invalid(fldPath.Index(i).Child("name"), w.Name, "duplicate workspace: remove one of the declarations")
+			r.addInvalid(fldPath.Index(i).Child("name"), w.Name, "duplicate workspace: remove one of the declarations")
 		}
 		names[w.Name] = true
 		mountPath := path.Clean(w.Path())
 		if taken[mountPath] {
-			r.invalid(fldPath.Index(i).Child("mountPath"), mountPath, "another volume is mounted at this path: choose another mountPath")
+			r.addInvalid(fldPath.Index(i).Child("mountPath"), mountPath, "another volume is mounted at this path: choose another mountPath")
 		}
 		taken[mountPath] = true
 		if isReservedPath(mountPath) {
-			r.willFail(fldPath.Index(i).Child("mountPath"), mountPath, "%s is reserved: choose another mountPath", mountPath)
+			r.warnRunWillFail(fldPath.Index(i).Child("mountPath"), mountPath, "%s is reserved: choose another mountPath", mountPath)
 		}
 	}
 }
@@ -83,13 +83,13 @@ func stepMounts(spec *crds.TaskSpec) []corev1.VolumeMount {
 	return mounts
 }
 
-func (r *report) validateWorkspaceUsages(usages []crds.WorkspaceUsage, declared map[string]bool, fldPath *field.Path) {
+func (r *validationReport) validateWorkspaceUsages(usages []crds.WorkspaceUsage, declared map[string]bool, fldPath *field.Path) {
 	for i, usage := range usages {
 		if !declared[usage.Name] {
-			r.invalid(fldPath.Index(i).Child("name"), usage.Name, "undeclared workspace: add it to the task's workspaces")
+			r.addInvalid(fldPath.Index(i).Child("name"), usage.Name, "undeclared workspace: add it to the task's workspaces")
 		}
 		if usage.MountPath != "" && isReservedPath(usage.MountPath) {
-			r.willFail(fldPath.Index(i).Child("mountPath"), usage.MountPath, "%s is reserved: choose another mountPath", usage.MountPath)
+			r.warnRunWillFail(fldPath.Index(i).Child("mountPath"), usage.MountPath, "%s is reserved: choose another mountPath", usage.MountPath)
 		}
 	}
 }
