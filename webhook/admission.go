@@ -25,16 +25,16 @@ type admissionRequest struct {
 	strictFields bool   // the client requested strict field validation
 }
 
-// A decision is the outcome of admission. The zero value allows the request.
-type decision struct {
-	patch    []patchOperation
-	errs     field.ErrorList
-	failure  *metav1.Status // a rejection that is not about a field
-	warnings []string
+// An admissionResult is the webhook's answer to a request. The zero value allows the request.
+type admissionResult struct {
+	patch         []patchOperation
+	errs          field.ErrorList
+	failureStatus *metav1.Status // a rejection that is not about a field
+	warnings      []string
 }
 
 // handleAdmission responds to an AdmissionReview. Any error is an *httpError.
-func handleAdmission(body []byte, decide func(admissionRequest) decision) (any, error) {
+func handleAdmission(body []byte, decide func(admissionRequest) admissionResult) (any, error) {
 	var review admissionv1.AdmissionReview
 	if err := decodeReview(body, admissionv1.SchemeGroupVersion.String(), "AdmissionReview", &review, &review.TypeMeta); err != nil {
 		return nil, err
@@ -43,7 +43,7 @@ func handleAdmission(body []byte, decide func(admissionRequest) decision) (any, 
 	if request == nil {
 		return nil, badRequest("the review has no request")
 	}
-	var d decision
+	var d admissionResult
 	if req, needsDecision := parseRequest(request); needsDecision {
 		d = decide(req)
 	}
@@ -51,7 +51,7 @@ func handleAdmission(body []byte, decide func(admissionRequest) decision) (any, 
 	return review, nil
 }
 
-// parseRequest reports whether the request needs a decision. Deletes and subresources do not.
+// parseRequest extracts an admissionRequest. needsDecision is false for deletes and subresources.
 func parseRequest(r *admissionv1.AdmissionRequest) (req admissionRequest, needsDecision bool) {
 	req = admissionRequest{
 		kind: schema.GroupVersionKind(r.Kind), name: r.Name, isUpdate: r.Operation == admissionv1.Update,
@@ -63,14 +63,14 @@ func parseRequest(r *admissionv1.AdmissionRequest) (req admissionRequest, needsD
 	return req, r.SubResource == "" && (req.isUpdate || r.Operation == admissionv1.Create)
 }
 
-func buildResponse(r *admissionv1.AdmissionRequest, d decision) *admissionv1.AdmissionResponse {
+func buildResponse(r *admissionv1.AdmissionRequest, d admissionResult) *admissionv1.AdmissionResponse {
 	out := &admissionv1.AdmissionResponse{UID: r.UID, Allowed: true}
 	for _, w := range d.warnings {
 		out.Warnings = append(out.Warnings, truncateWarning(w))
 	}
 	switch {
-	case d.failure != nil:
-		out.Allowed, out.Result = false, d.failure
+	case d.failureStatus != nil:
+		out.Allowed, out.Result = false, d.failureStatus
 	case len(d.errs) > 0:
 		invalid := apierrors.NewInvalid(schema.GroupKind{Group: r.Kind.Group, Kind: r.Kind.Kind}, r.Name, d.errs)
 		out.Allowed, out.Result = false, &invalid.ErrStatus
@@ -91,8 +91,8 @@ func truncateWarning(warning string) string {
 }
 
 // rejectBadRequest rejects a request that cannot be validated.
-func rejectBadRequest(message string) decision {
-	return decision{failure: &metav1.Status{Status: metav1.StatusFailure, Reason: metav1.StatusReasonBadRequest, Code: http.StatusBadRequest, Message: message}}
+func rejectBadRequest(message string) admissionResult {
+	return admissionResult{failureStatus: &metav1.Status{Status: metav1.StatusFailure, Reason: metav1.StatusReasonBadRequest, Code: http.StatusBadRequest, Message: message}}
 }
 
 // partialObject holds the fields that are read before an object is fully decoded.
@@ -103,9 +103,9 @@ type partialObject struct {
 	Spec json.RawMessage `json:"spec"`
 }
 
-// canSkip reports whether an update is to a terminating object or leaves the spec's bytes
-// unchanged. A create is never skipped, because a client can send a deletionTimestamp that the API
-// server clears only after admission.
+// canSkip reports whether an update needs no checks, because the object is terminating or its spec
+// is unchanged. A create is never skipped, because a client can send a deletionTimestamp that the
+// API server clears only after admission.
 func (req admissionRequest) canSkip() bool {
 	if !req.isUpdate {
 		return false

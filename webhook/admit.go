@@ -15,7 +15,8 @@ func Admit(kind schema.GroupVersionKind, object []byte, o validation.Options) (e
 	if err != nil {
 		return field.ErrorList{field.Invalid(field.NewPath("kind"), kind.Kind, "no such kind in "+kind.GroupVersion().String()+": check kind and apiVersion")}, nil
 	}
-	// Defaults never make a valid object invalid, and applying them is the slowest step.
+	// Validate first, and skip the slow defaulting if that passes. Defaults never invalidate an
+	// object.
 	if d := k.validate(admissionRequest{kind: kind, object: object}, o); len(d.errs) == 0 {
 		return nil, d.warnings
 	}

@@ -13,8 +13,9 @@ import (
 	"millrace/crds/conversion"
 )
 
-// write the certificate in use back to the Secret
-const conversionVersion = "apiextensions.k8s.io/v1"
+// conversionAPIVersion is the apiVersion of a ConversionReview. The review types are declared here
+// to avoid depending on the large apiextensions module.
+const conversionAPIVersion = "apiextensions.k8s.io/v1"
 
 type conversionReview struct {
 	metav1.TypeMeta `json:",inline"`
@@ -39,7 +40,7 @@ type conversionResponse struct {
 // because compressed annotations can expand greatly. Any error is an *httpError.
 func handleConversion(body []byte, limit int64) (any, error) {
 	var review conversionReview
-	if err := decodeReview(body, conversionVersion, "ConversionReview", &review, &review.TypeMeta); err != nil {
+	if err := decodeReview(body, conversionAPIVersion, "ConversionReview", &review, &review.TypeMeta); err != nil {
 		return nil, err
 	}
 	request := review.Request
@@ -50,7 +51,7 @@ func handleConversion(body []byte, limit int64) (any, error) {
 	review.Request, review.Response = nil, resp
 	for i, raw := range request.Objects {
 		request.Objects[i] = nil // frees the input early, since lists are large
-		converted, err := convertOne(raw, request.DesiredAPIVersion)
+		converted, err := convertObject(raw, request.DesiredAPIVersion)
 		if limit -= int64(len(converted)); err == nil && limit < 0 {
 			err = errors.New("the converted objects are too large: request fewer at once")
 		}
@@ -64,8 +65,8 @@ func handleConversion(body []byte, limit int64) (any, error) {
 	return review, nil
 }
 
-// convertOne converts one object. A conversion error names the object.
-func convertOne(raw []byte, to string) ([]byte, error) {
+// convertObject converts one object. A conversion error names the object.
+func convertObject(raw []byte, to string) ([]byte, error) {
 	var object map[string]any
 	if err := apijson.Unmarshal(raw, &object); err != nil {
 		return nil, fmt.Errorf("invalid JSON object: %w", err)

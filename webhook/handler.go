@@ -77,13 +77,13 @@ func NewHandler(cfg Config) http.Handler {
 	small, large, conversions := make(chan struct{}, cfg.AtOnce), make(chan struct{}, maxLarge), make(chan struct{}, maxLarge)
 	mux := http.NewServeMux()
 	add := func(path string, limit int64, small, large chan struct{}, handle func([]byte) (any, error)) {
-		mux.Handle(path, &endpoint{path: path, maxBytes: limit, smallSlots: small, largeSlots: large, trace: cfg.Trace, handle: handle})
+		mux.Handle(path, &endpoint{path: path, maxBytes: limit, smallRequestSlots: small, largeRequestSlots: large, trace: cfg.Trace, handle: handle})
 	}
 	add(PathDefault, cfg.Limit, small, large, func(body []byte) (any, error) {
-		return handleAdmission(body, func(req admissionRequest) decision { return kinds.applyDefaults(req, cfg.Options()) })
+		return handleAdmission(body, func(req admissionRequest) admissionResult { return kinds.applyDefaults(req, cfg.Options()) })
 	})
 	add(PathValidate, cfg.Limit, small, large, func(body []byte) (any, error) {
-		return handleAdmission(body, func(req admissionRequest) decision { return kinds.validate(req, cfg.Options()) })
+		return handleAdmission(body, func(req admissionRequest) admissionResult { return kinds.validate(req, cfg.Options()) })
 	})
 	add(PathConvert, cfg.ConversionLimit, conversions, conversions, func(body []byte) (any, error) { return handleConversion(body, cfg.ConversionLimit) })
 	return mux
@@ -91,15 +91,16 @@ func NewHandler(cfg Config) http.Handler {
 
 // An endpoint serves one path, with size limits, concurrency limits and panic recovery.
 type endpoint struct {
-	path       string
-	maxBytes   int64
-	smallSlots chan struct{} // semaphore for small requests
-	largeSlots chan struct{} // semaphore for large requests, held while the body is read
-	trace      Trace
-	handle     func(body []byte) (any, error) // any error is an *httpError
+	path              string
+	maxBytes          int64
+	smallRequestSlots chan struct{} // semaphore for small requests
+	largeRequestSlots chan struct{} // semaphore for large requests, held while the body is read
+	trace             Trace
+	handle            func(body []byte) (any, error) // any error is an *httpError
 }
 
-// smallRequestBytes are read before a request takes a slot, so slow clients cannot block others.
+// smallRequestBytes is how much of a body is read before the request counts against the concurrency
+// limit. This keeps slow clients from blocking others.
 const smallRequestBytes = 32 << 10
 
 func (e *endpoint) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -132,9 +133,9 @@ func (e *endpoint) respond(w http.ResponseWriter, r *http.Request) (code int, bo
 	if err := readBody(&review, io.LimitReader(raw, smallRequestBytes)); err != nil {
 		return asHTTPError(err).response()
 	}
-	slots := e.smallSlots
+	slots := e.smallRequestSlots
 	if review.Len() == smallRequestBytes {
-		slots = e.largeSlots
+		slots = e.largeRequestSlots
 	}
 	if acquireSlot(r.Context(), slots) != nil {
 		return statusResponse(http.StatusServiceUnavailable, metav1.StatusReasonServiceUnavailable, "too many requests at once")

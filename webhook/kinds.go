@@ -24,8 +24,8 @@ import (
 // A kindHandler defaults and validates one kind.
 type kindHandler struct {
 	versions      []string // accepted versions; the API server converts others first
-	applyDefaults func(req admissionRequest, o validation.Options) decision
-	validate      func(req admissionRequest, o validation.Options) decision
+	applyDefaults func(req admissionRequest, o validation.Options) admissionResult
+	validate      func(req admissionRequest, o validation.Options) admissionResult
 }
 
 type kindTable map[schema.GroupKind]kindHandler
@@ -46,7 +46,8 @@ func newKindTable() kindTable {
 	}
 }
 
-// defaultTaskRun also labels a new run with its Task, which saves the reconciler a write.
+// defaultTaskRun applies defaults and sets a new run's Task label, which saves the reconciler a
+// write.
 func defaultTaskRun(d defaulting.Defaults, run *crds.TaskRun) {
 	d.TaskRun(run)
 	if ref := run.Spec.TaskRef; ref != nil && ref.Name != "" && ref.Resolver == "" && !run.HasStarted() && len(content.IsLabelValue(ref.Name)) == 0 {
@@ -54,8 +55,8 @@ func defaultTaskRun(d defaulting.Defaults, run *crds.TaskRun) {
 	}
 }
 
-// defaultPipelineRun also labels a new run with its Pipeline, which saves the reconciler a
-// write of the whole run. The reconciler corrects the label if the reference changes.
+// defaultPipelineRun applies defaults and sets a new run's Pipeline label, which saves the
+// reconciler a write. The reconciler corrects the label if the reference changes.
 func defaultPipelineRun(d defaulting.Defaults, run *crds.PipelineRun) {
 	d.PipelineRun(run)
 	if _, labelled := run.Labels[crds.LabelPipeline]; labelled || run.HasStarted() || run.Spec.ManagedBy != nil {
@@ -82,7 +83,8 @@ func newKindHandler[T any](
 	return buildKindHandler(func(req admissionRequest, d defaulting.Defaults, object *T) { setDefaults(d, object) }, validate, validateUpdate, versions)
 }
 
-// newRunHandler also removes Tekton Chains annotations on create, so no run starts out as signed.
+// newRunHandler builds the kindHandler for TaskRuns or PipelineRuns. On create, the handler removes
+// Tekton Chains annotations, so that a new run cannot appear to be signed.
 func newRunHandler[T any, P interface {
 	*T
 	metav1.Object
@@ -101,7 +103,7 @@ func newRunHandler[T any, P interface {
 	}, validate, validateUpdate, versions)
 }
 
-// buildKindHandler hides the object's type T behind a kindHandler.
+// buildKindHandler wraps typed functions for T in a kindHandler, which works on raw JSON.
 func buildKindHandler[T any](
 	setDefaults func(admissionRequest, defaulting.Defaults, *T),
 	validate func(*T, validation.Options) (field.ErrorList, []string),
@@ -110,37 +112,37 @@ func buildKindHandler[T any](
 ) kindHandler {
 	return kindHandler{
 		versions: versions,
-		applyDefaults: func(req admissionRequest, o validation.Options) decision {
+		applyDefaults: func(req admissionRequest, o validation.Options) admissionResult {
 			current, before := normalizeRequest[T](req)
 			object, err := decodeObject[T](current.raw)
 			if err != nil || len(current.Rejected) > 0 {
-				return decision{errs: slices.Concat(current.Rejected, current.Malformed)}
+				return admissionResult{errs: slices.Concat(current.Rejected, current.Malformed)}
 			}
 			typed := mustMarshal(object)
 			setDefaults(req, o.Defaults, object)
 			defaulted := mustMarshal(object)
 			rewrites, err := createPatch(req.object, req.object, current.raw)
 			if err != nil {
-				return decision{}
+				return admissionResult{}
 			}
 			defaults, err := createPatch(current.raw, typed, defaulted)
 			if err != nil {
-				return decision{}
+				return admissionResult{}
 			}
-			d := decision{patch: append(rewrites, defaults...), warnings: current.Warnings}
+			d := admissionResult{patch: append(rewrites, defaults...), warnings: current.Warnings}
 			if req.isUpdate && validateUpdate != nil { // only runs have rules for updates
-				d.patch = append(d.patch, keepSpec[T](defaulted, before)...)
+				d.patch = append(d.patch, restoreEquivalentSpec[T](defaulted, before)...)
 			}
 			return d
 		},
-		validate: func(req admissionRequest, o validation.Options) (d decision) {
+		validate: func(req admissionRequest, o validation.Options) (d admissionResult) {
 			current, before := normalizeRequest[T](req)
 			if len(current.Malformed) > 0 {
-				return decision{errs: slices.Concat(current.Rejected, current.Malformed)}
+				return admissionResult{errs: slices.Concat(current.Rejected, current.Malformed)}
 			}
 			object, err := decodeObject[T](current.raw)
 			if err != nil {
-				return decision{errs: append(current.Rejected, toFieldError(err))}
+				return admissionResult{errs: append(current.Rejected, toFieldError(err))}
 			}
 			d.errs, d.warnings = validate(object, o)
 			d.errs = slices.Concat(current.Rejected, conversion.Removed(current.raw), d.errs)
@@ -172,9 +174,9 @@ func decodeObject[T any](raw []byte) (*T, error) {
 	return object, kjson.Unmarshal(raw, object)
 }
 
-// keepSpec returns a patch that restores the old spec if the new one, as its type encodes it,
-// is the same. A Go client adds empty fields to the spec of a run that it only labels.
-func keepSpec[T any](encoded []byte, old normalizedObject) []patchOperation {
+// restoreEquivalentSpec returns a patch that restores the old spec's JSON if the new spec decodes
+// to the same value. Go clients add empty fields to the spec even if they only change a label.
+func restoreEquivalentSpec[T any](encoded []byte, old normalizedObject) []patchOperation {
 	object, err := decodeObject[T](old.raw)
 	if err != nil || len(old.Unknown) > 0 || !bytes.Equal(specOf(mustMarshal(object)), specOf(encoded)) {
 		return nil
@@ -182,9 +184,9 @@ func keepSpec[T any](encoded []byte, old normalizedObject) []patchOperation {
 	return []patchOperation{{"add", "/spec", specOf(old.raw)}}
 }
 
-// maxJSONValues bounds decoding memory. Mutating admission runs before schema validation, and an
-// empty step takes 3 bytes of JSON but hundreds in memory. At etcd's 1.5 MiB limit, this allows one
-// value per 30 bytes.
+// maxJSONValues limits the values in an object, to bound decoding memory. An empty step takes 3
+// bytes of JSON but hundreds in memory, and no schema is enforced before mutating admission. At
+// etcd's 1.5 MiB limit, this allows one value per 30 bytes.
 const maxJSONValues = 50_000
 
 // countJSONValues estimates the number of values by counting commas outside strings.
@@ -204,7 +206,7 @@ func countJSONValues(raw []byte) int {
 }
 
 // demoteExistingErrors turns errors that predate an update into warnings.
-func (d *decision) demoteExistingErrors(before field.ErrorList) {
+func (d *admissionResult) demoteExistingErrors(before field.ErrorList) {
 	existing := map[string]bool{}
 	for _, e := range before {
 		existing[e.Error()] = true
@@ -227,24 +229,24 @@ func (t kindTable) find(gvk schema.GroupVersionKind) (kindHandler, error) {
 
 // applyDefaults returns the defaulting patch. It rejects unknown fields and malformed durations,
 // quantities and strings, and leaves other type errors to schema validation.
-func (t kindTable) applyDefaults(req admissionRequest, o validation.Options) decision {
+func (t kindTable) applyDefaults(req admissionRequest, o validation.Options) admissionResult {
 	k, err := t.find(req.kind)
 	if err != nil {
 		return rejectBadRequest(err.Error())
 	}
 	if req.canSkip() {
-		return decision{}
+		return admissionResult{}
 	}
 	return k.applyDefaults(req, o)
 }
 
-func (t kindTable) validate(req admissionRequest, o validation.Options) decision {
+func (t kindTable) validate(req admissionRequest, o validation.Options) admissionResult {
 	k, err := t.find(req.kind)
 	if err != nil {
 		return rejectBadRequest(err.Error())
 	}
 	if req.canSkip() {
-		return decision{}
+		return admissionResult{}
 	}
 	return k.validate(req, o)
 }

@@ -12,14 +12,14 @@ const maxConnections = 1000
 type limitListener struct {
 	net.Listener
 
-	slots  chan struct{} // semaphore with one token per open connection
-	closed chan struct{} // closed when the listener closes
-	close  func() error
+	connSlots chan struct{} // semaphore with one token per open connection
+	closed    chan struct{} // closed when the listener closes
+	closeOnce func() error
 }
 
 func newLimitListener(listener net.Listener, maxConns int) *limitListener {
 	closed := make(chan struct{})
-	return &limitListener{Listener: listener, slots: make(chan struct{}, maxConns), closed: closed, close: sync.OnceValue(func() error {
+	return &limitListener{Listener: listener, connSlots: make(chan struct{}, maxConns), closed: closed, closeOnce: sync.OnceValue(func() error {
 		close(closed)
 		return listener.Close()
 	})}
@@ -28,29 +28,29 @@ func newLimitListener(listener net.Listener, maxConns int) *limitListener {
 // Accept implements net.Listener.
 func (l *limitListener) Accept() (net.Conn, error) {
 	select {
-	case l.slots <- struct{}{}:
+	case l.connSlots <- struct{}{}:
 	case <-l.closed:
 		return nil, net.ErrClosed
 	}
 	conn, err := l.Listener.Accept()
 	if err != nil {
-		<-l.slots
+		<-l.connSlots
 		return nil, err
 	}
 	return &limitedConn{conn, sync.OnceValue(func() error {
-		defer func() { <-l.slots }()
+		defer func() { <-l.connSlots }()
 		return conn.Close()
 	})}, nil
 }
 
 // Close implements net.Listener.
-func (l *limitListener) Close() error { return l.close() }
+func (l *limitListener) Close() error { return l.closeOnce() }
 
 type limitedConn struct {
 	net.Conn
 
-	close func() error
+	closeOnce func() error
 }
 
 // Close implements net.Conn.
-func (c *limitedConn) Close() error { return c.close() }
+func (c *limitedConn) Close() error { return c.closeOnce() }

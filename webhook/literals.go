@@ -13,17 +13,18 @@ import (
 
 func validateTaskRun(run *crds.TaskRun, o validation.Options) (field.ErrorList, []string) {
 	copied := *run
-	return exceptLiterals(&copied.ObjectMeta, &copied.Spec, func() (field.ErrorList, []string) { return validation.TaskRun(&copied, o) })
+	return validateIgnoringLiterals(&copied.ObjectMeta, &copied.Spec, func() (field.ErrorList, []string) { return validation.TaskRun(&copied, o) })
 }
 
 func validatePipelineRun(run *crds.PipelineRun, o validation.Options) (field.ErrorList, []string) {
 	copied := *run
-	return exceptLiterals(&copied.ObjectMeta, &copied.Spec, func() (field.ErrorList, []string) { return validation.PipelineRun(&copied, o) })
+	return validateIgnoringLiterals(&copied.ObjectMeta, &copied.Spec, func() (field.ErrorList, []string) { return validation.PipelineRun(&copied, o) })
 }
 
-// exceptLiterals validates a run and drops the errors that arise only because result
-// text in its spec looks like a variable. validate must read *spec, which is modified.
-func exceptLiterals[S any](meta *metav1.ObjectMeta, spec *S, validate func() (field.ErrorList, []string)) (field.ErrorList, []string) {
+// validateIgnoringLiterals validates a run whose spec may contain task result values. It drops the
+// errors that arise only because such a value looks like a variable. It modifies *spec and calls
+// validate again, so validate must read *spec.
+func validateIgnoringLiterals[S any](meta *metav1.ObjectMeta, spec *S, validate func() (field.ErrorList, []string)) (field.ErrorList, []string) {
 	errs, warnings := validate()
 	if len(errs) == 0 || meta.Annotations[variables.LiteralsAnnotation] == "" {
 		return errs, warnings

@@ -24,14 +24,14 @@ func normalizeRequest[T any](req admissionRequest) (current, old normalizedObjec
 		old = normalize[T](req.oldObject, o)
 		o.ExistingRemoved = old.Removed
 		if o.Existing = old.Unknown; len(old.Unknown) > 0 {
-			old = normalize[T](req.oldObject, o) // keep the same fields in both objects
+			old = normalize[T](req.oldObject, o) // normalize again, so that the old object keeps its unknown fields too
 		}
 	}
 	return normalize[T](req.object, o), old
 }
 
-// normalize checks the spec of an object of type T, in the version that the client sent.
-// It finds nothing in input that is too large or not an object; decoding reports those.
+// normalize runs fields.Check on the spec of a T, in the API version that the client sent. Input
+// that is too large or not a JSON object is returned unchanged, and decoding rejects it later.
 func normalize[T any](raw []byte, o fields.Options) normalizedObject {
 	var object map[string]any
 	if countJSONValues(raw) > maxJSONValues || kjson.Unmarshal(raw, &object) != nil {

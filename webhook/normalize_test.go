@@ -32,7 +32,7 @@ func admitReview(t *testing.T, document string, r review) string {
 	}
 	var meta metav1.TypeMeta
 	decode(t, string(raw), &meta)
-	if raw, err = convertOne(raw, crds.APIVersion); err != nil {
+	if raw, err = convertObject(raw, crds.APIVersion); err != nil {
 		t.Fatal(err)
 	}
 	r.kind, r.requestVersion, r.object = meta.Kind, meta.GroupVersionKind().Version, string(raw)
@@ -128,7 +128,7 @@ func TestUpdateKeepsRemovedFieldsThatPredateIt(t *testing.T) {
 		object := func(spec string) string {
 			return fmt.Sprintf(`{"apiVersion":"tekton.dev/%s","kind":%q,"metadata":{"name":"x"},"spec":{%s}}`, c.version, c.kind, spec)
 		}
-		old, err := convertOne([]byte(object(c.spec)), crds.APIVersion)
+		old, err := convertObject([]byte(object(c.spec)), crds.APIVersion)
 		if err != nil {
 			t.Fatal(err)
 		}

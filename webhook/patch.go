@@ -18,8 +18,9 @@ type patchOperation struct {
 	Value any    `json:"value,omitempty"`
 }
 
-// createPatch returns a patch that applies the difference between before and after to original.
-// Both are encoded from the Go type, so fields that the type drops or reformats stay untouched.
+// createPatch returns a JSON patch for original that makes the changes from before to after. before
+// and after are encoded from the Go type, so the patch leaves alone any field that the type drops
+// or reformats.
 func createPatch(original, before, after []byte) ([]patchOperation, error) {
 	if bytes.Equal(before, after) {
 		return nil, nil
@@ -32,29 +33,30 @@ func createPatch(original, before, after []byte) ([]patchOperation, error) {
 			return nil, fmt.Errorf("read an object: %w", err)
 		}
 	}
-	var p patcher
+	var p patchBuilder
 	p.diff(trees[0], trees[1], trees[2])
 	return p.operations, nil
 }
 
-type patcher struct {
+type patchBuilder struct {
 	path       []string // the current JSON pointer, as segments
 	operations []patchOperation
 }
 
-func (p *patcher) add(op string, value any) {
+func (p *patchBuilder) addOperation(op string, value any) {
 	p.operations = append(p.operations, patchOperation{op, "/" + strings.Join(p.path, "/"), value})
 }
 
-// descend appends name to the path while f runs.
-func (p *patcher) descend(name string, f func()) {
+// withPathSegment appends name to the path while f runs.
+func (p *patchBuilder) withPathSegment(name string, f func()) {
 	p.path = append(p.path, escapePointer(name))
 	f()
 	p.path = p.path[:len(p.path)-1]
 }
 
-// diff walks the three trees while their shapes match. original exists; the parent adds it if not.
-func (p *patcher) diff(original, before, after any) {
+// diff adds the patch operations that turn before into after at the current path. original is never
+// nil, because diffObjects handles missing fields.
+func (p *patchBuilder) diff(original, before, after any) {
 	switch after := after.(type) {
 	case map[string]any:
 		c, originalOK := original.(map[string]any)
@@ -66,30 +68,30 @@ func (p *patcher) diff(original, before, after any) {
 		c, originalOK := original.([]any)
 		if b, beforeOK := before.([]any); originalOK && beforeOK && len(c) == len(after) && len(b) == len(after) {
 			for i := range after {
-				p.descend(strconv.Itoa(i), func() { p.diff(c[i], b[i], after[i]) })
+				p.withPathSegment(strconv.Itoa(i), func() { p.diff(c[i], b[i], after[i]) })
 			}
 			return
 		}
 	}
 	if !reflect.DeepEqual(before, after) {
-		p.add("replace", after)
+		p.addOperation("replace", after)
 	}
 }
 
-func (p *patcher) diffObjects(original, before, after map[string]any) {
+func (p *patchBuilder) diffObjects(original, before, after map[string]any) {
 	for _, name := range slices.Sorted(maps.Keys(after)) {
-		p.descend(name, func() {
+		p.withPathSegment(name, func() {
 			if value := original[name]; value != nil {
 				p.diff(value, before[name], after[name])
 			} else if !reflect.DeepEqual(before[name], after[name]) {
-				p.add("add", after[name])
+				p.addOperation("add", after[name])
 			}
 		})
 	}
 	for _, name := range slices.Sorted(maps.Keys(before)) {
 		_, inAfter := after[name]
 		if _, inOriginal := original[name]; inOriginal && !inAfter {
-			p.descend(name, func() { p.add("remove", nil) })
+			p.withPathSegment(name, func() { p.addOperation("remove", nil) })
 		}
 	}
 }

@@ -19,7 +19,8 @@ const shutdownDelay = 5 * time.Second
 
 // Serve serves TLS until five seconds after ctx ends, then drains requests and closes listener.
 func Serve(ctx context.Context, listener net.Listener, handler http.Handler, certificate func(*tls.ClientHelloInfo) (*tls.Certificate, error), trace Trace) error {
-	// API servers use HTTP/1.1 to spread load over replicas. It allows one request per connection.
+	// Serve only HTTP/1.1. It allows one request at a time per connection, so API servers open more
+	// connections and spread their load over the replicas.
 	var protocols http.Protocols
 	protocols.SetHTTP1(true)
 	server := &http.Server{
@@ -67,7 +68,8 @@ type errorLog struct {
 	trace  Trace
 }
 
-// Write logs at V(2), because port scans cause many errors, and reports failed handshakes.
+// Write logs a server error at V(2), because port scans cause many. It traces failed TLS
+// handshakes.
 func (l *errorLog) Write(line []byte) (int, error) {
 	if strings.Contains(string(line), "TLS handshake error") && l.trace.HandshakeFailed != nil {
 		l.trace.HandshakeFailed()

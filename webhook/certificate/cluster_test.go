@@ -201,7 +201,7 @@ func (r *replica) accepted(holder string, late time.Duration) bool {
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	return verifies(parseCertificates(r.believed(holder, late)), &keyPair{cert: shown.Leaf}, service, r.clock)
+	return isTrustedForName(parseCertificates(r.believed(holder, late)), &keyPair{cert: shown.Leaf}, service, r.clock)
 }
 
 // somewhat is a random duration up to a limit.

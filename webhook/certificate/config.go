@@ -9,11 +9,11 @@ type Config struct {
 	// SecretName names the Secret in the controller's namespace.
 	SecretName string
 
-	// ServingLifetime is a serving certificate's validity. Renewal starts with a third left. The
-	// default, 7 days, limits the use of a leaked key and survives a two-day outage.
+	// ServingLifetime is how long a serving certificate is valid. It is renewed when a third is
+	// left. The default, 7 days, limits the use of a leaked key and survives a two-day outage.
 	ServingLifetime time.Duration
-	// AuthorityLifetime is a CA's validity. Rotation starts with half left. The default, 28 days,
-	// is short so that rotation is exercised regularly.
+	// AuthorityLifetime is how long a CA is valid. Rotation starts when half is left. The default,
+	// 28 days, is short so that rotation is exercised regularly.
 	AuthorityLifetime time.Duration
 	// Propagation is how long API servers may take to load a new caBundle (default 5 minutes). Keep
 	// it under a quarter of ServingLifetime, so the current certificate outlasts the wait.
@@ -43,7 +43,7 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
-// servingMargin is the remaining validity at which a serving certificate is renewed.
-func (c Config) servingMargin() time.Duration { return c.ServingLifetime / 3 }
+// servingRenewBefore returns how long before its expiry a serving certificate is renewed.
+func (c Config) servingRenewBefore() time.Duration { return c.ServingLifetime / 3 }
 
-func (c Config) caMargin() time.Duration { return c.AuthorityLifetime / 2 }
+func (c Config) caRenewBefore() time.Duration { return c.AuthorityLifetime / 2 }

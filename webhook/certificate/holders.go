@@ -36,7 +36,7 @@ type Conversion struct {
 	} `json:"webhook,omitempty"`
 }
 
-// Published implements Holders for a cluster, reading from informer caches.
+// Published implements Holders for a cluster's webhook configurations and CRDs, using caches.
 type Published struct {
 	Service types.NamespacedName // the webhook's Service; entries for other Services are ignored
 
@@ -66,7 +66,7 @@ func (p Published) List() (holders []Holder, err error) {
 	}
 	var bundles []Bundle
 	for i, w := range mutating.Webhooks {
-		bundles = p.appendIfManaged(bundles, w.ClientConfig, bundlePath(i))
+		bundles = p.appendBundleIfOwnService(bundles, w.ClientConfig, bundlePath(i))
 	}
 	add(ResourceMutating, mutating.ObjectMeta, bundles)
 
@@ -76,7 +76,7 @@ func (p Published) List() (holders []Holder, err error) {
 	}
 	bundles = nil
 	for i, w := range validating.Webhooks {
-		bundles = p.appendIfManaged(bundles, w.ClientConfig, bundlePath(i))
+		bundles = p.appendBundleIfOwnService(bundles, w.ClientConfig, bundlePath(i))
 	}
 	add(ResourceValidating, validating.ObjectMeta, bundles)
 
@@ -86,13 +86,13 @@ func (p Published) List() (holders []Holder, err error) {
 			return nil, fmt.Errorf("%s/%s: %w", ResourceCRDs, crdName, err)
 		}
 		if c := crd.Spec.Conversion; c != nil && c.Webhook != nil && c.Webhook.ClientConfig != nil {
-			add(ResourceCRDs, crd.ObjectMeta, p.appendIfManaged(nil, *c.Webhook.ClientConfig, "/spec/conversion/webhook/clientConfig/caBundle"))
+			add(ResourceCRDs, crd.ObjectMeta, p.appendBundleIfOwnService(nil, *c.Webhook.ClientConfig, "/spec/conversion/webhook/clientConfig/caBundle"))
 		}
 	}
 	return holders, nil
 }
 
-func (p Published) appendIfManaged(to []Bundle, c admissionv1.WebhookClientConfig, path string) []Bundle {
+func (p Published) appendBundleIfOwnService(to []Bundle, c admissionv1.WebhookClientConfig, path string) []Bundle {
 	if c.Service == nil || c.Service.Name != p.Service.Name || c.Service.Namespace != p.Service.Namespace {
 		return to
 	}
@@ -119,6 +119,6 @@ func (p Published) Publish(ctx context.Context, h Holder, bundle []byte) error {
 	if h.Resource == ResourceCRDs {
 		client = p.Extensions
 	}
-	// The caller decides when to retry.
+	// Disable client-go's retries, because the caller decides when to retry.
 	return client.Patch(types.JSONPatchType).Resource(h.Resource).Name(h.Name).MaxRetries(0).Body(raw).Do(ctx).Error()
 }

@@ -42,33 +42,33 @@ func (h Holder) String() string { return h.Resource + "/" + h.Name }
 
 // Holders lists and updates the objects that hold this webhook's caBundle.
 type Holders interface {
-	// List returns the cached holders that refer to this webhook's Service.
+	// List returns the cached webhook configurations and CRDs that refer to this webhook's Service.
 	List() ([]Holder, error)
-	// Publish replaces a holder's bundles. It returns a conflict if h is out of date.
+	// Publish replaces the caBundles of h. It returns a conflict if h is out of date.
 	Publish(ctx context.Context, h Holder, bundle []byte) error
 }
 
-// A Keeper rotates the certificate and supplies it to one replica.
+// A Keeper rotates the webhook's certificate and supplies it to this replica's TLS server.
 type Keeper struct {
-	cfg     Config
-	secrets Secrets
-	holders Holders
+	cfg           Config
+	secrets       Secrets
+	bundleHolders Holders
 
-	mu            sync.RWMutex
-	inUse         certState        // the state that this replica serves; empty at first
-	serving       *tls.Certificate // inUse.serving in TLS form
-	everPublished bool             // all holders were up to date at least once since startup
+	mu              sync.RWMutex
+	certsInUse      certState        // the certificates that this replica serves; empty at first
+	servingCert     *tls.Certificate // certsInUse.serving in TLS form
+	caEverPublished bool             // every caBundle has been up to date at least once since startup
 
 	now func() time.Time // time.Now, replaced in clock skew tests
 
 	// Only Reconcile uses these fields, so mu does not guard them.
-	lastPublishedAt time.Time // the Secret's publication time at the last read
-	publishedSeenAt time.Time // when this replica first read that value
+	lastPublishedAt time.Time // the Secret's ca-published-at annotation at the last read
+	publishedSeenAt time.Time // when this replica first read the current lastPublishedAt
 }
 
 // New returns a Keeper. It does no I/O.
 func New(cfg Config, secrets Secrets, holders Holders) *Keeper {
-	return &Keeper{cfg: cfg.withDefaults(), secrets: secrets, holders: holders, now: time.Now}
+	return &Keeper{cfg: cfg.withDefaults(), secrets: secrets, bundleHolders: holders, now: time.Now}
 }
 
 // requeueAfterWrite is the delay before rereading the Secret, in case no watch event arrives.
@@ -77,10 +77,10 @@ const requeueAfterWrite = time.Second
 // Reconcile performs the next rotation step and returns the delay until the next call. Retry soon
 // after a conflict. It must not be called concurrently.
 //
-// It lists the holders before it reads the Secret from the API server, so the Secret is at least as
-// new as any bundle. With the write preconditions, this keeps a slow replica from reverting one.
+// It lists the caBundles before it reads the Secret, so the Secret is at least as new as they are.
+// Together with the write preconditions, this keeps a slow replica from reverting a caBundle.
 func (k *Keeper) Reconcile(ctx context.Context) (time.Duration, error) {
-	holders, err := k.holders.List()
+	holders, err := k.bundleHolders.List()
 	if err != nil {
 		return 0, fmt.Errorf("list objects with a caBundle: %w", err)
 	}
@@ -92,14 +92,14 @@ func (k *Keeper) Reconcile(ctx context.Context) (time.Duration, error) {
 		return 0, fmt.Errorf("read Secret %s: %w", k.cfg.SecretName, err)
 	}
 	now := k.now()
-	s := k.observe(parseSecret(secret), holders, now)
+	s := k.observeState(parseSecret(secret), holders, now)
 	p := planFor(s, now, k.cfg)
 	klog.FromContext(ctx).V(4).Info("certificate", "plan", p.String(), "until", p.requeueAt)
-	if p.adoptServing {
+	if p.adoptServingCert {
 		k.startServing(s.certState)
 	}
-	if len(s.staleHolders) == 0 && s.usable(now, k.cfg) {
-		k.markPublished()
+	if len(s.staleBundleHolders) == 0 && s.hasUsableServingCert(now, k.cfg) {
+		k.markCAPublished()
 	}
 	if p.changesSecret() {
 		changed, err := k.applyPlan(ctx, s, p, now)
@@ -108,7 +108,7 @@ func (k *Keeper) Reconcile(ctx context.Context) (time.Duration, error) {
 		}
 		return requeueAfterWrite, k.writeSecret(ctx, secret, changed)
 	}
-	if len(p.publishTo) == 0 {
+	if len(p.holdersToUpdate) == 0 {
 		return p.requeueAt.Sub(now), nil
 	}
 	if err := k.publishBundles(ctx, s, holders); err != nil {
@@ -121,25 +121,25 @@ func (k *Keeper) Reconcile(ctx context.Context) (time.Duration, error) {
 	return requeueAfterWrite, nil
 }
 
-func (k *Keeper) observe(c certState, holders []Holder, now time.Time) observation {
+func (k *Keeper) observeState(c certState, holders []Holder, now time.Time) observedState {
 	if k.publishedSeenAt.IsZero() || !c.publishedAt.Equal(k.lastPublishedAt) {
 		k.lastPublishedAt, k.publishedSeenAt = c.publishedAt, now
 	}
 	k.mu.RLock()
 	defer k.mu.RUnlock()
-	s := observation{certState: c, inUse: k.inUse, publishedSeenAt: k.publishedSeenAt}
+	s := observedState{certState: c, certsInUse: k.certsInUse, publishedSeenAt: k.publishedSeenAt}
 	for _, h := range holders {
-		stale, missingCA := compareBundles(h, c.trusted)
+		stale, missingCA := compareBundles(h, c.trustedCAs)
 		if stale {
-			s.staleHolders = append(s.staleHolders, h.String())
+			s.staleBundleHolders = append(s.staleBundleHolders, h.String())
 		}
-		s.missingCA = s.missingCA || missingCA
-		s.holderCAs = mergeCAs(s.holderCAs, k.cfg.managedCAs(h, now))
+		s.bundleMissingCA = s.bundleMissingCA || missingCA
+		s.publishedCAs = mergeCAs(s.publishedCAs, k.cfg.managedCAs(h, now))
 	}
 	return s
 }
 
-// managedCAs returns a holder's unexpired CAs that a Keeper could have created.
+// managedCAs returns the unexpired CAs in h's caBundles that this package could have created.
 func (c Config) managedCAs(h Holder, now time.Time) (certs []*x509.Certificate) {
 	for _, b := range h.Bundles {
 		certs = mergeCAs(certs, slices.DeleteFunc(parseCAs(b.PEM), func(cert *x509.Certificate) bool {
@@ -149,8 +149,7 @@ func (c Config) managedCAs(h Holder, now time.Time) (certs []*x509.Certificate) 
 	return certs
 }
 
-// compareBundles reports whether a holder's bundles differ from trusted, and whether a CA is
-// missing.
+// compareBundles reports whether h's caBundles differ from trusted, and whether they lack a CA.
 func compareBundles(h Holder, trusted []*x509.Certificate) (stale, missingCA bool) {
 	for _, b := range h.Bundles {
 		if bytes.Equal(b.PEM, encodeBundle(trusted)) {
@@ -166,30 +165,30 @@ func compareBundles(h Holder, trusted []*x509.Certificate) (stale, missingCA boo
 }
 
 // applyPlan returns the state to write to the Secret.
-func (k *Keeper) applyPlan(ctx context.Context, s observation, p plan, now time.Time) (c certState, err error) {
+func (k *Keeper) applyPlan(ctx context.Context, s observedState, p rotationPlan, now time.Time) (c certState, err error) {
 	c = s.certState
-	if len(c.trusted) == 0 { // other replicas may still serve certificates from these CAs
-		c.trusted = s.holderCAs
+	if len(c.trustedCAs) == 0 { // recover the CAs from the caBundles, because other replicas may still depend on them
+		c.trustedCAs = s.publishedCAs
 	}
-	if p.restoreCAs || p.restoreServing {
-		c.trusted = mergeCAs(s.inUse.trusted, c.trusted)
+	if p.restoreCAs || p.restoreServingCert {
+		c.trustedCAs = mergeCAs(s.certsInUse.trustedCAs, c.trustedCAs)
 		c.publishedAt = time.Time{}
 	}
-	if p.restoreServing {
-		c.serving = s.inUse.serving
+	if p.restoreServingCert {
+		c.servingCert = s.certsInUse.servingCert
 	}
-	if p.pruneExpired {
-		c.trusted = slices.DeleteFunc(slices.Clone(c.trusted), func(cert *x509.Certificate) bool { return isExpired(cert, now, k.cfg) })
+	if p.pruneExpiredCAs {
+		c.trustedCAs = slices.DeleteFunc(slices.Clone(c.trustedCAs), func(cert *x509.Certificate) bool { return isExpired(cert, now, k.cfg) })
 	}
 	if p.addCA {
-		if c.signer, err = newCA(now, k.cfg); err != nil {
+		if c.signingCA, err = newCA(now, k.cfg); err != nil {
 			return c, err
 		}
-		c.trusted = append(slices.Clone(c.trusted), c.signer.cert)
+		c.trustedCAs = append(slices.Clone(c.trustedCAs), c.signingCA.cert)
 		c.publishedAt = time.Time{}
 	}
-	if p.issueServing {
-		if c.serving, err = issueServingCert(c.signer, now, k.cfg); err != nil {
+	if p.issueServingCert {
+		if c.servingCert, err = issueServingCert(c.signingCA, now, k.cfg); err != nil {
 			return c, err
 		}
 	}
@@ -200,7 +199,7 @@ func (k *Keeper) applyPlan(ctx context.Context, s observation, p plan, now time.
 	return c, nil
 }
 
-// mergeCAs puts the older CAs first, so the signing CA stays last.
+// mergeCAs joins two CA lists without duplicates. Older CAs come first, so the signer stays last.
 func mergeCAs(older, trusted []*x509.Certificate) []*x509.Certificate {
 	extra := slices.DeleteFunc(slices.Clone(older), func(c *x509.Certificate) bool {
 		return slices.ContainsFunc(trusted, c.Equal)
@@ -228,14 +227,14 @@ func (k *Keeper) writeSecret(ctx context.Context, secret *corev1.Secret, c certS
 	return nil
 }
 
-// publishBundles updates every stale holder, continuing after errors.
-func (k *Keeper) publishBundles(ctx context.Context, s observation, holders []Holder) error {
+// publishBundles updates every outdated caBundle, continuing after errors.
+func (k *Keeper) publishBundles(ctx context.Context, s observedState, holders []Holder) error {
 	var failed []error
 	for _, h := range holders {
-		if !slices.Contains(s.staleHolders, h.String()) {
+		if !slices.Contains(s.staleBundleHolders, h.String()) {
 			continue
 		}
-		if err := k.holders.Publish(ctx, h, encodeBundle(s.trusted)); err != nil {
+		if err := k.bundleHolders.Publish(ctx, h, encodeBundle(s.trustedCAs)); err != nil {
 			failed = append(failed, fmt.Errorf("publish the caBundle of %s: %w", h, err))
 		}
 	}
@@ -245,37 +244,37 @@ func (k *Keeper) publishBundles(ctx context.Context, s observation, holders []Ho
 func (k *Keeper) startServing(c certState) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if k.inUse.serving == nil || !k.inUse.serving.cert.Equal(c.serving.cert) {
-		k.serving = c.serving.tlsCertificate()
+	if k.certsInUse.servingCert == nil || !k.certsInUse.servingCert.cert.Equal(c.servingCert.cert) {
+		k.servingCert = c.servingCert.tlsCertificate()
 	}
-	c.signer = nil // do not keep the CA key in memory
-	k.inUse = c
+	c.signingCA = nil // do not keep the CA key in memory
+	k.certsInUse = c
 }
 
-func (k *Keeper) markPublished() {
+func (k *Keeper) markCAPublished() {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	k.everPublished = true
+	k.caEverPublished = true
 }
 
 // Certificate returns the serving certificate. Use it as tls.Config.GetCertificate.
 func (k *Keeper) Certificate(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 	k.mu.RLock()
 	defer k.mu.RUnlock()
-	if k.serving == nil {
+	if k.servingCert == nil {
 		return nil, errors.New("no serving certificate yet")
 	}
-	return k.serving, nil
+	return k.servingCert, nil
 }
 
 // Expires returns when the serving certificate expires, or zero if there is none.
 func (k *Keeper) Expires() time.Time {
 	k.mu.RLock()
 	defer k.mu.RUnlock()
-	if k.serving == nil {
+	if k.servingCert == nil {
 		return time.Time{}
 	}
-	return k.serving.Leaf.NotAfter
+	return k.servingCert.Leaf.NotAfter
 }
 
 // Ready returns nil if the certificate is unexpired, allowing for Skew, and its CA was published.
@@ -288,7 +287,7 @@ func (k *Keeper) Ready() error {
 		return errors.New("the webhook has no certificate yet")
 	case k.now().After(expires.Add(-k.cfg.Skew)):
 		return fmt.Errorf("the webhook's certificate expires at %s", expires)
-	case !k.everPublished:
+	case !k.caEverPublished:
 		return errors.New("the webhook's caBundle is not published everywhere yet")
 	default:
 		return nil

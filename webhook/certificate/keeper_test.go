@@ -42,7 +42,7 @@ func TestFirstReplicaCreatesSecretAndBundles(t *testing.T) {
 	if refused := r.refused(0); len(refused) > 0 {
 		t.Errorf("refused by %v", refused)
 	}
-	if got := parseSecret(c.secret); got.signer == nil || got.serving == nil || len(got.trusted) != 1 || !got.publishedAt.Equal(c.clock) {
+	if got := parseSecret(c.secret); got.signingCA == nil || got.servingCert == nil || len(got.trustedCAs) != 1 || !got.publishedAt.Equal(c.clock) {
 		t.Errorf("in the Secret: %+v", got)
 	}
 	if c.secret.Type != corev1.SecretTypeTLS {
@@ -208,9 +208,9 @@ func soonest(random *rand.Rand, now time.Time, replicas []*replica) time.Time {
 func (c certState) older(t *testing.T) *corev1.Secret {
 	t.Helper()
 	cfg := Config{DNSName: service}.withDefaults()
-	signer, err := newCA(c.serving.cert.NotBefore, cfg)
+	signer, err := newCA(c.servingCert.cert.NotBefore, cfg)
 	must(t, err)
-	serving, err := issueServingCert(signer, c.serving.cert.NotBefore, cfg)
+	serving, err := issueServingCert(signer, c.servingCert.cert.NotBefore, cfg)
 	must(t, err)
 	s := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: secret}}
 	must(t, certState{[]*x509.Certificate{signer.cert}, signer, serving, c.publishedAt}.writeTo(s))
@@ -262,18 +262,18 @@ func TestDeletedSecretIsRecreatedWithCurrentCert(t *testing.T) {
 	c.secret = nil
 	r.settle()
 	got := parseSecret(c.secret)
-	if !got.serving.cert.Equal(before.serving.cert) || len(got.trusted) != 2 || got.signer.cert.Equal(before.signer.cert) {
-		t.Fatalf("after it was deleted the Secret has %d authorities, and another certificate: %t", len(got.trusted), !got.serving.cert.Equal(before.serving.cert))
+	if !got.servingCert.cert.Equal(before.servingCert.cert) || len(got.trustedCAs) != 2 || got.signingCA.cert.Equal(before.signingCA.cert) {
+		t.Fatalf("after it was deleted the Secret has %d authorities, and another certificate: %t", len(got.trustedCAs), !got.servingCert.cert.Equal(before.servingCert.cert))
 	}
 	c.clock = c.clock.Add(5 * time.Minute)
 	r.settle()
 	other.settle() // has seen it published for no time yet
-	if got = parseSecret(c.secret); got.serving.cert.Equal(before.serving.cert) || len(r.refused(0)) > 0 || len(other.refused(0)) > 0 {
+	if got = parseSecret(c.secret); got.servingCert.cert.Equal(before.servingCert.cert) || len(r.refused(0)) > 0 || len(other.refused(0)) > 0 {
 		t.Error("five minutes later nobody serves with one of the new authority, or the old one is refused")
 	}
 	c.clock = c.clock.Add(29 * 24 * time.Hour)
 	other.settle()
-	if got = parseSecret(c.secret); slices.ContainsFunc(got.trusted, before.signer.cert.Equal) {
+	if got = parseSecret(c.secret); slices.ContainsFunc(got.trustedCAs, before.signingCA.cert.Equal) {
 		t.Error("the old authority is still trusted when it has expired")
 	}
 }
@@ -300,7 +300,7 @@ func TestNewReplicaKeepsPublishedCAs(t *testing.T) {
 		c.secret = nil
 		third := c.replica(Config{}, 0)
 		third.settle()
-		if slices.ContainsFunc(parseSecret(c.secret).trusted, authority.cert.Equal) {
+		if slices.ContainsFunc(parseSecret(c.secret).trustedCAs, authority.cert.Equal) {
 			t.Error("an authority that none of us can have made was taken over")
 		}
 	}
@@ -337,7 +337,7 @@ func TestRemovingNewCARestartsPropagationDelay(t *testing.T) {
 	c.pass(13, r)
 	old := c.believed("tasks", 0)
 	c.pass(1, r)
-	if len(parseSecret(c.secret).trusted) != 2 {
+	if len(parseSecret(c.secret).trustedCAs) != 2 {
 		t.Fatal("no authority was introduced")
 	}
 	c.clock = c.clock.Add(4 * time.Minute)
@@ -345,12 +345,12 @@ func TestRemovingNewCARestartsPropagationDelay(t *testing.T) {
 	r.settle()
 	c.clock = c.clock.Add(2 * time.Minute)
 	r.settle()
-	if got := parseSecret(c.secret); got.serving.cert.CheckSignatureFrom(got.signer.cert) == nil {
+	if got := parseSecret(c.secret); got.servingCert.cert.CheckSignatureFrom(got.signingCA.cert) == nil {
 		t.Error("a certificate was made two minutes after its authority was published")
 	}
 	c.clock = c.clock.Add(3 * time.Minute)
 	r.settle()
-	if got := parseSecret(c.secret); got.serving.cert.CheckSignatureFrom(got.signer.cert) != nil {
+	if got := parseSecret(c.secret); got.servingCert.cert.CheckSignatureFrom(got.signingCA.cert) != nil {
 		t.Error("five minutes after that there is still none")
 	}
 }
@@ -364,8 +364,8 @@ func TestExpiredCertificatesAreReplacedImmediately(t *testing.T) {
 	if err := r.Ready(); err != nil {
 		t.Error(err)
 	}
-	if got := parseSecret(c.secret); len(got.trusted) != 1 || len(r.refused(0)) > 0 {
-		t.Errorf("%d authorities, refused by %v", len(got.trusted), r.refused(0))
+	if got := parseSecret(c.secret); len(got.trustedCAs) != 1 || len(r.refused(0)) > 0 {
+		t.Errorf("%d authorities, refused by %v", len(got.trustedCAs), r.refused(0))
 	}
 }
 
@@ -383,7 +383,7 @@ func TestCAKeyIsNotKeptInMemory(t *testing.T) {
 	c := newCluster(t)
 	r := c.replica(Config{}, 0)
 	r.settle()
-	if r.inUse.signer != nil {
+	if r.certsInUse.signingCA != nil {
 		t.Error("the key of the authority is kept in memory")
 	}
 }

@@ -7,53 +7,54 @@ import (
 	"time"
 )
 
-// observation is the input to planning.
-type observation struct {
+// observedState is the current state of the Secret and the caBundles, from which a plan is made.
+type observedState struct {
 	certState
 
-	inUse           certState // the state that this replica serves; may be empty
-	publishedSeenAt time.Time // local time at which publishedAt was first seen, so clocks are never compared
-	staleHolders    []string  // holders whose caBundle differs from ca.crt
-	missingCA       bool      // some holder lacks a trusted CA
+	certsInUse         certState // the certificates that this replica serves; may be empty
+	publishedSeenAt    time.Time // when this replica first saw publishedAt; local time avoids clock skew
+	staleBundleHolders []string  // webhook configurations and CRDs whose caBundle differs from ca.crt
+	bundleMissingCA    bool      // some caBundle lacks a trusted CA
 
-	holderCAs []*x509.Certificate // managed CAs found in the holders
+	publishedCAs []*x509.Certificate // this package's CAs that were found in the caBundles
 }
 
-// A plan is the next step. It updates the Secret or the holders, so only stored CAs are published.
-type plan struct {
-	restoreCAs     bool // trust the CAs of the certificate in use again
-	restoreServing bool // write the certificate in use back to the Secret
-	addCA          bool // add a CA and replace the signing key
-	issueServing   bool // issue a serving certificate from the newest CA
-	pruneExpired   bool // remove expired CAs
-	setPublishedAt bool // record that every holder has all of ca.crt
+// A rotationPlan is the next rotation step. It either writes the Secret or publishes caBundles, so
+// a CA is always stored before it is published.
+type rotationPlan struct {
+	restoreCAs         bool // add the CAs of the certificate in use back to the Secret
+	restoreServingCert bool // write the certificate in use back to the Secret
+	addCA              bool // add a CA and replace the signing key
+	issueServingCert   bool // issue a serving certificate from the newest CA
+	pruneExpiredCAs    bool // remove expired CAs
+	setPublishedAt     bool // record in the Secret that every caBundle has all CAs
 
-	publishTo        []string
+	holdersToUpdate  []string
 	clearPublishedAt bool // clear the publication time after publishing, because a CA was missing
 
-	adoptServing bool      // start serving the Secret's certificate
-	requeueAt    time.Time // when to reconcile again without a watch event
+	adoptServingCert bool      // start serving the Secret's certificate
+	requeueAt        time.Time // when to reconcile again without a watch event
 }
 
-// changesSecret reports whether the Secret must be written before any holder.
-func (p plan) changesSecret() bool {
-	return p.restoreCAs || p.restoreServing || p.addCA || p.issueServing || p.pruneExpired || p.setPublishedAt
+// changesSecret reports whether the plan writes the Secret, which must precede any caBundle update.
+func (p rotationPlan) changesSecret() bool {
+	return p.restoreCAs || p.restoreServingCert || p.addCA || p.issueServingCert || p.pruneExpiredCAs || p.setPublishedAt
 }
 
-func (p plan) String() string {
+func (p rotationPlan) String() string {
 	var actions []string
 	for _, part := range []struct {
 		enabled     bool
 		description string
 	}{
-		{p.adoptServing, "serve the certificate from the Secret"},
+		{p.adoptServingCert, "serve the certificate from the Secret"},
 		{p.restoreCAs, "restore the CA of the certificate in use"},
-		{p.restoreServing, "restore the certificate in use"},
+		{p.restoreServingCert, "restore the certificate in use"},
 		{p.addCA, "add a new CA"},
-		{p.issueServing, "create a serving certificate"},
-		{p.pruneExpired, "expired authorities leave"},
+		{p.issueServingCert, "create a serving certificate"},
+		{p.pruneExpiredCAs, "expired authorities leave"},
 		{p.setPublishedAt, "published from now on"},
-		{len(p.publishTo) > 0, "publish to " + strings.Join(p.publishTo, ", ")},
+		{len(p.holdersToUpdate) > 0, "publish to " + strings.Join(p.holdersToUpdate, ", ")},
 		{p.clearPublishedAt, "published no more"},
 	} {
 		if part.enabled {
@@ -66,77 +67,78 @@ func (p plan) String() string {
 	return strings.Join(actions, "; ")
 }
 
-// planFor is a pure function that decides the next step.
-func planFor(s observation, now time.Time, c Config) (p plan) {
-	inUseUsable := s.inUse.usable(now, c)
-	secretUsable, propagated := s.usable(now, c), s.propagated(now, c)
+// planFor decides the next rotation step. It is a pure function.
+func planFor(s observedState, now time.Time, c Config) (p rotationPlan) {
+	inUseUsable := s.certsInUse.hasUsableServingCert(now, c)
+	secretUsable, propagated := s.hasUsableServingCert(now, c), s.casPropagated(now, c)
 	canSign := s.canSign(now, c)
 
-	p.adoptServing = secretUsable && !s.sameCerts(s.inUse) && (!inUseUsable || propagated || s.serving.cert.Equal(s.inUse.serving.cert))
-	p.restoreCAs = inUseUsable && !p.adoptServing && !certState{trusted: s.trusted, serving: s.inUse.serving}.usable(now, c)
-	p.restoreServing = inUseUsable && !secretUsable && !(canSign && propagated)
+	p.adoptServingCert = secretUsable && !s.sameCerts(s.certsInUse) && (!inUseUsable || propagated || s.servingCert.cert.Equal(s.certsInUse.servingCert.cert))
+	p.restoreCAs = inUseUsable && !p.adoptServingCert && !certState{trustedCAs: s.trustedCAs, servingCert: s.certsInUse.servingCert}.hasUsableServingCert(now, c)
+	p.restoreServingCert = inUseUsable && !secretUsable && !(canSign && propagated)
 	p.addCA = !canSign
-	p.pruneExpired = slices.ContainsFunc(s.trusted, func(cert *x509.Certificate) bool { return isExpired(cert, now, c) })
+	p.pruneExpiredCAs = slices.ContainsFunc(s.trustedCAs, func(cert *x509.Certificate) bool { return isExpired(cert, now, c) })
 	switch {
-	case p.restoreServing: // issue a new certificate only after its CA is published
+	case p.restoreServingCert: // keep the certificate in use until the new CA is published
 	case !secretUsable: // there is no usable certificate, so do not wait for propagation
-		p.issueServing = true
+		p.issueServingCert = true
 	case canSign && propagated && s.needsRenewal(now, c):
-		p.issueServing = true
+		p.issueServingCert = true
 	}
-	p.setPublishedAt = !p.changesSecret() && len(s.staleHolders) == 0 && s.publishedAt.IsZero()
+	p.setPublishedAt = !p.changesSecret() && len(s.staleBundleHolders) == 0 && s.publishedAt.IsZero()
 	if !p.changesSecret() {
-		p.publishTo = s.staleHolders
-		p.clearPublishedAt = s.missingCA && !s.publishedAt.IsZero()
+		p.holdersToUpdate = s.staleBundleHolders
+		p.clearPublishedAt = s.bundleMissingCA && !s.publishedAt.IsZero()
 	}
 	p.requeueAt = s.nextDeadline(now, c)
 	return p
 }
 
-// usable reports whether the serving certificate verifies against the CAs, allowing for Skew.
-func (c certState) usable(now time.Time, cfg Config) bool {
-	return verifies(c.trusted, c.serving, cfg.DNSName, now) || verifies(c.trusted, c.serving, cfg.DNSName, now.Add(cfg.Skew))
+// hasUsableServingCert reports whether the serving certificate verifies against the CAs, allowing
+// for Skew.
+func (c certState) hasUsableServingCert(now time.Time, cfg Config) bool {
+	return isTrustedForName(c.trustedCAs, c.servingCert, cfg.DNSName, now) || isTrustedForName(c.trustedCAs, c.servingCert, cfg.DNSName, now.Add(cfg.Skew))
 }
 
 // sameCerts reports whether both states have the same serving certificate and CAs.
 func (c certState) sameCerts(other certState) bool {
-	return c.serving != nil && other.serving != nil && c.serving.cert.Equal(other.serving.cert) &&
-		slices.EqualFunc(c.trusted, other.trusted, (*x509.Certificate).Equal)
+	return c.servingCert != nil && other.servingCert != nil && c.servingCert.cert.Equal(other.servingCert.cert) &&
+		slices.EqualFunc(c.trustedCAs, other.trustedCAs, (*x509.Certificate).Equal)
 }
 
 // canSign reports whether the newest CA is already valid and not yet due for rotation.
 func (c certState) canSign(now time.Time, cfg Config) bool {
-	return c.signer != nil && c.signer.cert.NotAfter.Sub(now) > cfg.caMargin() && !c.signer.cert.NotBefore.After(now.Add(cfg.Skew))
+	return c.signingCA != nil && c.signingCA.cert.NotAfter.Sub(now) > cfg.caRenewBefore() && !c.signingCA.cert.NotBefore.After(now.Add(cfg.Skew))
 }
 
 // needsRenewal reports whether the serving certificate nears expiry or has an outdated CA.
 func (c certState) needsRenewal(now time.Time, cfg Config) bool {
-	return c.serving.cert.CheckSignatureFrom(c.signer.cert) != nil || c.serving.cert.NotAfter.Sub(now) <= cfg.servingMargin()
+	return c.servingCert.cert.CheckSignatureFrom(c.signingCA.cert) != nil || c.servingCert.cert.NotAfter.Sub(now) <= cfg.servingRenewBefore()
 }
 
-// propagated reports whether every API server has had time to load all CAs.
-func (s observation) propagated(now time.Time, c Config) bool {
-	return !s.missingCA && !s.publishedAt.IsZero() && now.Sub(s.publishedSeenAt) >= c.Propagation
+// casPropagated reports whether every API server has had time to load all CAs.
+func (s observedState) casPropagated(now time.Time, c Config) bool {
+	return !s.bundleMissingCA && !s.publishedAt.IsZero() && now.Sub(s.publishedSeenAt) >= c.Propagation
 }
 
-// isExpired reports whether a CA has expired, even by the slowest clock.
+// isExpired reports whether a CA has expired, allowing for Config.Skew.
 func isExpired(cert *x509.Certificate, now time.Time, c Config) bool {
 	return now.After(cert.NotAfter.Add(c.Skew))
 }
 
-// nextDeadline returns the earliest time at which this observation could yield a different plan.
-func (s observation) nextDeadline(now time.Time, c Config) time.Time {
+// nextDeadline returns the earliest time at which the same state could yield a different plan.
+func (s observedState) nextDeadline(now time.Time, c Config) time.Time {
 	deadlines := []time.Time{now.Add(c.LookAgain)}
-	if s.signer != nil {
-		deadlines = append(deadlines, s.signer.cert.NotAfter.Add(-c.caMargin()))
+	if s.signingCA != nil {
+		deadlines = append(deadlines, s.signingCA.cert.NotAfter.Add(-c.caRenewBefore()))
 	}
-	if s.serving != nil {
-		deadlines = append(deadlines, s.serving.cert.NotAfter.Add(-c.servingMargin()), s.serving.cert.NotAfter)
+	if s.servingCert != nil {
+		deadlines = append(deadlines, s.servingCert.cert.NotAfter.Add(-c.servingRenewBefore()), s.servingCert.cert.NotAfter)
 	}
 	if !s.publishedAt.IsZero() {
 		deadlines = append(deadlines, s.publishedSeenAt.Add(c.Propagation))
 	}
-	for _, cert := range s.trusted {
+	for _, cert := range s.trustedCAs {
 		deadlines = append(deadlines, cert.NotAfter.Add(c.Skew))
 	}
 	deadlines = slices.DeleteFunc(deadlines, func(t time.Time) bool { return !t.After(now) })

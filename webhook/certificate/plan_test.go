@@ -17,7 +17,7 @@ type times struct {
 }
 
 // made makes contents, as they would be now. Nothing at all is nil.
-func made(t *testing.T, now time.Time, cfg Config, m *times) (s observation) {
+func made(t *testing.T, now time.Time, cfg Config, m *times) (s observedState) {
 	t.Helper()
 	if m == nil {
 		return s
@@ -27,11 +27,11 @@ func made(t *testing.T, now time.Time, cfg Config, m *times) (s observation) {
 		p, err := newCA(now.Add(-age), cfg)
 		must(t, err)
 		pairs = append(pairs, p)
-		s.trusted = append(s.trusted, p.cert)
-		s.signer = p
+		s.trustedCAs = append(s.trustedCAs, p.cert)
+		s.signingCA = p
 	}
 	var err error
-	s.serving, err = issueServingCert(pairs[m.by], now.Add(-m.serving), cfg)
+	s.servingCert, err = issueServingCert(pairs[m.by], now.Add(-m.serving), cfg)
 	must(t, err)
 	if m.published > 0 {
 		s.publishedAt, s.publishedSeenAt = now.Add(-m.published), now.Add(-m.published)
@@ -48,7 +48,7 @@ func TestPlans(t *testing.T) {
 		secret *times
 		memory *times
 		same   bool // this replica serves with what the Secret has
-		change func(*observation)
+		change func(*observedState)
 		want   string
 	}{
 		{name: "nothing yet", want: "add a new CA; create a serving certificate"},
@@ -65,20 +65,20 @@ func TestPlans(t *testing.T) {
 		{name: "an old one has expired", secret: &times{authorities: []time.Duration{29 * day, 14*day - time.Hour}, serving: day, by: 1, published: 10 * day}, same: true, want: "expired authorities leave"},
 		{name: "and left", secret: steady, same: true, change: behind(false), want: "publish to crd"},
 		{name: "the Secret is gone", memory: steady, want: "restore the CA of the certificate in use; restore the certificate in use; add a new CA"},
-		{name: "the key of the authority is gone", secret: steady, same: true, change: func(s *observation) { s.signer = nil }, want: "add a new CA"},
-		{name: "the serving certificate is gone", secret: steady, same: true, change: func(s *observation) { s.serving = nil }, want: "create a serving certificate"},
-		{name: "and there is no other", secret: steady, change: func(s *observation) { s.serving = nil }, want: "create a serving certificate"},
-		{name: "another Secret has come in its place", secret: steady, memory: &times{authorities: []time.Duration{2 * day}, serving: 2 * day, published: 2 * day}, change: func(s *observation) { s.publishedAt = time.Time{} }, want: "restore the CA of the certificate in use"},
+		{name: "the key of the authority is gone", secret: steady, same: true, change: func(s *observedState) { s.signingCA = nil }, want: "add a new CA"},
+		{name: "the serving certificate is gone", secret: steady, same: true, change: func(s *observedState) { s.servingCert = nil }, want: "create a serving certificate"},
+		{name: "and there is no other", secret: steady, change: func(s *observedState) { s.servingCert = nil }, want: "create a serving certificate"},
+		{name: "another Secret has come in its place", secret: steady, memory: &times{authorities: []time.Duration{2 * day}, serving: 2 * day, published: 2 * day}, change: func(s *observedState) { s.publishedAt = time.Time{} }, want: "restore the CA of the certificate in use"},
 		{name: "nobody was here for a year", secret: &times{authorities: []time.Duration{365 * day}, serving: 365 * day, published: 365 * day}, want: "add a new CA; create a serving certificate; expired authorities leave"},
 		{name: "made by a clock that is a day ahead", secret: &times{authorities: []time.Duration{-day}, serving: -day, published: time.Hour}, want: "add a new CA; create a serving certificate"},
 		{name: "made by a clock that is a little ahead", secret: &times{authorities: []time.Duration{-90 * time.Minute}, serving: -90 * time.Minute, published: time.Hour}, want: "serve the certificate from the Secret"},
 	} {
 		s := made(t, now, cfg, c.secret)
 		if c.same {
-			s.inUse = s.certState
+			s.certsInUse = s.certState
 		}
 		if c.memory != nil {
-			s.inUse = made(t, now, cfg, c.memory).certState
+			s.certsInUse = made(t, now, cfg, c.memory).certState
 		}
 		if c.change != nil {
 			c.change(&s)
@@ -93,8 +93,8 @@ func TestPlans(t *testing.T) {
 	}
 }
 
-func behind(lacking bool) func(*observation) {
-	return func(s *observation) { s.staleHolders, s.missingCA = []string{"crd"}, lacking }
+func behind(lacking bool) func(*observedState) {
+	return func(s *observedState) { s.staleBundleHolders, s.bundleMissingCA = []string{"crd"}, lacking }
 }
 
 func TestServingCertDoesNotOutliveCA(t *testing.T) {
@@ -107,7 +107,7 @@ func TestServingCertDoesNotOutliveCA(t *testing.T) {
 	if !p.cert.NotAfter.Equal(authority.cert.NotAfter) {
 		t.Errorf("until %s, its authority until %s", p.cert.NotAfter, authority.cert.NotAfter)
 	}
-	if verifies([]*x509.Certificate{authority.cert}, p, "other."+service, now) {
+	if isTrustedForName([]*x509.Certificate{authority.cert}, p, "other."+service, now) {
 		t.Error("it is good for another name")
 	}
 }

@@ -22,15 +22,15 @@ const (
 	servingPrivateKeyKey = corev1.TLSPrivateKeyKey
 )
 
-// publishedAtAnnotation records when every holder first had all of ca.crt.
+// publishedAtAnnotation records when every caBundle first contained all CAs in ca.crt.
 const publishedAtAnnotation = "millrace.dev/ca-published-at"
 
 // certState is the parsed Secret. Missing, invalid or mismatched parts are nil.
 type certState struct {
-	trusted []*x509.Certificate // CAs, oldest first
-	signer  *keyPair            // the newest CA and its key
-	serving *keyPair
-	// publishedAt is when all holders were seen to have every trusted CA, or zero.
+	trustedCAs  []*x509.Certificate // CAs, oldest first
+	signingCA   *keyPair            // the newest CA and its key
+	servingCert *keyPair
+	// publishedAt is when every caBundle was seen to contain all trusted CAs, or zero.
 	publishedAt time.Time
 }
 
@@ -39,12 +39,12 @@ func parseSecret(secret *corev1.Secret) (c certState) {
 	if secret == nil {
 		return c
 	}
-	c.trusted = parseCAs(secret.Data[caBundleKey])
-	if n := len(c.trusted); n > 0 {
-		c.signer = matchKeyPair(c.trusted[n-1], secret.Data[caPrivateKeyKey])
+	c.trustedCAs = parseCAs(secret.Data[caBundleKey])
+	if n := len(c.trustedCAs); n > 0 {
+		c.signingCA = matchKeyPair(c.trustedCAs[n-1], secret.Data[caPrivateKeyKey])
 	}
 	if certs := parseCertificates(secret.Data[servingCertKey]); len(certs) > 0 {
-		c.serving = matchKeyPair(certs[0], secret.Data[servingPrivateKeyKey])
+		c.servingCert = matchKeyPair(certs[0], secret.Data[servingPrivateKeyKey])
 	}
 	if at, err := time.Parse(time.RFC3339, secret.Annotations[publishedAtAnnotation]); err == nil {
 		c.publishedAt = at
@@ -54,11 +54,11 @@ func parseSecret(secret *corev1.Secret) (c certState) {
 
 // writeTo stores the state in a Secret and keeps the Secret's other data.
 func (c certState) writeTo(into *corev1.Secret) error {
-	data := map[string][]byte{caBundleKey: encodeBundle(c.trusted)}
-	if c.serving != nil {
-		data[servingCertKey] = encodeBundle([]*x509.Certificate{c.serving.cert})
+	data := map[string][]byte{caBundleKey: encodeBundle(c.trustedCAs)}
+	if c.servingCert != nil {
+		data[servingCertKey] = encodeBundle([]*x509.Certificate{c.servingCert.cert})
 	}
-	for name, p := range map[string]*keyPair{caPrivateKeyKey: c.signer, servingPrivateKeyKey: c.serving} {
+	for name, p := range map[string]*keyPair{caPrivateKeyKey: c.signingCA, servingPrivateKeyKey: c.servingCert} {
 		if p == nil {
 			continue
 		}
@@ -106,7 +106,7 @@ func parseCAs(raw []byte) []*x509.Certificate {
 	return slices.DeleteFunc(parseCertificates(raw), func(c *x509.Certificate) bool { return !c.IsCA })
 }
 
-// matchKeyPair returns nil unless rawKey is the certificate's private key.
+// matchKeyPair pairs a certificate with a PEM private key. It returns nil if they do not match.
 func matchKeyPair(cert *x509.Certificate, rawKey []byte) *keyPair {
 	block, _ := pem.Decode(rawKey)
 	if block == nil {
@@ -122,8 +122,8 @@ func matchKeyPair(cert *x509.Certificate, rawKey []byte) *keyPair {
 	return &keyPair{cert, key}
 }
 
-// verifies reports whether a client with these CAs would accept the certificate for name.
-func verifies(trusted []*x509.Certificate, serving *keyPair, name string, at time.Time) bool {
+// isTrustedForName reports whether a client with these CAs would accept the certificate for name.
+func isTrustedForName(trusted []*x509.Certificate, serving *keyPair, name string, at time.Time) bool {
 	if serving == nil {
 		return false
 	}
