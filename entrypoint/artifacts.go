@@ -8,7 +8,8 @@ import (
 	"strings"
 )
 
-// artifactsFile is relative to a step's status directory, or to the parent of the task's results.
+// artifactsFile is the path of an artifacts file. It is relative to a step's status directory or,
+// for the task's artifacts, to the parent of the results directory.
 const artifactsFile = "artifacts/provenance.json"
 
 type artifact struct {
@@ -21,11 +22,11 @@ type artifact struct {
 
 // artifactFiles returns the step's and the task's artifact files, which are reported like results.
 func (s step) artifactFiles() []resultFile {
-	if !s.artifacts {
+	if !s.artifactsEnabled {
 		return nil
 	}
 	stepFile, taskFile := filepath.Join(s.metadataDir, artifactsFile), filepath.Join(filepath.Dir(s.resultsDir), artifactsFile)
-	return []resultFile{{stepFile, stepFile, 2, stepArtifacts}, {taskFile, taskFile, 1, taskArtifacts}}
+	return []resultFile{{stepFile, stepFile, 2, stepArtifactsEntry}, {taskFile, taskFile, 1, taskArtifactsEntry}}
 }
 
 // scriptText returns the script with the artifacts of earlier steps filled in.
@@ -54,11 +55,11 @@ func (s step) artifactText(ref string) string {
 func (s step) artifactValues(ref string) ([]byte, error) {
 	stepName, rest, _ := strings.Cut(strings.TrimPrefix(ref, "steps."), ".")
 	direction, name, _ := strings.Cut(rest, ".")
-	i := slices.Index(s.steps, "step-"+stepName)
+	i := slices.Index(s.stepContainers, "step-"+stepName)
 	if i < 0 {
 		return nil, errors.New("the task has no such step")
 	}
-	raw, _, err := s.readResultFile(filepath.Join(s.path(i, statusDir), artifactsFile), 2)
+	raw, _, err := s.readResultFile(filepath.Join(s.stepPath(i, statusDir), artifactsFile), 2)
 	if err != nil {
 		return nil, err
 	}
@@ -82,9 +83,9 @@ func (s step) artifactValues(ref string) ([]byte, error) {
 }
 
 // printArtifacts prints each artifact file as a result named artifactsFile.
-func (c collector) printArtifacts(out *json.Encoder) error {
-	for i, container := range c.steps {
-		if err := c.printResult(out, c.path(i, statusDir), container, artifactsFile); err != nil {
+func (c resultCollector) printArtifacts(out *json.Encoder) error {
+	for i, container := range c.stepContainers {
+		if err := c.printResult(out, c.stepPath(i, statusDir), container, artifactsFile); err != nil {
 			return err
 		}
 	}

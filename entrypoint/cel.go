@@ -8,10 +8,11 @@ import (
 	"syscall"
 )
 
-// exitFalse is the exit status of the CEL evaluator for a false expression.
-const exitFalse = 3
+// exitCELFalse is the exit status of the CEL evaluator for a false expression.
+const exitCELFalse = 3
 
-// evaluateCEL runs the cel binary next to this program. Its package documentation describes parts.
+// evaluateCEL evaluates an expression by running the cel binary next to this program. parts
+// alternates between expression text and result values.
 func evaluateCEL(parts []string) (bool, error) {
 	program := filepath.Join(filepath.Dir(os.Args[0]), "cel")
 	pid, err := syscall.ForkExec(program, append([]string{program}, parts...), &syscall.ProcAttr{Files: []uintptr{0, 1, 2}}) //nolint:gosec // our own program, started without a shell
@@ -21,7 +22,7 @@ func evaluateCEL(parts []string) (bool, error) {
 	switch reap(pid).ExitStatus() {
 	case 0:
 		return true, nil
-	case exitFalse:
+	case exitCELFalse:
 		return false, nil
 	default:
 		return false, errors.New("when.cel: the expression could not be evaluated")

@@ -6,10 +6,10 @@ import (
 	"unsafe"
 )
 
-// hideScript returns a copy of the arguments and erases the values of -script
+// hideScriptFromCmdline returns a copy of the arguments and erases the values of -script
 // from the process's command line. Otherwise `pgrep -f word` in a script would
 // match this process whenever the script contains the word.
-func hideScript() []string {
+func hideScriptFromCmdline() []string {
 	args := make([]string, len(os.Args))
 	for i, arg := range os.Args {
 		args[i] = strings.Clone(arg)
@@ -17,7 +17,7 @@ func hideScript() []string {
 	for i := 1; i+1 < len(args) && args[i] != "-entrypoint"; i++ {
 		if args[i] == "-script" {
 			// On Linux, os.Args points into the memory that /proc/PID/cmdline shows.
-			clear(unsafe.Slice(unsafe.StringData(os.Args[i+1]), len(os.Args[i+1]))) //nolint:gosec // writable memory, read only through the copy
+			clear(unsafe.Slice(unsafe.StringData(os.Args[i+1]), len(os.Args[i+1]))) //nolint:gosec // the memory is writable, and later code reads only the copied arguments
 		}
 	}
 	return args[1:]

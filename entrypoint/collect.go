@@ -13,24 +13,24 @@ import (
 	"unicode/utf8"
 )
 
-// A collector runs in a sidecar when results bypass the termination message. After the last step,
-// it prints the results as JSON lines, which the controller reads from the log.
-type collector struct {
+// A resultCollector runs in a sidecar if results are reported through logs. After the last step, it
+// prints the results as JSON lines, which the controller reads from the sidecar's log.
+type resultCollector struct {
 	podLayout
-	waitFiles   []string // the post file of each step
-	resultsDir  string
-	stepsDir    string
-	results     []string // task result names
-	stepResults []stepResultRef
-	maxSize     int64 // bytes per result
-	artifacts   bool
+	waitFiles        []string // the file that each step writes when it finishes
+	resultsDir       string
+	stepsDir         string
+	resultNames      []string // task result names
+	stepResults      []stepResultRef
+	maxResultBytes   int64 // size limit of one result, in bytes
+	artifactsEnabled bool
 }
 
 type stepResultRef struct{ container, name string }
 
-// A resultLine is one line of collector output. Consecutive lines with the same name form one
-// value, because container runtimes split lines at 16 KiB. An oversized result has Size but no
-// Value.
+// A resultLine is one line of the collector's output. A long value is split over consecutive lines
+// with the same name, because container runtimes break lines at 16 KiB. An oversized result has
+// Size but no Value.
 type resultLine struct {
 	Step  string `json:"step,omitempty"` // container name; empty for a task result
 	Name  string `json:"name"`
@@ -39,27 +39,27 @@ type resultLine struct {
 	Error string `json:"error,omitempty"` // why the result cannot be read
 }
 
-func parseCollector(args []string) (collector, error) {
-	var c collector
+func parseCollectorFlags(args []string) (resultCollector, error) {
+	var c resultCollector
 	f := flag.NewFlagSet("results", flag.ContinueOnError)
 	f.SetOutput(io.Discard)
 	c.addFlags(f)
-	f.BoolVar(&c.artifacts, "artifacts", false, "also print artifacts")
-	f.Func("wait_file", "comma-separated `files` to wait for, or for the same with .err", commaList(&c.waitFiles))
+	f.BoolVar(&c.artifactsEnabled, "artifacts", false, "also print artifacts")
+	f.Func("wait_file", "comma-separated `files` to wait for, or for the same with .err", commaListFlag(&c.waitFiles))
 	f.StringVar(&c.resultsDir, "results_dir", "/tekton/results", "`directory` of the task's results")
 	f.StringVar(&c.stepsDir, "steps_dir", "/tekton/steps", "`directory` of the steps")
-	f.Func("results", "comma-separated `names` of the task's results", commaList(&c.results))
+	f.Func("results", "comma-separated `names` of the task's results", commaListFlag(&c.resultNames))
 	f.Func("step_result", "the result of a step: `step/result`; may be repeated", func(ref string) error {
 		container, name, _ := strings.Cut(ref, "/")
 		c.stepResults = append(c.stepResults, stepResultRef{container, name})
-		return checkRef(ref)
+		return validateResultRef(ref)
 	})
-	f.Int64Var(&c.maxSize, "max_size", maxMessage, "how many `bytes` one result may have")
+	f.Int64Var(&c.maxResultBytes, "max_size", maxMessageBytes, "how many `bytes` one result may have")
 	if err := f.Parse(args); err != nil {
 		return c, err
 	}
-	for _, name := range c.results {
-		if checkRef("step/"+name) != nil {
+	for _, name := range c.resultNames {
+		if validateResultRef("step/"+name) != nil {
 			return c, fmt.Errorf("result %q: must be a file name", name)
 		}
 	}
@@ -68,16 +68,16 @@ func parseCollector(args []string) (collector, error) {
 
 func runCollector(args []string) int {
 	signals := notifySignals()
-	c, err := parseCollector(args)
+	c, err := parseCollectorFlags(args)
 	if err != nil {
 		logf("%v", err)
 		return exitUsage
 	}
-	if err := await(c.waitFiles, c.stepsFinished, signals); err != nil {
+	if err := waitForFiles(c.waitFiles, c.stepsFinished, signals); err != nil {
 		logf("collecting results: %v", err)
 		return exitFailed
 	}
-	if err := c.print(os.Stdout); err != nil {
+	if err := c.printResults(os.Stdout); err != nil {
 		logf("printing results: %v", err)
 		return exitFailed
 	}
@@ -85,7 +85,7 @@ func runCollector(args []string) int {
 }
 
 // stepsFinished reports whether every step has succeeded or failed.
-func (c collector) stepsFinished() (bool, error) {
+func (c resultCollector) stepsFinished() (bool, error) {
 	for _, file := range c.waitFiles {
 		_, err := os.Stat(file)
 		if errors.Is(err, fs.ErrNotExist) {
@@ -101,10 +101,10 @@ func (c collector) stepsFinished() (bool, error) {
 	return true, nil
 }
 
-func (c collector) print(w io.Writer) error {
+func (c resultCollector) printResults(w io.Writer) error {
 	out := json.NewEncoder(w)
 	out.SetEscapeHTML(false)
-	for _, name := range c.results {
+	for _, name := range c.resultNames {
 		if err := c.printResult(out, c.resultsDir, "", name); err != nil {
 			return err
 		}
@@ -114,16 +114,16 @@ func (c collector) print(w io.Writer) error {
 			return err
 		}
 	}
-	if c.artifacts {
+	if c.artifactsEnabled {
 		return c.printArtifacts(out)
 	}
 	return nil
 }
 
-// maxChunk limits the value bytes per line. JSON escaping can expand each byte to six.
-const maxChunk = 2000
+// maxChunkBytes limits the result bytes per output line. JSON escaping can expand each byte to six.
+const maxChunkBytes = 2000
 
-func (c collector) printResult(out *json.Encoder, dir, step, name string) error {
+func (c resultCollector) printResult(out *json.Encoder, dir, step, name string) error {
 	line, ok := c.readResult(dir, step, name)
 	if !ok {
 		return nil
@@ -141,26 +141,26 @@ func (c collector) printResult(out *json.Encoder, dir, step, name string) error 
 	}
 }
 
-// firstChunk returns up to maxChunk bytes of text without splitting a character.
+// firstChunk returns up to maxChunkBytes bytes of text without splitting a character.
 func firstChunk(text string) string {
-	if len(text) <= maxChunk {
+	if len(text) <= maxChunkBytes {
 		return text
 	}
-	end := maxChunk
-	for end > maxChunk-utf8.UTFMax && !utf8.RuneStart(text[end]) {
+	end := maxChunkBytes
+	for end > maxChunkBytes-utf8.UTFMax && !utf8.RuneStart(text[end]) {
 		end--
 	}
 	return text[:end]
 }
 
-func (c collector) readResult(dir, step, name string) (resultLine, bool) {
+func (c resultCollector) readResult(dir, step, name string) (resultLine, bool) {
 	line := resultLine{Step: step, Name: name}
 	file := filepath.Join(dir, name)
 	untrustedDepth := 1
 	if step != "" {
 		untrustedDepth = 2 // the step's directory is not a mount point, so it could be a symlink
 	}
-	content, size, err := readLimited(file, untrustedDepth, c.maxSize)
+	content, size, err := readFileWithSize(file, untrustedDepth, c.maxResultBytes)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return line, false

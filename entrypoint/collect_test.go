@@ -20,14 +20,14 @@ func TestLargeMessagesAreCompressed(t *testing.T) {
 	raw, err := os.ReadFile(c.message)
 	p.must(err)
 	text, ok := strings.CutPrefix(string(raw), compressedPrefix)
-	if !ok || len(raw) > maxMessage {
+	if !ok || len(raw) > maxMessageBytes {
 		t.Fatalf("%d bytes: %.60s", len(raw), raw)
 	}
 	packed, err := base64.StdEncoding.DecodeString(text)
 	p.must(err)
 	plain, err := io.ReadAll(flate.NewReader(bytes.NewReader(packed)))
 	p.must(err)
-	var entries []entry
+	var entries []messageEntry
 	p.must(json.Unmarshal(plain, &entries))
 	equal(t, "bytes of the result", len(entries[0].Value), 20000)
 

@@ -12,13 +12,14 @@ import (
 	"unicode"
 )
 
-// credentials names the mounted ServiceAccount Secrets. Their contents never appear in flags.
-type credentials struct {
-	dir        string // output directory; the files are also copied to HOME
+// credentialConfig lists the mounted Secrets of the ServiceAccount. It holds only their names,
+// because their contents must never appear in flags.
+type credentialConfig struct {
+	outputDir  string // output directory; the files are also copied to HOME
 	secretsDir string // contains one mounted directory per Secret
 
-	basicGit, sshGit, basicDocker []secretURL
-	dockerConfig, dockerCfg       []string
+	basicGitSecrets, sshGitSecrets, basicDockerSecrets []secretURL
+	dockerConfigSecrets, legacyDockerCfgSecrets        []string
 }
 
 type secretURL struct{ secret, url string }
@@ -51,7 +52,7 @@ func validateSecretName(name string) error {
 // writeFiles writes the files that git, ssh and container tools read, in Tekton's format.
 // An unusable secret or an unwritable file is logged and skipped, because the step
 // may not need it.
-func (c credentials) writeFiles() error {
+func (c credentialConfig) writeFiles() error {
 	files := credentialFiles{}
 	c.addGitFiles(files)
 	c.addSSHFiles(files)
@@ -59,28 +60,28 @@ func (c credentials) writeFiles() error {
 		return fmt.Errorf("encoding the Docker config: %w", err)
 	}
 	for _, name := range slices.Sorted(maps.Keys(files)) {
-		if err := writeCredential(filepath.Join(c.dir, name), files[name]); err != nil {
-			logf("cannot write %s to %s: %v", name, c.dir, err)
+		if err := writeCredential(filepath.Join(c.outputDir, name), files[name]); err != nil {
+			logf("cannot write %s to %s: %v", name, c.outputDir, err)
 		}
 	}
 	for _, name := range []string{".docker", ".gitconfig", ".git-credentials", ".ssh"} {
-		c.addMounted(files, name)
+		c.addMountedFiles(files, name)
 	}
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		if home := os.Getenv("HOME"); home != "" {
 			if err := writeCredential(filepath.Join(home, name), files[name]); err != nil {
-				logf("cannot copy %s to HOME: %v; the credentials are in %s only", name, err, c.dir)
+				logf("cannot copy %s to HOME: %v; the credentials are in %s only", name, err, c.outputDir)
 			}
 		}
 	}
 	return nil
 }
 
-// addMounted adds the files at or below name that the user has mounted into the
-// credentials directory, so that HOME gets them too.
-func (c credentials) addMounted(files credentialFiles, name string) {
+// addMountedFiles adds the files that the user has mounted at or below name in the credentials
+// directory, so that they are copied to HOME too.
+func (c credentialConfig) addMountedFiles(files credentialFiles, name string) {
 	const maxSize = 1 << 20 // the size limit of a Secret
-	path := filepath.Join(c.dir, name)
+	path := filepath.Join(c.outputDir, name)
 	info, err := os.Stat(path)
 	if err != nil {
 		return
@@ -90,7 +91,7 @@ func (c credentials) addMounted(files credentialFiles, name string) {
 			files[name] = string(content)
 		}
 	}
-	if link, err := os.Lstat(path); err != nil || !link.IsDir() { // a link to a directory could form a cycle
+	if link, err := os.Lstat(path); err != nil || !link.IsDir() { // do not follow a symlink to a directory, which could form a cycle
 		return
 	}
 	entries, err := os.ReadDir(path)
@@ -98,8 +99,8 @@ func (c credentials) addMounted(files credentialFiles, name string) {
 		logf("cannot copy %s to HOME: %v", name, err)
 	}
 	for _, entry := range entries {
-		if !strings.HasPrefix(entry.Name(), "..") { // the kubelet's own entries in a volume
-			c.addMounted(files, filepath.Join(name, entry.Name()))
+		if !strings.HasPrefix(entry.Name(), "..") { // skip the kubelet's bookkeeping entries, such as ..data
+			c.addMountedFiles(files, filepath.Join(name, entry.Name()))
 		}
 	}
 }
@@ -107,7 +108,7 @@ func (c credentials) addMounted(files credentialFiles, name string) {
 // credentialFiles maps paths relative to a home directory to their contents.
 type credentialFiles map[string]string
 
-func skipSecret(secret string, err error) { logf("skipping secret %s: %v", secret, err) }
+func logSkippedSecret(secret string, err error) { logf("skipping secret %s: %v", secret, err) }
 
 // writeCredential replaces a file atomically, because steps that share a HOME start
 // concurrently. It never writes through a symlink at path. A file that is up to date
@@ -135,7 +136,7 @@ func writeCredential(path, content string) error {
 	return nil
 }
 
-func (c credentials) readSecretKey(secret, key string) (string, error) {
+func (c credentialConfig) readSecretKey(secret, key string) (string, error) {
 	raw, err := os.ReadFile(filepath.Join(c.secretsDir, secret, key)) // follows the kubelet's symlinks
 	if err != nil {
 		return "", fmt.Errorf("key %s is missing or unreadable; add it to the secret", key)
@@ -143,9 +144,9 @@ func (c credentials) readSecretKey(secret, key string) (string, error) {
 	return string(raw), nil
 }
 
-// readBasicAuth reads a basic-auth secret. The newline that echo adds to a single line is
-// dropped; a multi-line password, such as a JSON key, is kept as it is.
-func (c credentials) readBasicAuth(secret string) (user, password string, err error) {
+// readBasicAuth reads the user and password of a basic-auth Secret. It trims the trailing newline
+// of a single-line value. A multi-line password, such as a JSON key, is not changed.
+func (c credentialConfig) readBasicAuth(secret string) (user, password string, err error) {
 	if user, err = c.readSecretKey(secret, "username"); err != nil {
 		return "", "", err
 	}

@@ -22,24 +22,24 @@ type dockerLogin struct {
 
 // addDockerConfig merges all registry logins into one file. For the same registry, basic-auth
 // overrides dockerconfigjson, which overrides dockercfg; within a type the last wins.
-func (c credentials) addDockerConfig(files credentialFiles) error {
+func (c credentialConfig) addDockerConfig(files credentialFiles) error {
 	auths := map[string]dockerLogin{}
-	for _, secret := range c.dockerCfg {
+	for _, secret := range c.legacyDockerCfgSecrets {
 		var config dockerConfig
-		if c.readJSON(secret, ".dockercfg", &config.Auths) {
+		if c.readSecretJSON(secret, ".dockercfg", &config.Auths) {
 			maps.Copy(auths, config.Auths)
 		}
 	}
-	for _, secret := range c.dockerConfig {
+	for _, secret := range c.dockerConfigSecrets {
 		var config dockerConfig
-		if c.readJSON(secret, ".dockerconfigjson", &config) {
+		if c.readSecretJSON(secret, ".dockerconfigjson", &config) {
 			maps.Copy(auths, config.Auths)
 		}
 	}
-	for _, d := range c.basicDocker {
+	for _, d := range c.basicDockerSecrets {
 		user, password, err := c.readBasicAuth(d.secret)
 		if err != nil {
-			skipSecret(d.secret, err)
+			logSkippedSecret(d.secret, err)
 			continue
 		}
 		auths[d.url] = dockerLogin{
@@ -55,15 +55,15 @@ func (c credentials) addDockerConfig(files credentialFiles) error {
 	return err
 }
 
-// readJSON decodes one key of a secret, or logs that the secret is skipped.
-func (c credentials) readJSON(secret, key string, into any) bool {
+// readSecretJSON decodes one key of a secret, or logs that the secret is skipped.
+func (c credentialConfig) readSecretJSON(secret, key string, into any) bool {
 	raw, err := c.readSecretKey(secret, key)
 	if err == nil && json.Unmarshal([]byte(raw), into) != nil {
-		// The decoder's error could quote the secret.
+		// Do not log the decoder's error, because it could quote the secret.
 		err = fmt.Errorf("key %s is not a Docker config; recreate it with kubectl create secret docker-registry", key)
 	}
 	if err != nil {
-		skipSecret(secret, err)
+		logSkippedSecret(secret, err)
 	}
 	return err == nil
 }

@@ -10,15 +10,15 @@ import (
 	"unicode"
 )
 
-// addGitFiles adds the files for basic authentication. Git uses the first stored login that
-// matches, so logins for a whole host come before those for one repository, which
-// are selected by useHttpPath.
-func (c credentials) addGitFiles(files credentialFiles) {
+// addGitFiles adds .gitconfig and .git-credentials for basic authentication. Git uses the first
+// login that matches, so host-wide logins are listed first. Logins for one repository follow, and
+// git selects them through useHttpPath.
+func (c credentialConfig) addGitFiles(files credentialFiles) {
 	var config, hosts, repositories strings.Builder
 	seenURLs := map[string]bool{}
-	for _, g := range c.basicGit {
+	for _, g := range c.basicGitSecrets {
 		user, password, err := c.readBasicAuth(g.secret)
-		login, ok := loginURL(g.url, user, password)
+		login, ok := urlWithLogin(g.url, user, password)
 		switch {
 		case err != nil:
 		case !ok:
@@ -27,11 +27,11 @@ func (c credentials) addGitFiles(files credentialFiles) {
 			err = fmt.Errorf("an earlier secret has a login for %q; remove one of them", g.url)
 		}
 		if err != nil {
-			skipSecret(g.secret, err)
+			logSkippedSecret(g.secret, err)
 			continue
 		}
 		seenURLs[g.url] = true
-		fmt.Fprintf(&config, "[credential %s]\n\tusername = %s\n", gitQuote(g.url), gitValue(user))
+		fmt.Fprintf(&config, "[credential %s]\n\tusername = %s\n", gitQuote(g.url), escapeGitValue(user))
 		if login.Path == "" || login.Path == "/" {
 			fmt.Fprintln(&hosts, login)
 			continue
@@ -45,8 +45,9 @@ func (c credentials) addGitFiles(files credentialFiles) {
 	}
 }
 
-// loginURL adds a login to a URL. It reports false if the login cannot be read back.
-func loginURL(raw, user, password string) (*url.URL, bool) {
+// urlWithLogin adds a user and password to a URL. It returns false if the URL does not preserve
+// them.
+func urlWithLogin(raw, user, password string) (*url.URL, bool) {
 	parsed, err := url.Parse(raw)
 	if err != nil || strings.ContainsFunc(raw, unicode.IsControl) {
 		return nil, false
@@ -60,8 +61,8 @@ func gitQuote(s string) string {
 	return `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(s) + `"`
 }
 
-// gitValue escapes a value for a git config file, with quotes only where needed.
-func gitValue(s string) string {
+// escapeGitValue escapes a value for a git config file, with quotes only where needed.
+func escapeGitValue(s string) string {
 	if strings.ContainsAny(s, `"#;`) || s != strings.TrimSpace(s) {
 		return gitQuote(s)
 	}
@@ -76,9 +77,9 @@ type sshTarget struct {
 
 // addSSHFiles adds the private keys, known_hosts and an ssh config. A key for one repository
 // gets a host alias, and git is configured to rewrite that repository's URLs to it.
-func (c credentials) addSSHFiles(files credentialFiles) {
+func (c credentialConfig) addSSHFiles(files credentialFiles) {
 	var knownHosts []string
-	for _, t := range c.sshTargets(files) {
+	for _, t := range c.addSSHKeys(files) {
 		alias := t.host
 		if t.repository != "" {
 			alias += "--" + strings.ReplaceAll(t.repository, "/", "--")
@@ -86,7 +87,7 @@ func (c credentials) addSSHFiles(files credentialFiles) {
 		}
 		files[".ssh/config"] += fmt.Sprintf("Host %s\n    HostName %s\n    Port %s\n", alias, t.host, t.port)
 		for _, secret := range t.secrets {
-			files[".ssh/config"] += "    IdentityFile " + filepath.Join(c.dir, keyFile(secret)) + "\n"
+			files[".ssh/config"] += "    IdentityFile " + filepath.Join(c.outputDir, sshKeyPath(secret)) + "\n"
 			if hosts, err := c.readSecretKey(secret, "known_hosts"); err == nil && hosts != "" {
 				knownHosts = append(knownHosts, hosts)
 			}
@@ -97,25 +98,26 @@ func (c credentials) addSSHFiles(files credentialFiles) {
 	}
 }
 
-func keyFile(secret string) string { return ".ssh/id_" + secret }
+func sshKeyPath(secret string) string { return ".ssh/id_" + secret }
 
-// sshTargets adds the private keys to files, and returns their hosts and then their repositories.
-func (c credentials) sshTargets(files credentialFiles) []*sshTarget {
+// addSSHKeys adds the private keys to files. It returns the keys' targets, with whole hosts before
+// single repositories.
+func (c credentialConfig) addSSHKeys(files credentialFiles) []*sshTarget {
 	var hosts, repositories []*sshTarget
 	byURL := map[string]*sshTarget{}
-	for _, s := range c.sshGit {
+	for _, s := range c.sshGitSecrets {
 		key, err := c.readSecretKey(s.secret, "ssh-privatekey")
 		if err != nil {
-			skipSecret(s.secret, err)
+			logSkippedSecret(s.secret, err)
 			continue
 		}
-		files[keyFile(s.secret)] = key
+		files[sshKeyPath(s.secret)] = key
 		address, repository, _ := strings.Cut(s.url, "/")
 		host, port, ok := parseHostPort(address)
 		t := &sshTarget{host: host, port: port, repository: repository}
 		switch {
 		case !ok || strings.ContainsFunc(repository, breaksSSHConfig):
-			skipSecret(s.secret, fmt.Errorf("annotation %q is not an SSH host; use host[:port][/repository], such as github.com", s.url))
+			logSkippedSecret(s.secret, fmt.Errorf("annotation %q is not an SSH host; use host[:port][/repository], such as github.com", s.url))
 			continue
 		case byURL[s.url] != nil:
 			t = byURL[s.url]
@@ -137,7 +139,7 @@ func (t sshTarget) urlRewrites(alias string) string {
 		address += ":" + t.port
 	}
 	rule := func(from, to string) string {
-		return "[url " + gitQuote(to+path) + "]\n\tinsteadOf = " + gitValue(from+path) + "\n"
+		return "[url " + gitQuote(to+path) + "]\n\tinsteadOf = " + escapeGitValue(from+path) + "\n"
 	}
 	return rule("git@"+t.host+":", "git@"+alias+":") + rule("ssh://"+address+"/", "ssh://"+alias+"/")
 }

@@ -9,31 +9,31 @@ import (
 
 // execute runs the command to completion in a new process group. It avoids os/exec, whose Wait
 // would race with PID 1's reaping of orphans.
-func (s step) execute(path string, signals <-chan os.Signal) (outcome, error) {
-	if s.exec {
-		return outcome{}, explainExecError(path, syscall.Exec(path, s.command, os.Environ()))
+func (s step) execute(path string, signals <-chan os.Signal) (stepExit, error) {
+	if s.replaceProcess {
+		return stepExit{}, explainExecError(path, syscall.Exec(path, s.command, os.Environ()))
 	}
 	out, err := s.openStreams()
 	if err != nil {
-		return outcome{}, err
+		return stepExit{}, err
 	}
 	pid, err := s.spawn(path, out.childFDs())
 	out.closeWriteEnds()
 	if err != nil {
-		return outcome{}, err // the copying goroutines exit with this process
+		return stepExit{}, err // the goroutines that copy output need no cleanup, because the process is about to exit
 	}
 	exit := s.waitForCommand(pid, signals)
 	if exit.commandExited() && !exit.signalled {
-		exit.signalled = out.awaitClosed(s.outputGrace, signals)
+		exit.signalled = out.awaitClosed(s.outputGracePeriod, signals)
 	}
 	if err := out.finish(); err != nil {
-		return outcome{}, err
+		return stepExit{}, err
 	}
 	return exit, nil
 }
 
 // waitForCommand forwards signals and enforces the timeout until the command exits.
-func (s step) waitForCommand(pid int, signals <-chan os.Signal) outcome {
+func (s step) waitForCommand(pid int, signals <-chan os.Signal) stepExit {
 	exited := make(chan syscall.WaitStatus, 1)
 	go func() { exited <- reap(pid) }()
 
@@ -48,17 +48,17 @@ func (s step) waitForCommand(pid int, signals <-chan os.Signal) outcome {
 		select {
 		case sig := <-signals:
 			signalled = true
-			signalGroup(pid, signalNumber(sig))
+			signalProcessGroup(pid, signalNumber(sig))
 		case <-timeout:
 			timedOut = true
 			logf("%s ran longer than its timeout of %v, killing it", s.command[0], s.timeout)
-			signalGroup(pid, syscall.SIGKILL)
+			signalProcessGroup(pid, syscall.SIGKILL)
 			_ = syscall.Kill(pid, syscall.SIGKILL) // the command may have left its process group
 		case status := <-exited:
 			if timedOut {
-				return outcome{ran: true, code: exitFailed, reason: reasonTimeoutExceeded}
+				return stepExit{commandRan: true, exitCode: exitFailed, reason: reasonTimeoutExceeded}
 			}
-			return outcome{ran: true, code: exitCode(status), signalled: signalled}
+			return stepExit{commandRan: true, exitCode: exitCode(status), signalled: signalled}
 		}
 	}
 }

@@ -23,8 +23,8 @@ func makeDir(dir string) error {
 	return root.Close()
 }
 
-// openDir opens dir, and rejects a symlink in its last untrustedDepth components. The components
-// above them are mount points, which no step can replace.
+// openDir opens dir, and rejects a symlink in the last untrustedDepth components of its path. The
+// earlier components are mount points, which no step can replace.
 func openDir(dir string, untrustedDepth int, create bool) (*os.Root, error) {
 	dir = filepath.Clean(dir)
 	base, names := dir, make([]string, untrustedDepth)
@@ -75,23 +75,23 @@ func openSubdir(parent *os.Root, name string, create bool) (*os.Root, error) {
 	return root, nil
 }
 
-// writeNew creates a file. It fails if the file exists.
-func writeNew(file, content string, mode os.FileMode) error {
-	return writeRegular(file, content, os.O_EXCL, mode)
+// writeNewFile creates a file. It fails if the file exists.
+func writeNewFile(file, content string, mode os.FileMode) error {
+	return writeRegularFile(file, content, os.O_EXCL, mode)
 }
 
-// overwrite creates a file, or truncates and rewrites it in place.
-func overwrite(file, content string) error {
-	return writeRegular(file, content, 0, 0o644)
+// overwriteFile creates a file, or truncates and rewrites it in place.
+func overwriteFile(file, content string) error {
+	return writeRegularFile(file, content, 0, 0o644)
 }
 
-func writeRegular(file, content string, flags int, mode os.FileMode) error {
+func writeRegularFile(file, content string, flags int, mode os.FileMode) error {
 	dir, err := openDir(filepath.Dir(file), 1, true)
 	if err != nil {
 		return err
 	}
 	defer dir.Close()
-	f, err := openRegular(dir, filepath.Base(file), os.O_WRONLY|os.O_CREATE|flags, mode)
+	f, err := openRegularFile(dir, filepath.Base(file), os.O_WRONLY|os.O_CREATE|flags, mode)
 	if err != nil {
 		return fmt.Errorf("%s: %w", file, err)
 	}
@@ -105,9 +105,9 @@ func writeRegular(file, content string, flags int, mode os.FileMode) error {
 	return f.Close()
 }
 
-// openRegular opens or creates a regular file. It checks the file before opening, to avoid devices,
-// and afterwards, to detect a swap.
-func openRegular(dir *os.Root, name string, flags int, mode os.FileMode) (*os.File, error) {
+// openRegularFile opens or creates a regular file. It checks the file's type first, to avoid
+// opening a device. It checks again afterwards, in case another process replaced the file.
+func openRegularFile(dir *os.Root, name string, flags int, mode os.FileMode) (*os.File, error) {
 	checked, err := dir.Lstat(name)
 	switch {
 	case err == nil && flags&os.O_EXCL != 0:
@@ -131,21 +131,21 @@ func openRegular(dir *os.Root, name string, flags int, mode os.FileMode) (*os.Fi
 
 var errTooLarge = errors.New("too large")
 
-// readRegular reads a regular file of at most limit bytes.
-func readRegular(file string, limit int64) ([]byte, error) {
-	content, _, err := readLimited(file, 1, limit)
+// readRegularFile reads a regular file of at most limit bytes.
+func readRegularFile(file string, limit int64) ([]byte, error) {
+	content, _, err := readFileWithSize(file, 1, limit)
 	return content, err
 }
 
-// readLimited is like readRegular, and also returns the file's size. See openDir for
+// readFileWithSize is like readRegularFile, and also returns the file's size. See openDir for
 // untrustedDepth.
-func readLimited(file string, untrustedDepth int, limit int64) (content []byte, size int64, err error) {
+func readFileWithSize(file string, untrustedDepth int, limit int64) (content []byte, size int64, err error) {
 	dir, err := openDir(filepath.Dir(file), untrustedDepth, false)
 	if err != nil {
 		return nil, 0, err
 	}
 	defer dir.Close()
-	f, err := openRegular(dir, filepath.Base(file), os.O_RDONLY, 0)
+	f, err := openRegularFile(dir, filepath.Base(file), os.O_RDONLY, 0)
 	if err != nil {
 		return nil, 0, err
 	}

@@ -45,14 +45,14 @@ func TestDirectorySwappedForSymlinkIsNotFollowed(t *testing.T) {
 	}()
 	read := 0
 	for looks.Load() < 3000 || swaps.Load() < 100 || read == 0 { // else it would show nothing
-		content, _, err := readLimited(filepath.Join(steps, "step-a", "results", "r"), 2, 100)
+		content, _, err := readFileWithSize(filepath.Join(steps, "step-a", "results", "r"), 2, 100)
 		if string(content) == "secret" {
 			t.Fatal("the secret was read")
 		}
 		if err == nil {
 			read++
 		}
-		_ = overwrite(filepath.Join(steps, "step-a", "exitCode"), "0")
+		_ = overwriteFile(filepath.Join(steps, "step-a", "exitCode"), "0")
 		looks.Add(1)
 	}
 	over.Store(true)

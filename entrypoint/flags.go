@@ -15,100 +15,100 @@ type step struct {
 	podLayout
 	linksDir string // writable mount of this container's /tekton/steps
 
-	waitFiles   []string // files that must all exist before the command starts
-	waitContent bool     // also wait until waitFiles are not empty
-	postFile    string   // written last; a ".err" suffix skips the later steps
+	waitFiles      []string // files that must all exist before the command starts
+	waitForContent bool     // also wait until waitFiles are not empty
+	postFile       string   // written when the step finishes; with ".err" appended, later steps are skipped
 
-	terminationPath string
-	metadataDir     string // holds this step's exitCode and results/
-	resultsDir      string
-	results         []string          // names of files in resultsDir
-	stepResults     []string          // names of files in metadataDir/results
-	workspaces      []string          // directories that a result may link into
-	inheritedValues map[string]string // task results that earlier steps reported
-	linkedValues    map[string]string // symlinked task results, as read before the command
+	terminationPath       string
+	metadataDir           string // holds this step's exitCode and results/
+	resultsDir            string
+	resultNames           []string          // names of files in resultsDir
+	stepResultNames       []string          // names of files in metadataDir/results
+	workspaceDirs         []string          // directories that a result may link into
+	inheritedResultValues map[string]string // task results that earlier steps reported
+	symlinkedResultValues map[string]string // values of symlinked task results, read before the command starts
 
-	continueOnError  bool
-	timeout          time.Duration // 0 disables the timeout
-	compress         bool          // compress an oversized termination message
-	resultsInSidecar bool          // the collector sidecar reports the results
-	maxMessage       int           // termination message limit, in bytes
-	stdoutPath       string        // receives a copy of stdout
-	stderrPath       string
-	outputGrace      time.Duration // how long to wait for output from background processes
+	continueOnError    bool
+	timeout            time.Duration // 0 disables the timeout
+	compressionEnabled bool          // compress an oversized termination message
+	resultsInSidecar   bool          // the collector sidecar reports the results
+	maxMessageBytes    int           // termination message limit, in bytes
+	stdoutPath         string        // receives a copy of stdout
+	stderrPath         string
+	outputGracePeriod  time.Duration // how long to wait for output from background processes
 
-	arguments   map[int]template // overrides elements of command, by index
-	environment []envVar
-	when        []whenExpression // the step is skipped unless all are true
+	argTemplates    map[int]template // command arguments that use step results, by index in command
+	envTemplates    []envVar
+	whenExpressions []whenExpression // the step is skipped unless all of these expressions are true
 
-	artifacts   bool
-	hermetic    bool
-	debugDir    string // empty disables breakpoints
-	debugBefore bool
+	artifactsEnabled bool
+	hermetic         bool
+	debugDir         string // directory for debug scripts; empty disables breakpoints
+	pauseBeforeStep  bool
 
-	credentials credentials
-	stayAlive   bool // native sidecar: wait for a signal after success
-	exec        bool // regular sidecar: replace this process with the command
+	credentials    credentialConfig
+	stayAlive      bool // for a native sidecar: keep running after success until a signal arrives
+	replaceProcess bool // regular sidecar: replace this process with the command
 
-	script     template // written to scriptFile just before it runs
+	script     template // written to scriptFile just before the command runs
 	scriptFile string
 	command    []string // the executable and its arguments; never empty
 }
 
-// parseStep parses the flags. On error it also returns the fields parsed so far.
-func parseStep(args []string) (step, error) {
+// parseStepFlags parses the flags. On error it also returns the fields parsed so far.
+func parseStepFlags(args []string) (step, error) {
 	var s step
 	var entrypoint, onError string
 	f := flag.NewFlagSet("entrypoint", flag.ContinueOnError)
 	f.SetOutput(io.Discard)
 	s.addFlags(f)
 	f.StringVar(&s.linksDir, "links_dir", "", "`directory` to fill with links to the status of all steps")
-	f.Func("workspace", "`directory` that a result may link into; may be repeated", appendTo(&s.workspaces))
-	f.DurationVar(&s.outputGrace, "output_grace", 30*time.Second, "how long to copy the output of background processes after the command exits")
-	f.BoolVar(&s.exec, "exec", false, "replace this process with the command")
-	f.Func("wait_file", "comma-separated `files` to wait for", commaList(&s.waitFiles))
-	f.BoolVar(&s.waitContent, "wait_file_content", false, "wait until they have content")
+	f.Func("workspace", "`directory` that a result may link into; may be repeated", repeatedFlag(&s.workspaceDirs))
+	f.DurationVar(&s.outputGracePeriod, "output_grace", 30*time.Second, "how long to copy the output of background processes after the command exits")
+	f.BoolVar(&s.replaceProcess, "exec", false, "replace this process with the command")
+	f.Func("wait_file", "comma-separated `files` to wait for", commaListFlag(&s.waitFiles))
+	f.BoolVar(&s.waitForContent, "wait_file_content", false, "wait until they have content")
 	f.StringVar(&s.postFile, "post_file", "", "`file` to write at the end, with .err added when the step failed")
 	f.StringVar(&s.terminationPath, "termination_path", "/tekton/termination", "`file` for the termination message")
 	f.StringVar(&s.metadataDir, "step_metadata_dir", "", "`directory` for the exit code and results of the step")
 	f.StringVar(&s.resultsDir, "results_dir", "/tekton/results", "`directory` of the task's results")
-	f.Func("results", "comma-separated `names` of the task's results", commaList(&s.results))
-	f.Func("step_results", "comma-separated `names` of the step's results", commaList(&s.stepResults))
+	f.Func("results", "comma-separated `names` of the task's results", commaListFlag(&s.resultNames))
+	f.Func("step_results", "comma-separated `names` of the step's results", commaListFlag(&s.stepResultNames))
 	f.StringVar(&onError, "on_error", "stopAndFail", "continue or stopAndFail")
 	f.DurationVar(&s.timeout, "timeout", 0, "how long the command may run")
-	f.IntVar(&s.maxMessage, "max_message", maxMessage, "how many `bytes` of termination message kubelet keeps")
-	f.BoolVar(&s.compress, "compress", false, "compress the termination message where it would be too large")
+	f.IntVar(&s.maxMessageBytes, "max_message", maxMessageBytes, "how many `bytes` of termination message kubelet keeps")
+	f.BoolVar(&s.compressionEnabled, "compress", false, "compress the termination message where it would be too large")
 	f.BoolVar(&s.resultsInSidecar, "results_elsewhere", false, "leave results out of the termination message: a container prints them")
 	f.StringVar(&s.stdoutPath, "stdout_path", "", "`file` that gets a copy of standard output")
 	f.StringVar(&s.stderrPath, "stderr_path", "", "`file` that gets a copy of standard error")
-	// A script may exceed the 128 KiB limit of one argument (MAX_ARG_STRLEN).
+	// The flag is repeatable, because a script may exceed the 128 KiB limit of one argument.
 	f.Func("script", "a `piece` of the script; may be repeated", func(text string) error {
-		s.script = append(s.script, segment{Text: text})
+		s.script = append(s.script, templateSegment{Text: text})
 		return nil
 	})
 	f.Func("script_artifact", "an artifact `reference` that continues the script", func(ref string) error {
-		s.script = append(s.script, segment{Artifact: ref})
+		s.script = append(s.script, templateSegment{Artifact: ref})
 		return nil
 	})
-	f.BoolVar(&s.artifacts, "artifacts", false, "report the artifacts of the step and the task")
+	f.BoolVar(&s.artifactsEnabled, "artifacts", false, "report the artifacts of the step and the task")
 	f.BoolVar(&s.hermetic, "hermetic", false, "run the command without a network")
 	f.StringVar(&s.debugDir, "debug_dir", "", "pause after a failure, with debug scripts in this `directory`")
-	f.BoolVar(&s.debugBefore, "debug_before_step", false, "also pause before the command")
+	f.BoolVar(&s.pauseBeforeStep, "debug_before_step", false, "also pause before the command")
 	f.BoolVar(&s.stayAlive, "stay", false, "this is a sidecar: when the command has ended well wait to be stopped, and end well then")
 	c := &s.credentials
-	f.StringVar(&c.dir, "creds_dir", "/tekton/creds", "`directory` to lay out credentials in, beside HOME")
+	f.StringVar(&c.outputDir, "creds_dir", "/tekton/creds", "`directory` to lay out credentials in, beside HOME")
 	f.StringVar(&c.secretsDir, "creds_secrets_dir", "/tekton/creds-secrets", "`directory` where their secrets are mounted")
-	f.Func("basic-git", "`secret=url` of a name and password for git", secretURLFlag(&c.basicGit))
-	f.Func("ssh-git", "`secret=host` of a key for git", secretURLFlag(&c.sshGit))
-	f.Func("basic-docker", "`secret=url` of a name and password for a registry", secretURLFlag(&c.basicDocker))
-	f.Func("docker-config", "`secret` that is a configuration of docker", secretNameFlag(&c.dockerConfig))
-	f.Func("docker-cfg", "`secret` that is one in the older form", secretNameFlag(&c.dockerCfg))
+	f.Func("basic-git", "`secret=url` of a name and password for git", secretURLFlag(&c.basicGitSecrets))
+	f.Func("ssh-git", "`secret=host` of a key for git", secretURLFlag(&c.sshGitSecrets))
+	f.Func("basic-docker", "`secret=url` of a name and password for a registry", secretURLFlag(&c.basicDockerSecrets))
+	f.Func("docker-config", "`secret` that is a configuration of docker", secretNameFlag(&c.dockerConfigSecrets))
+	f.Func("docker-cfg", "`secret` that is one in the older form", secretNameFlag(&c.legacyDockerCfgSecrets))
 	t := templateParser{step: &s}
 	f.Func("arg", "the `place` of an argument that -text and -ref after it make up; the command is 0", t.startArg)
 	f.Func("env", "the `name` of a variable that -text and -ref after it make up", t.startEnv)
 	f.Func("text", "a piece of `text`", t.addText)
 	f.Func("ref", "the result of an earlier step: `step/result`, with [*], [0] or [key] for a part of it", t.addRef)
-	f.Func("artifact", "like -ref, for an artifact: `steps.STEP.outputs.NAME`", func(ref string) error { return t.add(segment{Artifact: ref}) })
+	f.Func("artifact", "like -ref, for an artifact: `steps.STEP.outputs.NAME`", func(ref string) error { return t.add(templateSegment{Artifact: ref}) })
 	var when string
 	f.Func("when", "a `piece` of the conditions to run under, in JSON; may be repeated", func(piece string) error {
 		when += piece
@@ -125,11 +125,11 @@ func parseStep(args []string) (step, error) {
 	}
 	if when != "" {
 		var err error
-		if s.when, err = parseWhen(when); err != nil {
+		if s.whenExpressions, err = parseWhen(when); err != nil {
 			return s, err
 		}
 	}
-	s.continueOnError = onError == "continue" && s.debugDir == "" // at a breakpoint, the user decides
+	s.continueOnError = onError == "continue" && s.debugDir == "" // in debug mode, the user decides at the breakpoint whether to continue
 	s.command = append([]string{entrypoint}, f.Args()...)
 	return s, s.validate(onError)
 }
@@ -140,18 +140,18 @@ func (s step) validate(onError string) error {
 		return errors.New("-entrypoint is missing: specify the command to run")
 	case onError != "continue" && onError != "stopAndFail":
 		return fmt.Errorf("-on_error %q: must be continue or stopAndFail", onError)
-	case s.debugBefore && s.debugDir == "":
+	case s.pauseBeforeStep && s.debugDir == "":
 		return errors.New("-debug_before_step needs -debug_dir")
 	case s.timeout < 0:
 		return fmt.Errorf("-timeout %v: must not be negative", s.timeout)
-	case s.maxMessage <= 0:
-		return fmt.Errorf("-max_message %d: must be positive", s.maxMessage)
+	case s.maxMessageBytes <= 0:
+		return fmt.Errorf("-max_message %d: must be positive", s.maxMessageBytes)
 	case (len(s.script) == 0) != (s.scriptFile == ""):
 		return errors.New("-script and -script_file must be set together")
-	case (len(s.stepResults) > 0 || len(s.arguments) > 0 || len(s.environment) > 0 || len(s.when) > 0) && s.metadataDir == "":
+	case (len(s.stepResultNames) > 0 || len(s.argTemplates) > 0 || len(s.envTemplates) > 0 || len(s.whenExpressions) > 0) && s.metadataDir == "":
 		return errors.New("-step_results, -arg, -env and -when need -step_metadata_dir")
 	}
-	for _, name := range slices.Concat(s.results, s.stepResults) {
+	for _, name := range slices.Concat(s.resultNames, s.stepResultNames) {
 		if name == "." || name == ".." || strings.ContainsRune(name, '/') {
 			return fmt.Errorf("result %q: must be a file name", name)
 		}
@@ -159,8 +159,8 @@ func (s step) validate(onError string) error {
 	return nil
 }
 
-// commaList returns a flag parser that drops empty elements, because Tekton passes `-results ""`.
-func commaList(dst *[]string) func(string) error {
+// commaListFlag returns a flag parser that drops empty elements, because Tekton passes `-results ""`.
+func commaListFlag(dst *[]string) func(string) error {
 	return func(list string) error {
 		for name := range strings.SplitSeq(list, ",") {
 			if name != "" {
@@ -171,7 +171,7 @@ func commaList(dst *[]string) func(string) error {
 	}
 }
 
-func appendTo(list *[]string) func(string) error {
+func repeatedFlag(list *[]string) func(string) error {
 	return func(value string) error {
 		*list = append(*list, value)
 		return nil

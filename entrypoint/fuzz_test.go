@@ -16,7 +16,7 @@ func FuzzReference(f *testing.F) {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, ref string) {
-		if checkRef(ref) != nil {
+		if validateResultRef(ref) != nil {
 			return
 		}
 		whole, _, _ := strings.Cut(ref, "[")
@@ -68,7 +68,7 @@ func FuzzConditions(f *testing.F) {
 			}
 			want = want && slices.Contains(values, input) == (c.Operator == "in")
 		}
-		if holds, err := (&substitution{step: &step{when: conditions}}).evaluateAllWhen(); err != nil || holds != want {
+		if holds, err := (&substitution{step: &step{whenExpressions: conditions}}).evaluateAllWhen(); err != nil || holds != want {
 			t.Errorf("%s: %t, %v; want %t", raw, holds, err, want)
 		}
 	})
@@ -86,13 +86,13 @@ func FuzzPart(f *testing.F) {
 	}
 	s := step{metadataDir: filepath.Join(dir, "step-b")}
 	f.Fuzz(func(t *testing.T, raw, key string) {
-		if strings.ContainsAny(key, "[]*") || key == "" || raw == "" || len(raw) > maxCommandMessage {
+		if strings.ContainsAny(key, "[]*") || key == "" || raw == "" || len(raw) > maxCommandMessageBytes {
 			return
 		}
 		if err := os.WriteFile(filepath.Join(dir, "step-a", "results", "r"), []byte(raw), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		got, err := (&substitution{step: &s}).value("step-a/r[" + key + "]")
+		got, err := (&substitution{step: &s}).resolveRef("step-a/r[" + key + "]")
 		var array []string
 		var object map[string]string
 		isArray, isObject := json.Unmarshal([]byte(raw), &array) == nil, json.Unmarshal([]byte(raw), &object) == nil
@@ -127,9 +127,9 @@ func FuzzGitCredentials(f *testing.F) {
 		}
 		secrets := t.TempDir()
 		give(t, secrets, "s", map[string]string{"username": user, "password": password})
-		var c credentials
-		c.secretsDir, c.dir = secrets, t.TempDir()
-		if secretURLFlag(&c.basicGit)("s="+at) != nil {
+		var c credentialConfig
+		c.secretsDir, c.outputDir = secrets, t.TempDir()
+		if secretURLFlag(&c.basicGitSecrets)("s="+at) != nil {
 			return
 		}
 		files := credentialFiles{}
@@ -162,8 +162,8 @@ func FuzzSSHConfig(f *testing.F) {
 	f.Fuzz(func(t *testing.T, host string) {
 		secrets := t.TempDir()
 		give(t, secrets, "s", map[string]string{"ssh-privatekey": "key", "known_hosts": "known"})
-		c := credentials{secretsDir: secrets, dir: "/tekton/creds"}
-		if strings.ContainsRune(host, 0) || secretURLFlag(&c.sshGit)("s="+host) != nil {
+		c := credentialConfig{secretsDir: secrets, outputDir: "/tekton/creds"}
+		if strings.ContainsRune(host, 0) || secretURLFlag(&c.sshGitSecrets)("s="+host) != nil {
 			return
 		}
 		files := credentialFiles{}

@@ -5,9 +5,9 @@ import (
 	"os"
 )
 
-// install copies a binary into the pod's shared volume, on clusters without image volumes. The copy
-// is atomic, because the init container may be killed and restarted.
-func install(source, destination string) error {
+// installBinary copies a binary into the pod's shared volume, on clusters without image volumes.
+// The copy is atomic, because the init container may be killed and restarted.
+func installBinary(source, destination string) error {
 	src, err := os.Open(source)
 	if err != nil {
 		return err

@@ -10,63 +10,63 @@ import (
 )
 
 const (
-	statusDir    = "status"   // holds exitCode and results/
-	startedFile  = "started"  // exists once the step's container has started
-	reportedFile = "reported" // lists the task results that the step reported
+	statusDir           = "status"   // holds exitCode and results/
+	startedFile         = "started"  // exists once the step's container has started
+	reportedResultsFile = "reported" // lists the task results that the step reported
 )
 
 // podLayout locates the state of a pod's steps. Step i owns runDir/i, a volume
 // that all other containers mount read-only.
 type podLayout struct {
-	runDir string
-	steps  []string // container names in order
+	runDir         string
+	stepContainers []string // container names in order
 }
 
 func (l *podLayout) addFlags(f *flag.FlagSet) {
 	f.StringVar(&l.runDir, "run_dir", "/tekton/run", "`directory` with one numbered subdirectory per step")
-	f.Func("steps", "comma-separated container `names` of all steps, in order", commaList(&l.steps))
+	f.Func("steps", "comma-separated container `names` of all steps, in order", commaListFlag(&l.stepContainers))
 }
 
-func (l podLayout) path(step int, name string) string {
+func (l podLayout) stepPath(step int, name string) string {
 	return filepath.Join(l.runDir, strconv.Itoa(step), name)
 }
 
 // stepResultsDir returns the results directory of a step. Without -steps, all steps
 // keep their state under sharedDir.
 func (l podLayout) stepResultsDir(container, sharedDir string) string {
-	if i := slices.Index(l.steps, container); i >= 0 {
-		return filepath.Join(l.path(i, statusDir), "results")
+	if i := slices.Index(l.stepContainers, container); i >= 0 {
+		return filepath.Join(l.stepPath(i, statusDir), "results")
 	}
 	return filepath.Join(sharedDir, container, "results")
 }
 
 func (l podLayout) startedFiles() []string {
-	files := make([]string, len(l.steps))
+	files := make([]string, len(l.stepContainers))
 	for i := range files {
-		files[i] = l.path(i, startedFile)
+		files[i] = l.stepPath(i, startedFile)
 	}
 	return files
 }
 
-// announceStart creates the paths that other steps expect, then marks this container as started.
-func (s step) announceStart() error {
-	if len(s.steps) == 0 {
+// markContainerStarted creates the paths that other steps expect, then marks this container as started.
+func (s step) markContainerStarted() error {
+	if len(s.stepContainers) == 0 {
 		return nil
 	}
-	err := errors.Join(makeDir(filepath.Join(s.metadataDir, "results")), s.linkSteps())
-	// Written after an error too, or the earlier steps would wait forever.
-	return errors.Join(err, overwrite(s.runDirPath(startedFile), ""))
+	err := errors.Join(makeDir(filepath.Join(s.metadataDir, "results")), s.createStepSymlinks())
+	// Write the started file even after an error, or the earlier steps would wait for it forever.
+	return errors.Join(err, overwriteFile(s.runDirPath(startedFile), ""))
 }
 
-// linkSteps fills this container's private /tekton/steps with a link to each
+// createStepSymlinks fills this container's private /tekton/steps with a link to each
 // step's status directory, by name and by index.
-func (s step) linkSteps() error {
+func (s step) createStepSymlinks() error {
 	if s.linksDir == "" {
 		return nil
 	}
-	for i, container := range s.steps {
+	for i, container := range s.stepContainers {
 		for _, name := range []string{container, strconv.Itoa(i)} {
-			if err := os.Symlink(s.path(i, statusDir), filepath.Join(s.linksDir, name)); err != nil {
+			if err := os.Symlink(s.stepPath(i, statusDir), filepath.Join(s.linksDir, name)); err != nil {
 				return err
 			}
 		}

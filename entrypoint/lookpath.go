@@ -58,9 +58,10 @@ func checkExecutable(file string) error {
 	return nil
 }
 
-// explainExecError explains an execve error for an existing file. ENOENT refers to the interpreter.
+// explainExecError turns an execve error into a helpful message. The file is known to exist, so
+// ENOENT means that its interpreter or dynamic loader is missing.
 func explainExecError(file string, err error) error {
-	interpreter, isScript := shebang(file)
+	interpreter, isScript := readShebang(file)
 	switch {
 	case errors.Is(err, syscall.ENOENT) && isScript && checkExecutable(interpreter) != nil:
 		return fmt.Errorf("the script's first line asks for the interpreter %q, which the image does not have%s", interpreter, carriageReturnHint(interpreter))
@@ -75,8 +76,8 @@ func explainExecError(file string, err error) error {
 	}
 }
 
-// shebang returns the interpreter in a file's #! line, and whether the file has such a line.
-func shebang(file string) (string, bool) {
+// readShebang returns the interpreter in a file's #! line, and whether the file has such a line.
+func readShebang(file string) (string, bool) {
 	f, err := os.Open(file)
 	if err != nil {
 		return "", false

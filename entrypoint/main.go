@@ -9,12 +9,12 @@ import (
 const (
 	exitFailed    = 1
 	exitUsage     = 2
-	exitSignalled = 128 // plus the signal number
-	exitKilled    = -1  // the command was killed by a signal; becomes 255
+	exitSignalled = 128 // the signal number is added to this code
+	exitKilled    = -1  // the command was killed by a signal; the container exits with 255
 )
 
 func main() {
-	args := hideScript()
+	args := hideScriptFromCmdline()
 	if len(args) > 0 {
 		switch args[0] {
 		case "init":
@@ -35,12 +35,12 @@ func main() {
 
 func runStep(args []string) int {
 	signals := notifySignals() // must come first: PID 1 ignores SIGTERM until it has a handler
-	s, err := parseStep(args)
+	s, err := parseStepFlags(args)
 	if err != nil {
 		logf("%v", err)
 		// Record the failure, or the later steps would wait until the run times out.
-		_ = s.announceStart() // the step fails anyway
-		return s.record(outcomeWithoutCommand(exitUsage, ""))
+		_ = s.markContainerStarted() // the error is ignored, because the step fails anyway
+		return s.recordExit(exitWithoutCommand(exitUsage, ""))
 	}
 	return s.run(signals)
 }
@@ -51,7 +51,7 @@ func runInstall(args []string) int {
 		return exitUsage
 	}
 	for ; len(args) > 0; args = args[2:] {
-		if err := install(args[0], args[1]); err != nil {
+		if err := installBinary(args[0], args[1]); err != nil {
 			logf("copying the entrypoint: %v", err)
 			return exitFailed
 		}

@@ -210,10 +210,10 @@ func (c *container) entries() map[string]string {
 	c.pod.t.Helper()
 	raw, err := os.ReadFile(c.message)
 	c.pod.must(err)
-	if len(raw) > maxMessage {
+	if len(raw) > maxMessageBytes {
 		c.pod.t.Errorf("%s: termination message of %d bytes", c.name, len(raw))
 	}
-	var all []entry
+	var all []messageEntry
 	if err := json.Unmarshal(raw, &all); err != nil {
 		c.pod.t.Fatalf("%s: termination message %q: %v", c.name, raw, err)
 	}

@@ -12,11 +12,11 @@ import (
 	"strings"
 )
 
-// maxMessage is the kubelet's termination message limit. Pods with many containers get less.
-const maxMessage = 4096
+// maxMessageBytes is the kubelet's termination message limit. Pods with many containers get less.
+const maxMessageBytes = 4096
 
-// maxCommandMessage limits how much is read of a termination message written by the command.
-const maxCommandMessage = 16 * maxMessage
+// maxCommandMessageBytes limits how much of the command's own termination message is read.
+const maxCommandMessageBytes = 16 * maxMessageBytes
 
 // maxUncompressedSize is the largest message that the controller decompresses.
 const maxUncompressedSize = 1 << 20
@@ -25,18 +25,18 @@ const maxUncompressedSize = 1 << 20
 type entryType int
 
 const (
-	taskResult    entryType = 1
-	internalEntry entryType = 3
-	stepResult    entryType = 4
-	stepArtifacts entryType = 5
-	taskArtifacts entryType = 6
+	taskResultEntry    entryType = 1
+	internalEntry      entryType = 3
+	stepResultEntry    entryType = 4
+	stepArtifactsEntry entryType = 5
+	taskArtifactsEntry entryType = 6
 )
 
-// isTaskLevel reports whether the entry belongs to the task, so that any step can write its file.
-func (t entryType) isTaskLevel() bool { return t == taskResult || t == taskArtifacts }
+// isTaskLevel reports whether the entry is a task result or artifact, which any step can write.
+func (t entryType) isTaskLevel() bool { return t == taskResultEntry || t == taskArtifactsEntry }
 
-// An entry is one element of the termination message, which is a JSON array.
-type entry struct {
+// A messageEntry is one element of the termination message, which is a JSON array.
+type messageEntry struct {
 	Key   string    `json:"key"`
 	Value string    `json:"value"`
 	Type  entryType `json:"type"`
@@ -44,44 +44,45 @@ type entry struct {
 
 // messageTooLargeError lists the results that do not fit. Its first line matches Tekton's error.
 type messageTooLargeError struct {
-	limit int
-	sizes []string
+	limit       int
+	resultSizes []string
 }
 
 func (e *messageTooLargeError) Error() string {
 	return fmt.Sprintf("Termination message is above max allowed size %d, caused by large task result.\n"+
-		"entrypoint: result %s", e.limit, strings.Join(e.sizes, ", "))
+		"entrypoint: result %s", e.limit, strings.Join(e.resultSizes, ", "))
 }
 
-// writeMessage writes the termination message. Unreadable or oversized results become an error
-// entry.
-func (s step) writeMessage(exit outcome) error {
+// writeMessage writes the termination message. If results are unreadable or too large, it writes an
+// error entry instead of them.
+func (s step) writeMessage(exit stepExit) error {
 	status := exit.statusEntries(s.continueOnError)
-	if !exit.ran {
+	if !exit.commandRan {
 		return s.writeEntries(status)
 	}
-	all, err := s.withResults(status)
+	all, err := s.withResultEntries(status)
 	if err != nil {
-		return errors.Join(err, s.writeEntries(s.withFailure(status, err)))
+		return errors.Join(err, s.writeEntries(s.withErrorEntry(status, err)))
 	}
-	return errors.Join(s.writeEntries(all), s.saveReported(all))
+	return errors.Join(s.writeEntries(all), s.saveReportedResults(all))
 }
 
-// withFailure appends an entry that explains the missing results, truncated to fit the message.
-func (s step) withFailure(status []entry, err error) []entry {
+// withErrorEntry appends an entry that explains why results are missing. It truncates the text to
+// fit.
+func (s step) withErrorEntry(status []messageEntry, err error) []messageEntry {
 	key, text := "ResultError", err.Error()
 	if large, ok := errors.AsType[*messageTooLargeError](err); ok {
-		key, text = "TooLarge", fmt.Sprintf("%s (a step can report %d bytes, JSON included)", strings.Join(large.sizes, ", "), large.limit)
+		key, text = "TooLarge", fmt.Sprintf("%s (a step can report %d bytes, JSON included)", strings.Join(large.resultSizes, ", "), large.limit)
 	}
 	for ; text != ""; text = text[:len(text)*9/10] {
-		if all := append(slices.Clip(status), entry{key, text, internalEntry}); len(encodeJSON(all)) <= s.maxMessage {
+		if all := append(slices.Clip(status), messageEntry{key, text, internalEntry}); len(encodeJSON(all)) <= s.maxMessageBytes {
 			return all
 		}
 	}
 	return status
 }
 
-func (s step) withResults(status []entry) ([]entry, error) {
+func (s step) withResultEntries(status []messageEntry) ([]messageEntry, error) {
 	if s.resultsInSidecar {
 		return status, s.copyLinkedResults()
 	}
@@ -89,57 +90,57 @@ func (s step) withResults(status []entry) ([]entry, error) {
 	if err != nil {
 		return nil, err
 	}
-	all := dedupEntries(slices.Concat(s.commandEntries(), results, status))
-	if len(s.encodeMessage(all)) > s.maxMessage {
+	all := dedupEntries(slices.Concat(s.entriesWrittenByCommand(), results, status))
+	if len(s.encodeMessage(all)) > s.maxMessageBytes {
 		return nil, s.tooLargeError(all)
 	}
 	return all, nil
 }
 
 // encodeMessage returns the entries as JSON, compressed only if allowed and necessary to fit.
-func (s step) encodeMessage(entries []entry) []byte {
+func (s step) encodeMessage(entries []messageEntry) []byte {
 	plain := encodeJSON(entries)
-	if s.compress && len(plain) > s.maxMessage && len(plain) <= maxUncompressedSize {
+	if s.compressionEnabled && len(plain) > s.maxMessageBytes && len(plain) <= maxUncompressedSize {
 		return compressMessage(plain)
 	}
 	return plain
 }
 
-func (s step) writeEntries(entries []entry) error {
+func (s step) writeEntries(entries []messageEntry) error {
 	if s.terminationPath == "" {
 		return nil
 	}
-	if err := overwrite(s.terminationPath, string(s.encodeMessage(entries))); err != nil {
+	if err := overwriteFile(s.terminationPath, string(s.encodeMessage(entries))); err != nil {
 		return fmt.Errorf("writing the termination message: %w", err)
 	}
 	return nil
 }
 
-// commandEntries returns the declared results that the command wrote to the termination message. It
-// drops anything else with a warning.
-func (s step) commandEntries() []entry {
-	content, err := readRegular(s.terminationPath, maxCommandMessage)
+// entriesWrittenByCommand returns the declared results that the command wrote to the termination
+// message. It drops anything else with a warning.
+func (s step) entriesWrittenByCommand() []messageEntry {
+	content, err := readRegularFile(s.terminationPath, maxCommandMessageBytes)
 	if len(content) == 0 {
 		return nil
 	}
-	entries, keptAll := s.filterDeclared(content)
+	entries, keptAll := s.filterDeclaredResults(content)
 	if err != nil || !keptAll {
 		logf("the command wrote to the termination message %s: only declared results in Tekton's format are kept", s.terminationPath)
 	}
 	return entries
 }
 
-// filterDeclared returns the declared results in an untrusted message, and whether it kept
+// filterDeclaredResults returns the declared results in an untrusted message, and whether it kept
 // everything.
-func (s step) filterDeclared(message []byte) (entries []entry, keptAll bool) {
+func (s step) filterDeclaredResults(message []byte) (entries []messageEntry, keptAll bool) {
 	var elements []json.RawMessage
 	if json.Unmarshal(message, &elements) != nil {
 		return nil, false
 	}
 	keptAll = true
 	for _, element := range elements {
-		var e entry
-		if json.Unmarshal(element, &e) != nil || !s.isDeclared(e) {
+		var e messageEntry
+		if json.Unmarshal(element, &e) != nil || !s.isDeclaredResult(e) {
 			keptAll = false
 			continue
 		}
@@ -148,36 +149,36 @@ func (s step) filterDeclared(message []byte) (entries []entry, keptAll bool) {
 	return entries, keptAll
 }
 
-func (s step) isDeclared(e entry) bool {
+func (s step) isDeclaredResult(e messageEntry) bool {
 	switch e.Type {
-	case taskResult:
-		return slices.Contains(s.results, e.Key)
-	case stepResult:
-		return slices.Contains(s.stepResults, e.Key)
+	case taskResultEntry:
+		return slices.Contains(s.resultNames, e.Key)
+	case stepResultEntry:
+		return slices.Contains(s.stepResultNames, e.Key)
 	default:
 		return false
 	}
 }
 
-// statusEntries returns the internal entries that describe the outcome.
-func (exit outcome) statusEntries(continueOnError bool) []entry {
+// statusEntries returns the termination message entries that describe how the step finished.
+func (exit stepExit) statusEntries(continueOnError bool) []messageEntry {
 	// Tekton parses RFC 3339 with milliseconds.
 	const layout = "2006-01-02T15:04:05.000Z07:00"
-	status := []entry{{Key: "StartedAt", Value: exit.startedAt.UTC().Format(layout), Type: internalEntry}}
+	status := []messageEntry{{Key: "StartedAt", Value: exit.startedAt.UTC().Format(layout), Type: internalEntry}}
 	if exit.reason != "" {
-		status = append(status, entry{Key: "Reason", Value: exit.reason, Type: internalEntry})
+		status = append(status, messageEntry{Key: "Reason", Value: exit.reason, Type: internalEntry})
 	}
 	if exit.signalled {
-		status = append(status, entry{Key: "Signalled", Value: "true", Type: internalEntry})
+		status = append(status, messageEntry{Key: "Signalled", Value: "true", Type: internalEntry})
 	}
-	if exit.commandExited() && exit.code != 0 && continueOnError {
-		status = append(status, entry{Key: "ExitCode", Value: strconv.Itoa(exit.code), Type: internalEntry})
+	if exit.commandExited() && exit.exitCode != 0 && continueOnError {
+		status = append(status, messageEntry{Key: "ExitCode", Value: strconv.Itoa(exit.exitCode), Type: internalEntry})
 	}
 	return status
 }
 
-// dedupEntries saves space by keeping only the last entry of each key and type, which readers use.
-func dedupEntries(entries []entry) []entry {
+// dedupEntries keeps only the last entry of each key and type. Readers ignore the earlier ones.
+func dedupEntries(entries []messageEntry) []messageEntry {
 	type id struct {
 		key string
 		t   entryType
@@ -195,17 +196,17 @@ func dedupEntries(entries []entry) []entry {
 	return kept
 }
 
-func (s step) tooLargeError(entries []entry) error {
+func (s step) tooLargeError(entries []messageEntry) error {
 	var sizes []string
 	for _, e := range entries {
 		if e.Type != internalEntry {
 			sizes = append(sizes, describeSize(e.Key, int64(len(e.Value))))
 		}
 	}
-	return &messageTooLargeError{limit: s.maxMessage, sizes: sizes}
+	return &messageTooLargeError{limit: s.maxMessageBytes, resultSizes: sizes}
 }
 
-func encodeJSON(entries []entry) []byte {
+func encodeJSON(entries []messageEntry) []byte {
 	var b bytes.Buffer
 	e := json.NewEncoder(&b)
 	e.SetEscapeHTML(false) // escaping would expand each <, > and & to six bytes

@@ -20,15 +20,15 @@ func FuzzDeclared(f *testing.F) {
 	} {
 		f.Add([]byte(seed))
 	}
-	s := step{results: []string{"r"}, stepResults: []string{"s"}}
+	s := step{resultNames: []string{"r"}, stepResultNames: []string{"s"}}
 	f.Fuzz(func(t *testing.T, message []byte) {
-		kept, _ := s.filterDeclared(message)
+		kept, _ := s.filterDeclaredResults(message)
 		for _, e := range kept {
-			if !(e.Type == taskResult && e.Key == "r" || e.Type == stepResult && e.Key == "s") {
+			if !(e.Type == taskResultEntry && e.Key == "r" || e.Type == stepResultEntry && e.Key == "s") {
 				t.Fatalf("kept %+v", e)
 			}
 		}
-		again, all := s.filterDeclared(encodeJSON(kept))
+		again, all := s.filterDeclaredResults(encodeJSON(kept))
 		if len(again) != len(kept) || !all {
 			t.Fatalf("kept %+v, then %+v", kept, again)
 		}
@@ -47,8 +47,8 @@ func FuzzEncode(f *testing.F) {
 	f.Add("r", "\x00\x1f\"\\</script>&\u2028\u2029\n")
 	f.Add("r", "\xff\xfe\xed\xa0\x80")
 	f.Fuzz(func(t *testing.T, key, value string) {
-		var got []entry
-		if err := json.Unmarshal(encodeJSON([]entry{{key, value, taskResult}}), &got); err != nil {
+		var got []messageEntry
+		if err := json.Unmarshal(encodeJSON([]messageEntry{{key, value, taskResultEntry}}), &got); err != nil {
 			t.Fatal(err)
 		}
 		if utf8.ValidString(value) && got[0].Value != value {
@@ -66,14 +66,14 @@ func FuzzParseStep(f *testing.F) {
 	f.Add("-script\x00#!\x00-script_file\x00f\x00-timeout\x00-1h\x00-h")
 	f.Add("-wait_file_content=maybe")
 	f.Fuzz(func(t *testing.T, line string) {
-		s, err := parseStep(strings.Split(line, "\x00"))
+		s, err := parseStepFlags(strings.Split(line, "\x00"))
 		if err != nil {
 			return
 		}
 		if len(s.command) == 0 || s.command[0] == "" || s.timeout < 0 {
 			t.Fatalf("accepted %+v", s)
 		}
-		for _, name := range append(s.results, s.stepResults...) {
+		for _, name := range append(s.resultNames, s.stepResultNames...) {
 			if name == "" || name == ".." || strings.Contains(name, "/") {
 				t.Fatalf("accepted result %q", name)
 			}
@@ -82,8 +82,8 @@ func FuzzParseStep(f *testing.F) {
 }
 
 func TestDedupEntriesKeepsLastValue(t *testing.T) {
-	got := dedupEntries([]entry{{"a", "1", taskResult}, {"b", "2", taskResult}, {"a", "3", stepResult}, {"a", "4", taskResult}})
-	want := []entry{{"b", "2", taskResult}, {"a", "3", stepResult}, {"a", "4", taskResult}}
+	got := dedupEntries([]messageEntry{{"a", "1", taskResultEntry}, {"b", "2", taskResultEntry}, {"a", "3", stepResultEntry}, {"a", "4", taskResultEntry}})
+	want := []messageEntry{{"b", "2", taskResultEntry}, {"a", "3", stepResultEntry}, {"a", "4", taskResultEntry}}
 	if len(got) != len(want) {
 		t.Fatalf("got %v", got)
 	}

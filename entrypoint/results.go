@@ -15,7 +15,7 @@ import (
 // maxObjectSize is the size limit of a Kubernetes object, and so of any result.
 const maxObjectSize = 3 << 19
 
-func isLink(file string) bool {
+func isSymlink(file string) bool {
 	info, err := os.Lstat(file)
 	return err == nil && info.Mode()&fs.ModeSymlink != 0
 }
@@ -23,7 +23,7 @@ func isLink(file string) bool {
 // resolveLink follows file if it is a symlink. The target must be in a workspace or be another
 // result.
 func (s step) resolveLink(file string) (string, error) {
-	if !isLink(file) {
+	if !isSymlink(file) {
 		return file, nil
 	}
 	target, err := filepath.EvalSymlinks(file)
@@ -33,7 +33,7 @@ func (s step) resolveLink(file string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	for _, root := range slices.Concat(s.workspaces, []string{s.resultsDir, s.runDir}) {
+	for _, root := range slices.Concat(s.workspaceDirs, []string{s.resultsDir, s.runDir}) {
 		if dir, err := filepath.EvalSymlinks(root); err == nil && strings.HasPrefix(target, dir+"/") {
 			return target, nil
 		}
@@ -47,16 +47,16 @@ func (s step) readResultFile(file string, untrustedDepth int) ([]byte, int64, er
 	if err != nil {
 		return nil, 0, err
 	}
-	return readLimited(target, untrustedDepth, maxObjectSize)
+	return readFileWithSize(target, untrustedDepth, maxObjectSize)
 }
 
-// inheritedResults returns the task results that earlier steps reported. This
-// step reports only changes, so results do not add up across steps.
-func (s step) inheritedResults() map[string]string {
+// readInheritedResults returns the task results that earlier steps reported. This step reports only
+// results that differ, so that later termination messages do not repeat earlier results.
+func (s step) readInheritedResults() map[string]string {
 	reported := map[string]string{}
-	for i := range s.steps {
-		var entries []entry
-		if raw, err := readRegular(s.path(i, reportedFile), maxObjectSize); err != nil || json.Unmarshal(raw, &entries) != nil {
+	for i := range s.stepContainers {
+		var entries []messageEntry
+		if raw, err := readRegularFile(s.stepPath(i, reportedResultsFile), maxObjectSize); err != nil || json.Unmarshal(raw, &entries) != nil {
 			continue // the step has not run, or reported nothing
 		}
 		for _, e := range entries {
@@ -66,12 +66,12 @@ func (s step) inheritedResults() map[string]string {
 	return reported
 }
 
-// linkedResults reads the symlinked task results before the command runs. Another step's symlink
-// must not make this step publish a file that only this step mounts.
-func (s step) linkedResults() map[string]string {
+// readLinkedResults reads the task results that are symlinks, before the command runs. The values
+// are used to detect a symlink by which another step tries to publish this step's private files.
+func (s step) readLinkedResults() map[string]string {
 	values := map[string]string{}
 	for _, file := range s.resultFiles() {
-		if file.kind.isTaskLevel() && isLink(file.path) {
+		if file.kind.isTaskLevel() && isSymlink(file.path) {
 			if content, _, err := s.readResultFile(file.path, 1); err == nil {
 				values[file.name] = asUTF8(content)
 			}
@@ -89,13 +89,13 @@ func asUTF8(content []byte) string {
 	return out.String()
 }
 
-// saveReported records this step's task results for inheritedResults.
-func (s step) saveReported(entries []entry) error {
-	entries = slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return !e.Type.isTaskLevel() })
-	if len(s.steps) == 0 || len(entries) == 0 {
+// saveReportedResults records this step's task results in a file, which later steps read.
+func (s step) saveReportedResults(entries []messageEntry) error {
+	entries = slices.DeleteFunc(slices.Clone(entries), func(e messageEntry) bool { return !e.Type.isTaskLevel() })
+	if len(s.stepContainers) == 0 || len(entries) == 0 {
 		return nil
 	}
-	return overwrite(s.runDirPath(reportedFile), string(encodeJSON(entries)))
+	return overwriteFile(s.runDirPath(reportedResultsFile), string(encodeJSON(entries)))
 }
 
 type resultFile struct {
@@ -106,33 +106,34 @@ type resultFile struct {
 }
 
 func (s step) resultFiles() []resultFile {
-	files := make([]resultFile, 0, len(s.results)+len(s.stepResults))
-	for _, name := range s.results {
-		files = append(files, resultFile{name, filepath.Join(s.resultsDir, name), 1, taskResult})
+	files := make([]resultFile, 0, len(s.resultNames)+len(s.stepResultNames))
+	for _, name := range s.resultNames {
+		files = append(files, resultFile{name, filepath.Join(s.resultsDir, name), 1, taskResultEntry})
 	}
-	for _, name := range s.stepResults {
-		files = append(files, resultFile{name, filepath.Join(s.metadataDir, "results", name), 2, stepResult})
+	for _, name := range s.stepResultNames {
+		files = append(files, resultFile{name, filepath.Join(s.metadataDir, "results", name), 2, stepResultEntry})
 	}
 	return append(files, s.artifactFiles()...)
 }
 
-// readChanged reads a result. changed is false if it is absent or inherited.
-func (s step) readChanged(file resultFile) (value string, changed bool, err error) {
-	old, inherited := s.inheritedValues[file.name]
+// readResultIfChanged reads a result. changed is false if the result is absent, or if an earlier
+// step has reported the same value.
+func (s step) readResultIfChanged(file resultFile) (value string, changed bool, err error) {
+	old, inherited := s.inheritedResultValues[file.name]
 	inherited = inherited && file.kind.isTaskLevel()
 	content, size, err := s.readResultFile(file.path, file.untrustedDepth)
 	switch {
 	case errors.Is(err, fs.ErrNotExist), inherited && errors.Is(err, fs.ErrPermission):
 		return "", false, nil
 	case errors.Is(err, errTooLarge):
-		return "", false, &messageTooLargeError{limit: s.maxMessage, sizes: []string{describeSize(file.name, size)}}
+		return "", false, &messageTooLargeError{limit: s.maxMessageBytes, resultSizes: []string{describeSize(file.name, size)}}
 	case err != nil:
 		return "", false, fmt.Errorf("result %q cannot be read: %w", file.name, err)
 	}
 	if value = asUTF8(content); inherited && value == old {
 		return "", false, nil
 	}
-	if before, ok := s.linkedValues[file.name]; ok && file.kind.isTaskLevel() && value == before && isLink(file.path) {
+	if before, ok := s.symlinkedResultValues[file.name]; ok && file.kind.isTaskLevel() && value == before && isSymlink(file.path) {
 		return "", false, fmt.Errorf("result %q is another container's link to a file that this step did not write; copy the file instead", file.name)
 	}
 	if !utf8.Valid(content) {
@@ -143,30 +144,30 @@ func (s step) readChanged(file resultFile) (value string, changed bool, err erro
 
 func describeSize(name string, size int64) string { return fmt.Sprintf("%q has %d bytes", name, size) }
 
-func (s step) readResults() ([]entry, error) {
-	var entries []entry
+func (s step) readResults() ([]messageEntry, error) {
+	var entries []messageEntry
 	for _, file := range s.resultFiles() {
-		value, changed, err := s.readChanged(file)
+		value, changed, err := s.readResultIfChanged(file)
 		if err != nil {
 			return nil, err
 		}
 		if changed {
-			entries = append(entries, entry{Key: file.name, Value: value, Type: file.kind})
+			entries = append(entries, messageEntry{Key: file.name, Value: value, Type: file.kind})
 		}
 	}
 	return entries, nil
 }
 
-// copyLinkedResults replaces linked results with copies for the collector,
-// which mounts no workspace.
+// copyLinkedResults replaces symlinked results with copies. The results sidecar mounts no
+// workspace, so it could not follow the links.
 func (s step) copyLinkedResults() error {
 	for _, file := range s.resultFiles() {
-		if !isLink(file.path) {
+		if !isSymlink(file.path) {
 			continue
 		}
-		value, changed, err := s.readChanged(file)
+		value, changed, err := s.readResultIfChanged(file)
 		if changed {
-			err = errors.Join(os.Remove(file.path), writeNew(file.path, value, 0o644))
+			err = errors.Join(os.Remove(file.path), writeNewFile(file.path, value, 0o644))
 		}
 		if err != nil {
 			return err

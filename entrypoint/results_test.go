@@ -116,8 +116,8 @@ func TestCombinedResultsOverLimitFailStep(t *testing.T) {
 // 4096 bytes are allowed, the 4097th is not.
 func TestMessageLimitIsExact(t *testing.T) {
 	p := newPod(t)
-	around := len(encodeJSON([]entry{{"r", "", taskResult}, {"StartedAt", "2026-01-01T00:00:00.000Z", internalEntry}}))
-	p.must(os.WriteFile(p.path("results", "r"), []byte(strings.Repeat("x", maxMessage-around)), 0o644))
+	around := len(encodeJSON([]messageEntry{{"r", "", taskResultEntry}, {"StartedAt", "2026-01-01T00:00:00.000Z", internalEntry}}))
+	p.must(os.WriteFile(p.path("results", "r"), []byte(strings.Repeat("x", maxMessageBytes-around)), 0o644))
 	p.sh("true", "-results", "r").wants(0)
 	p.sh("printf x >> "+p.path("results", "r"), "-results", "r").wants(exitFailed).says(tektonsWords)
 }

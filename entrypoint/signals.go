@@ -21,12 +21,12 @@ func notifySignals() <-chan os.Signal {
 	return in
 }
 
-// terminates reports whether the signal's default action terminates a process.
-func terminates(sig syscall.Signal) bool {
+// isTerminatingSignal reports whether the signal's default action terminates a process.
+func isTerminatingSignal(sig syscall.Signal) bool {
 	return sig != syscall.SIGWINCH && sig != syscall.SIGCONT
 }
 
-func signalGroup(pid int, sig syscall.Signal) {
+func signalProcessGroup(pid int, sig syscall.Signal) {
 	_ = syscall.Kill(-pid, sig) // fails only if the group has already exited
 }
 

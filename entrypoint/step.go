@@ -16,69 +16,70 @@ const (
 	reasonPostFileFailed  = "NextStepNotTold"
 )
 
-// An outcome describes how a step finished.
-type outcome struct {
-	startedAt     time.Time // when the command started, or when the step gave up
-	ran           bool      // the command ran, so results may exist
-	code          int       // the command's exit code, or else the entrypoint's
+// A stepExit describes how a step finished.
+type stepExit struct {
+	startedAt     time.Time // when the command started or, if it never did, when the step finished
+	commandRan    bool      // the command ran, so results may exist
+	exitCode      int       // the command's exit code, or the entrypoint's own code if the command did not exit
 	reason        string    // set if the step was skipped, timed out or could not write its post file
 	skippedByWhen bool      // a when expression was false; the next step still runs
 
 	signalled bool // the container received a signal while the command ran
 }
 
-// commandExited reports whether the exit code is the command's. Only then can onError apply.
-func (exit outcome) commandExited() bool { return exit.ran && exit.reason == "" }
+// commandExited reports whether the command ran and did not time out. Only then can onError apply.
+func (exit stepExit) commandExited() bool { return exit.commandRan && exit.reason == "" }
 
-func outcomeWithoutCommand(code int, reason string) outcome {
-	return outcome{startedAt: time.Now(), code: code, reason: reason}
+func exitWithoutCommand(code int, reason string) stepExit {
+	return stepExit{startedAt: time.Now(), exitCode: code, reason: reason}
 }
 
 // run waits for the previous step, runs the command and records the outcome. It returns the exit
 // code.
 func (s step) run(signals <-chan os.Signal) int {
-	if err := errors.Join(s.credentials.writeFiles(), s.announceStart(), s.wait(signals)); err != nil {
+	if err := errors.Join(s.credentials.writeFiles(), s.markContainerStarted(), s.waitUntilRunnable(signals)); err != nil {
 		logf("not starting %s: %v", s.command[0], err)
-		return s.record(outcomeOfWaitError(err))
+		return s.recordExit(exitForWaitError(err))
 	}
-	s.inheritedValues, s.linkedValues = s.inheritedResults(), s.linkedResults()
-	status := s.record(s.startOrPause(signals))
+	s.inheritedResultValues, s.symlinkedResultValues = s.readInheritedResults(), s.readLinkedResults()
+	status := s.recordExit(s.runWithBreakpoints(signals))
 	if s.stayAlive && status == 0 {
 		waitForTermination(signals)
 	}
 	return status
 }
 
-// waitForTermination keeps a finished native sidecar alive, or the kubelet would run it again.
+// waitForTermination blocks until a terminating signal arrives. This keeps a finished native
+// sidecar alive, which the kubelet would otherwise restart.
 func waitForTermination(signals <-chan os.Signal) {
 	for sig := range signals {
-		if terminates(signalNumber(sig)) {
+		if isTerminatingSignal(signalNumber(sig)) {
 			return
 		}
 	}
 }
 
-func (s step) start(signals <-chan os.Signal) (outcome, error) {
+func (s step) prepareAndExecute(signals <-chan os.Signal) (stepExit, error) {
 	switch shouldRun, err := s.substituteResults(); {
 	case err != nil:
-		return outcome{}, err
+		return stepExit{}, err
 	case !shouldRun:
 		logf("step skipped: a when expression is false")
-		return outcome{reason: reasonSkipped, skippedByWhen: true}, nil
+		return stepExit{reason: reasonSkipped, skippedByWhen: true}, nil
 	}
-	if err := s.prepare(); err != nil {
-		return outcome{}, err
+	if err := s.createStepFiles(); err != nil {
+		return stepExit{}, err
 	}
 	path, err := lookPath(s.command[0], os.Getenv("PATH"))
 	if err != nil {
-		return outcome{}, err
+		return stepExit{}, err
 	}
 	return s.execute(path, signals)
 }
 
-// prepare creates the step's directories and script. It runs after the earlier steps have finished,
-// so they cannot tamper with the checked paths.
-func (s step) prepare() error {
+// createStepFiles creates the step's directories and script. It runs after the earlier steps have
+// finished, so they cannot tamper with these paths.
+func (s step) createStepFiles() error {
 	if s.metadataDir != "" {
 		if err := makeDir(s.metadataDir); err != nil {
 			return err
@@ -87,7 +88,7 @@ func (s step) prepare() error {
 			return err
 		}
 	}
-	if s.artifacts {
+	if s.artifactsEnabled {
 		if err := makeDir(filepath.Join(s.metadataDir, filepath.Dir(artifactsFile))); err != nil {
 			return err
 		}
@@ -95,30 +96,30 @@ func (s step) prepare() error {
 	if s.scriptFile == "" {
 		return nil
 	}
-	if s.stayAlive || s.exec { // a restarted sidecar finds its old script
+	if s.stayAlive || s.replaceProcess { // a restarted sidecar must remove the script from its previous run
 		if err := os.Remove(s.scriptFile); err != nil && !errors.Is(err, os.ErrNotExist) {
 			return err
 		}
 	}
-	return writeNew(s.scriptFile, s.scriptText(), 0o755)
+	return writeNewFile(s.scriptFile, s.scriptText(), 0o755)
 }
 
-// record writes the termination message, the exit code and, last, the post file. It returns the
-// container's exit code.
-func (s step) record(exit outcome) int {
-	runNext := exit.skippedByWhen || exit.commandExited() && (exit.code == 0 || s.continueOnError)
+// recordExit writes the termination message, the exit code and, last, the post file that starts the
+// next step. It returns the container's exit code.
+func (s step) recordExit(exit stepExit) int {
+	runNext := exit.skippedByWhen || exit.commandExited() && (exit.exitCode == 0 || s.continueOnError)
 	err := s.writeMessage(exit)
 	// As in Tekton, oversized results fail this step but do not skip the next one.
 	_, tooLarge := errors.AsType[*messageTooLargeError](err)
 	recorded := err == nil || tooLarge
 	if recorded && (exit.commandExited() || exit.skippedByWhen) && s.metadataDir != "" {
-		codeErr := overwrite(filepath.Join(s.metadataDir, "exitCode"), strconv.Itoa(exit.code))
+		codeErr := overwriteFile(filepath.Join(s.metadataDir, "exitCode"), strconv.Itoa(exit.exitCode))
 		recorded, err = codeErr == nil, errors.Join(err, codeErr)
 	}
-	if postErr := s.writePostFile(runNext && recorded || s.debugContinues(exit)); postErr != nil {
+	if postErr := s.writePostFile(runNext && recorded || s.debugRunsNextStep(exit)); postErr != nil {
 		err = errors.Join(err, fmt.Errorf("telling the next step: %w", postErr))
-		// Without any post file the next step would wait forever. This reason makes the controller
-		// stop the pod.
+		// Try the ".err" file instead. If that fails too, the next step would wait forever, so
+		// report a reason that makes the controller stop the pod.
 		if s.writePostFile(false) != nil {
 			exit.reason = reasonPostFileFailed
 			err = errors.Join(err, s.writeMessage(exit))
@@ -131,28 +132,28 @@ func (s step) record(exit outcome) int {
 	case runNext:
 		return 0
 	default:
-		return exit.code
+		return exit.exitCode
 	}
 }
 
-// writePostFile signals the next step, if there is one, to run or to skip.
+// writePostFile writes the file that the next step waits for. A ".err" suffix makes it skip.
 func (s step) writePostFile(runNext bool) error {
 	switch {
 	case s.postFile == "":
 		return nil
 	case runNext:
-		return overwrite(s.postFile, "")
+		return overwriteFile(s.postFile, "")
 	default:
-		return overwrite(s.postFile+".err", "")
+		return overwriteFile(s.postFile+".err", "")
 	}
 }
 
-func outcomeOfWaitError(err error) outcome {
-	if stopped, ok := errors.AsType[stoppedError](err); ok {
-		return outcomeWithoutCommand(exitSignalled+int(stopped.signal), reasonSkipped)
+func exitForWaitError(err error) stepExit {
+	if stopped, ok := errors.AsType[waitInterruptedError](err); ok {
+		return exitWithoutCommand(exitSignalled+int(stopped.signal), reasonSkipped)
 	}
-	if errors.Is(err, errEarlierStep) {
-		return outcomeWithoutCommand(exitFailed, reasonSkipped)
+	if errors.Is(err, errEarlierStepFailed) {
+		return exitWithoutCommand(exitFailed, reasonSkipped)
 	}
-	return outcomeWithoutCommand(exitFailed, "")
+	return exitWithoutCommand(exitFailed, "")
 }

@@ -28,8 +28,8 @@ func (s step) openStreams() (out outputStreams, err error) {
 	return out, nil
 }
 
-// awaitClosed waits until the command's background processes close the copied
-// streams. A daemon never does, so the wait ends after grace, or on a signal.
+// awaitClosed waits until the command's background processes close stdout and stderr. A daemon
+// never closes them, so the wait also ends after the grace period or on a signal.
 func (s outputStreams) awaitClosed(grace time.Duration, signals <-chan os.Signal) (signalled bool) {
 	deadline := time.After(grace)
 	for _, t := range []*tee{s.stdout, s.stderr} {
@@ -37,8 +37,8 @@ func (s outputStreams) awaitClosed(grace time.Duration, signals <-chan os.Signal
 			continue
 		}
 		select {
-		case err := <-t.copied:
-			t.copied <- err // finish receives the error again
+		case err := <-t.copyErr:
+			t.copyErr <- err // put the error back for finish to receive
 		case <-signals:
 			return true
 		case <-deadline:
@@ -78,7 +78,7 @@ type tee struct {
 	readEnd  *os.File
 	writeEnd *os.File
 	childFD  uintptr
-	copied   chan error
+	copyErr  chan error
 }
 
 func (s step) openTee(log *os.File, path string) (*tee, error) {
@@ -95,35 +95,37 @@ func (s step) openTee(log *os.File, path string) (*tee, error) {
 	if err != nil {
 		return nil, err
 	}
-	t := &tee{path: path, copied: make(chan error, 1)}
+	t := &tee{path: path, copyErr: make(chan error, 1)}
 	if t.readEnd, t.writeEnd, err = os.Pipe(); err != nil {
 		return nil, err
 	}
 	t.childFD = t.writeEnd.Fd() // Fd puts the pipe in blocking mode, as commands expect
-	go func() { t.copied <- t.copy(log, file) }()
+	go func() { t.copyErr <- t.copy(log, file) }()
 	return t, nil
 }
 
-// closeWriteEnd closes the parent's copy of the write end, so that the reader can reach EOF.
+// closeWriteEnd closes this process's copy of the pipe's write end, so the reader can reach EOF.
 func (t *tee) closeWriteEnd() {
 	if t != nil {
-		_ = t.writeEnd.Close() // the parent never writes to it
+		_ = t.writeEnd.Close() // ignore the error, because this process never writes to the pipe
 	}
 }
 
-// finish copies the buffered output and stops, because a background process may keep the pipe open.
+// finish copies the output left in the pipe and stops the tee. It does not wait for EOF, because a
+// background process may keep the pipe open.
 func (t *tee) finish() error {
 	if t == nil {
 		return nil
 	}
 	_ = t.readEnd.SetReadDeadline(time.Now()) // fails if the copy has already finished
-	if err := <-t.copied; err != nil {
+	if err := <-t.copyErr; err != nil {
 		return fmt.Errorf("copying output to %s: %w", t.path, err)
 	}
 	return nil
 }
 
-// copy continues after a file error, so that the log is complete and the command never blocks.
+// copy copies the pipe to the log and the file. It continues after a file error, so that the log is
+// complete and the command never blocks.
 func (t *tee) copy(log io.Writer, file *os.File) error {
 	defer t.readEnd.Close()
 	var writeErr error
@@ -138,7 +140,7 @@ func (t *tee) copy(log io.Writer, file *os.File) error {
 		n, err := t.readEnd.Read(buffer)
 		emit(buffer[:n])
 		if errors.Is(err, os.ErrDeadlineExceeded) {
-			err = drain(t.readEnd, buffer, emit)
+			err = drainPipe(t.readEnd, buffer, emit)
 		}
 		if err != nil {
 			return errors.Join(writeErr, file.Close())
@@ -149,9 +151,10 @@ func (t *tee) copy(log io.Writer, file *os.File) error {
 // maxPipeSize is the default fs.pipe-max-size, the largest pipe buffer for unprivileged users.
 const maxPipeSize = 1 << 20
 
-// drain reads a pipe without blocking. It stops after maxPipeSize bytes, because a background process
-// could refill the pipe forever. An expired deadline fails every read, so drain clears it first.
-func drain(pipe *os.File, buffer []byte, emit func([]byte)) error {
+// drainPipe reads a pipe without blocking. It stops after maxPipeSize bytes, because a background
+// process could refill the pipe forever. An expired deadline fails every read, so it is cleared
+// first.
+func drainPipe(pipe *os.File, buffer []byte, emit func([]byte)) error {
 	if err := pipe.SetReadDeadline(time.Time{}); err != nil {
 		return err
 	}

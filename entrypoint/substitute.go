@@ -17,8 +17,8 @@ import (
 // and the command, in that order. It reports whether the step should run.
 func (s *step) substituteResults() (shouldRun bool, err error) {
 	sub := substitution{step: s}
-	for _, v := range s.environment {
-		value, err := sub.text(v.value)
+	for _, v := range s.envTemplates {
+		value, err := sub.expandString(v.value)
 		if err == nil {
 			err = os.Setenv(v.name, value)
 		}
@@ -35,51 +35,51 @@ func (s *step) substituteResults() (shouldRun bool, err error) {
 	}
 	command := make([]template, len(s.command))
 	for i, argument := range s.command {
-		if command[i] = s.arguments[i]; command[i] == nil {
+		if command[i] = s.argTemplates[i]; command[i] == nil {
 			command[i] = template{{Text: argument}}
 		}
 	}
-	s.command, err = sub.list(command)
+	s.command, err = sub.expandList(command)
 	return true, err
 }
 
-// substitution replaces references to step results. As in Tekton, it stops at
-// the first field that refers to an unwritten result, for example of a skipped
-// step: that field and all later ones keep their references as text.
+// A substitution replaces references to step results. As in Tekton, it stops at the first field
+// that refers to a result that was never written, for example by a skipped step. That field and all
+// later ones keep their references as text.
 type substitution struct {
 	step    *step
 	stopped bool
 }
 
-// checkWritten stops the substitution if a field refers to an unwritten result.
-func (sub *substitution) checkWritten(field ...template) {
+// stopIfResultMissing stops the substitution if a field refers to a result that was never written.
+func (sub *substitution) stopIfResultMissing(field ...template) {
 	for _, p := range slices.Concat(field...) {
 		if p.Ref == "" || sub.stopped {
 			continue
 		}
 		if _, err := sub.readResult(p.Ref); errors.Is(err, fs.ErrNotExist) {
-			logf("%s was not written, so it and the remaining references to step results are not replaced", taskSyntax(p.Ref))
+			logf("%s was not written, so it and the remaining references to step results are not replaced", formatAsVariable(p.Ref))
 			sub.stopped = true
 		}
 	}
 }
 
-// taskSyntax formats a reference as it is written in a Task.
-func taskSyntax(ref string) string {
+// formatAsVariable formats a result reference as $(steps.STEP.results.NAME).
+func formatAsVariable(ref string) string {
 	container, result, _ := strings.Cut(ref, "/")
-	if name, key := splitKey(result); strings.Trim(key, "*0123456789") != "" {
+	if name, key := splitResultKey(result); strings.Trim(key, "*0123456789") != "" {
 		result = name + "." + key
 	}
 	return "$(steps." + strings.TrimPrefix(container, "step-") + ".results." + result + ")"
 }
 
-func splitKey(ref string) (whole, key string) {
+func splitResultKey(ref string) (whole, key string) {
 	whole, key, _ = strings.Cut(ref, "[")
 	return whole, strings.TrimSuffix(key, "]")
 }
 
 func (sub *substitution) evaluateAllWhen() (bool, error) {
-	for _, c := range sub.step.when {
+	for _, c := range sub.step.whenExpressions {
 		if holds, err := sub.evaluateWhen(c); err != nil || !holds {
 			return false, err
 		}
@@ -89,26 +89,26 @@ func (sub *substitution) evaluateAllWhen() (bool, error) {
 
 func (sub *substitution) evaluateWhen(c whenExpression) (bool, error) {
 	if len(c.CEL) > 0 {
-		parts, err := sub.parts(c.CEL)
+		parts, err := sub.expandParts(c.CEL)
 		if err != nil {
 			return false, err
 		}
 		return evaluateCEL(parts)
 	}
-	values, err := sub.list(c.Values)
+	values, err := sub.expandList(c.Values)
 	if err != nil {
 		return false, err
 	}
-	input, err := sub.text(c.Input)
+	input, err := sub.expandString(c.Input)
 	return slices.Contains(values, input) == (c.Operator == "in"), err
 }
 
-// list substitutes into each element. A reference to a whole array expands in place.
-func (sub *substitution) list(field []template) ([]string, error) {
-	sub.checkWritten(field...)
+// expandList substitutes results into each element. A reference to a whole array expands in place.
+func (sub *substitution) expandList(field []template) ([]string, error) {
+	sub.stopIfResultMissing(field...)
 	var out []string
 	for _, t := range field {
-		elements, err := sub.elements(t)
+		elements, err := sub.expandElement(t)
 		if err != nil {
 			return nil, err
 		}
@@ -120,9 +120,9 @@ func (sub *substitution) list(field []template) ([]string, error) {
 	return out, nil
 }
 
-func (sub *substitution) elements(t template) ([]string, error) {
+func (sub *substitution) expandElement(t template) ([]string, error) {
 	if sub.stopped || len(t) != 1 || !strings.HasSuffix(t[0].Ref, "[*]") {
-		text, err := sub.text(t)
+		text, err := sub.expandString(t)
 		return []string{text}, err
 	}
 	raw, err := sub.readResult(t[0].Ref)
@@ -132,21 +132,21 @@ func (sub *substitution) elements(t template) ([]string, error) {
 	return parseArray(t[0].Ref, raw)
 }
 
-func (sub *substitution) text(t template) (string, error) {
-	parts, err := sub.parts(t)
+func (sub *substitution) expandString(t template) (string, error) {
+	parts, err := sub.expandParts(t)
 	return strings.Join(parts, ""), err
 }
 
-// parts returns the template's text at even indexes and result values at odd ones.
-func (sub *substitution) parts(t template) ([]string, error) {
-	sub.checkWritten(t)
+// expandParts returns a template as alternating literal text and result values, text first.
+func (sub *substitution) expandParts(t template) ([]string, error) {
+	sub.stopIfResultMissing(t)
 	parts := []string{""}
 	for _, p := range t {
 		parts[len(parts)-1] += p.Text + sub.step.artifactText(p.Artifact)
 		if p.Ref == "" {
 			continue
 		}
-		value, err := sub.value(p.Ref)
+		value, err := sub.resolveRef(p.Ref)
 		if err != nil {
 			return nil, err
 		}
@@ -155,16 +155,16 @@ func (sub *substitution) parts(t template) ([]string, error) {
 	return parts, nil
 }
 
-// value returns a result, or the element or key of it that ref names.
-func (sub *substitution) value(ref string) (string, error) {
+// resolveRef returns the result that ref names, or the array element or object key that it selects.
+func (sub *substitution) resolveRef(ref string) (string, error) {
 	if sub.stopped {
-		return taskSyntax(ref), nil
+		return formatAsVariable(ref), nil
 	}
 	raw, err := sub.readResult(ref)
 	if err != nil {
 		return "", err
 	}
-	_, key := splitKey(ref)
+	_, key := splitResultKey(ref)
 	switch key {
 	case "":
 		return unquote(raw), nil
@@ -207,7 +207,7 @@ func parseArray(ref string, raw []byte) ([]string, error) {
 
 func (sub *substitution) readResult(ref string) ([]byte, error) {
 	s := sub.step
-	whole, _ := splitKey(ref)
+	whole, _ := splitResultKey(ref)
 	container, name, _ := strings.Cut(whole, "/")
 	raw, _, err := s.readResultFile(filepath.Join(s.stepResultsDir(container, filepath.Dir(s.metadataDir)), name), 2)
 	if err != nil {

@@ -13,25 +13,25 @@ import (
 // exitStartError is what container runtimes report for a command that cannot start.
 const exitStartError = 128
 
-// A supervisor runs a sidecar's command and stops it after the last step. It then exits
-// with 0, so that the pod can succeed, and reports the command's exit code in the
-// termination message. A command that exits earlier gives the container its own code.
-type supervisor struct {
+// A sidecarSupervisor runs a sidecar's command and stops it after the last step. It then exits with
+// 0, so that the pod can succeed, and reports the command's exit code in the termination message.
+// If the command exits earlier, the container exits with the command's code.
+type sidecarSupervisor struct {
 	lastPostFile    string
 	terminationPath string
 	stopSignal      int
-	grace           time.Duration
+	gracePeriod     time.Duration
 	command         []string
 }
 
-func parseSupervisor(args []string) (supervisor, error) {
-	var s supervisor
+func parseSupervisorFlags(args []string) (sidecarSupervisor, error) {
+	var s sidecarSupervisor
 	f := flag.NewFlagSet("sidecar", flag.ContinueOnError)
 	f.SetOutput(io.Discard)
 	f.StringVar(&s.lastPostFile, "stop_file", "", "stop the command when this `file` exists, with or without .err")
 	f.StringVar(&s.terminationPath, "termination_path", "/dev/termination-log", "`file` for the termination message")
 	f.IntVar(&s.stopSignal, "stop_signal", int(syscall.SIGTERM), "`number` of the signal that stops the command")
-	f.DurationVar(&s.grace, "grace", 30*time.Second, "how long to wait before killing the command")
+	f.DurationVar(&s.gracePeriod, "grace", 30*time.Second, "how long to wait before killing the command")
 	if err := f.Parse(args); err != nil {
 		return s, err
 	}
@@ -43,7 +43,7 @@ func parseSupervisor(args []string) (supervisor, error) {
 
 func runSupervisor(args []string) int {
 	signals := notifySignals()
-	s, err := parseSupervisor(args)
+	s, err := parseSupervisorFlags(args)
 	if err != nil {
 		logf("%v", err)
 		return exitUsage
@@ -64,8 +64,8 @@ func runSupervisor(args []string) int {
 	return 0
 }
 
-// start keeps the command in this process group, so that it can use the container's terminal.
-func (s supervisor) start() (int, error) {
+// start starts the command in this process's group, so that it can use the container's terminal.
+func (s sidecarSupervisor) start() (int, error) {
 	path, err := lookPath(s.command[0], os.Getenv("PATH"))
 	if err != nil {
 		return 0, err
@@ -78,17 +78,18 @@ func (s supervisor) start() (int, error) {
 }
 
 // wait forwards signals until the command exits. stopped is true if the steps finished first.
-func (s supervisor) wait(pid int, signals <-chan os.Signal) (code int, stopped bool) {
+func (s sidecarSupervisor) wait(pid int, signals <-chan os.Signal) (code int, stopped bool) {
 	exited := make(chan syscall.WaitStatus, 1)
 	go func() { exited <- reap(pid) }()
 	finished := make(chan error, 1)
 	go func() {
-		steps := collector{waitFiles: []string{s.lastPostFile}}
-		finished <- await(steps.waitFiles, steps.stepsFinished, nil)
+		steps := resultCollector{waitFiles: []string{s.lastPostFile}}
+		finished <- waitForFiles(steps.waitFiles, steps.stepsFinished, nil)
 	}()
 	var killTimer <-chan time.Time
 	for {
-		// Kill fails only if the command has exited, which the next iteration sees.
+		// Ignore Kill errors. Kill fails only if the command has exited, which the loop then
+		// handles.
 		select {
 		case sig := <-signals:
 			_ = syscall.Kill(pid, signalNumber(sig))
@@ -96,7 +97,7 @@ func (s supervisor) wait(pid int, signals <-chan os.Signal) (code int, stopped b
 			if err != nil {
 				logf("stopping the sidecar, because waiting for the steps failed: %v", err)
 			}
-			stopped, killTimer = err == nil, time.After(s.grace)
+			stopped, killTimer = err == nil, time.After(s.gracePeriod)
 			_ = syscall.Kill(pid, syscall.Signal(s.stopSignal))
 		case <-killTimer:
 			_ = syscall.Kill(pid, syscall.SIGKILL)
@@ -111,9 +112,9 @@ func (s supervisor) wait(pid int, signals <-chan os.Signal) (code int, stopped b
 
 // reportExitCode puts the exit code in front of the command's own termination message. The
 // controller parses that line.
-func (s supervisor) reportExitCode(code int) error {
+func (s sidecarSupervisor) reportExitCode(code int) error {
 	line := fmt.Sprintf("stopped after the steps with exit code %d\n", code)
-	message, _ := readRegular(s.terminationPath, maxObjectSize)   // most commands write no message
-	message = message[max(0, len(message)+len(line)-maxMessage):] // the kubelet keeps only the end of a longer file
+	message, _ := readRegularFile(s.terminationPath, maxObjectSize)    // most commands write no message
+	message = message[max(0, len(message)+len(line)-maxMessageBytes):] // the kubelet keeps only the end of a longer file
 	return os.WriteFile(s.terminationPath, append([]byte(line), message...), 0o666)
 }

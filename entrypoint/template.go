@@ -11,9 +11,9 @@ import (
 
 // A template is a sequence of literal text and references to results of earlier steps. Each segment
 // is a separate flag, so literal text is never parsed as a reference.
-type template []segment
+type template []templateSegment
 
-type segment struct {
+type templateSegment struct {
 	Text string `json:"text,omitempty"`
 	Ref  string `json:"ref,omitempty"` // step-NAME/RESULT, optionally followed by [*], [INDEX] or [KEY]
 
@@ -32,8 +32,8 @@ type whenExpression struct {
 	CEL      template   `json:"cel"` // if set, the other fields are ignored
 }
 
-// checkRef rejects a result reference that could escape the step directories.
-func checkRef(ref string) error {
+// validateResultRef rejects a result reference that could escape the step directories.
+func validateResultRef(ref string) error {
 	container, rest, ok := strings.Cut(ref, "/")
 	result, _, _ := strings.Cut(rest, "[")
 	if !ok || strings.ContainsRune(container, '[') || container == "" || container == ".." || container == "." || result == "" || result == ".." || result == "." || strings.ContainsRune(result, '/') {
@@ -42,11 +42,11 @@ func checkRef(ref string) error {
 	return nil
 }
 
-// templateParser handles -arg and -env, which start a template, and -text and -ref, which extend
-// it.
+// templateParser builds templates from flags. -arg and -env start a template, and -text and -ref
+// append to it.
 type templateParser struct {
 	step          *step
-	appendSegment func(segment)
+	appendSegment func(templateSegment)
 }
 
 func (t *templateParser) startArg(index string) error {
@@ -54,33 +54,33 @@ func (t *templateParser) startArg(index string) error {
 	if err != nil || i < 0 {
 		return errors.New("want the number of an argument")
 	}
-	if t.step.arguments == nil {
-		t.step.arguments = map[int]template{}
+	if t.step.argTemplates == nil {
+		t.step.argTemplates = map[int]template{}
 	}
-	t.step.arguments[i] = template{}
-	t.appendSegment = func(p segment) { t.step.arguments[i] = append(t.step.arguments[i], p) }
+	t.step.argTemplates[i] = template{}
+	t.appendSegment = func(p templateSegment) { t.step.argTemplates[i] = append(t.step.argTemplates[i], p) }
 	return nil
 }
 
 func (t *templateParser) startEnv(name string) error {
-	t.step.environment = append(t.step.environment, envVar{name: name})
-	last := len(t.step.environment) - 1
-	t.appendSegment = func(p segment) {
-		t.step.environment[last].value = append(t.step.environment[last].value, p)
+	t.step.envTemplates = append(t.step.envTemplates, envVar{name: name})
+	last := len(t.step.envTemplates) - 1
+	t.appendSegment = func(p templateSegment) {
+		t.step.envTemplates[last].value = append(t.step.envTemplates[last].value, p)
 	}
 	return nil
 }
 
-func (t *templateParser) addText(text string) error { return t.add(segment{Text: text}) }
+func (t *templateParser) addText(text string) error { return t.add(templateSegment{Text: text}) }
 
 func (t *templateParser) addRef(ref string) error {
-	if err := checkRef(ref); err != nil {
+	if err := validateResultRef(ref); err != nil {
 		return err
 	}
-	return t.add(segment{Ref: ref})
+	return t.add(templateSegment{Ref: ref})
 }
 
-func (t *templateParser) add(p segment) error {
+func (t *templateParser) add(p templateSegment) error {
 	if t.appendSegment == nil {
 		return errors.New("comes after -arg or -env")
 	}
@@ -99,8 +99,8 @@ func parseWhen(raw string) ([]whenExpression, error) {
 			return nil, fmt.Errorf("-when: operator %q: must be in or notin", c.Operator)
 		}
 		for _, p := range slices.Concat(append(c.Values, c.Input, c.CEL)...) {
-			if p.Ref != "" && checkRef(p.Ref) != nil {
-				return nil, fmt.Errorf("-when: %w", checkRef(p.Ref))
+			if p.Ref != "" && validateResultRef(p.Ref) != nil {
+				return nil, fmt.Errorf("-when: %w", validateResultRef(p.Ref))
 			}
 		}
 	}

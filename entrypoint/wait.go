@@ -9,28 +9,28 @@ import (
 	"time"
 )
 
-// errEarlierStep means that an earlier step failed or was skipped.
-var errEarlierStep = errors.New("Skipping step because a previous step failed") //nolint:staticcheck // Tekton's text, which Pipelines-as-Code matches
+// errEarlierStepFailed means that an earlier step failed or was skipped.
+var errEarlierStepFailed = errors.New("Skipping step because a previous step failed") //nolint:staticcheck // The text must equal Tekton's, because Pipelines-as-Code matches it.
 
-// stoppedError means that a terminating signal arrived while the step was waiting.
-type stoppedError struct{ signal syscall.Signal }
+// waitInterruptedError means that a terminating signal arrived while the step was waiting.
+type waitInterruptedError struct{ signal syscall.Signal }
 
-func (e stoppedError) Error() string { return "stopped while waiting: " + e.signal.String() }
+func (e waitInterruptedError) Error() string { return "stopped while waiting: " + e.signal.String() }
 
-// wait blocks until the step's wait files exist and all step containers have started.
-func (s step) wait(signals <-chan os.Signal) error {
-	if err := await(s.waitFiles, s.ready, signals); err != nil {
+// waitUntilRunnable blocks until the step's wait files exist and all step containers have started.
+func (s step) waitUntilRunnable(signals <-chan os.Signal) error {
+	if err := waitForFiles(s.waitFiles, s.waitFilesReady, signals); err != nil {
 		return err
 	}
 	allStarted := step{waitFiles: s.startedFiles()}
-	return await(allStarted.waitFiles, allStarted.ready, signals)
+	return waitForFiles(allStarted.waitFiles, allStarted.waitFilesReady, signals)
 }
 
-// await blocks until ready returns true or an error. It calls ready whenever the files may have
+// waitForFiles blocks until ready returns true or an error. It calls ready whenever the files may have
 // changed.
-func await(files []string, ready func() (bool, error), signals <-chan os.Signal) error {
+func waitForFiles(files []string, ready func() (bool, error), signals <-chan os.Signal) error {
 	if ready, err := ready(); ready || err != nil {
-		return err // usually the first step, which needs no watch
+		return err // no need to start a watcher; this is usual for the first step
 	}
 	w := newWatcher()
 	defer w.Close()
@@ -46,15 +46,16 @@ func await(files []string, ready func() (bool, error), signals <-chan os.Signal)
 		case <-w.Changed():
 		case <-time.After(w.PollInterval()):
 		case sig := <-signals:
-			if sig := signalNumber(sig); terminates(sig) {
-				return stoppedError{sig}
+			if sig := signalNumber(sig); isTerminatingSignal(sig) {
+				return waitInterruptedError{sig}
 			}
 		}
 	}
 }
 
-// ready reports whether all wait files exist. It returns errEarlierStep for an ".err" file.
-func (s step) ready() (bool, error) {
+// waitFilesReady reports whether all wait files exist. It returns errEarlierStepFailed if one
+// exists with ".err" appended.
+func (s step) waitFilesReady() (bool, error) {
 	allReady := true
 	for _, file := range s.waitFiles {
 		exists, err := s.waitFileReady(file)
@@ -69,13 +70,13 @@ func (s step) ready() (bool, error) {
 func (s step) waitFileReady(file string) (bool, error) {
 	info, err := os.Stat(file) // follows symlinks, which downward API volumes use
 	switch {
-	case err == nil && (!s.waitContent || info.Size() > 0):
+	case err == nil && (!s.waitForContent || info.Size() > 0):
 		return true, nil
 	case err != nil && !errors.Is(err, fs.ErrNotExist):
-		return false, fmt.Errorf("waiting for the step before: %w", err) // retrying would wait forever
+		return false, fmt.Errorf("waiting for the step before: %w", err) // fail now, because this error would repeat forever
 	}
 	if _, err := os.Stat(file + ".err"); err == nil {
-		return false, errEarlierStep
+		return false, errEarlierStepFailed
 	}
 	return false, nil
 }

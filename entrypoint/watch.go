@@ -8,10 +8,12 @@ import (
 )
 
 const (
-	// pollInterval applies without inotify. A hundred waiting steps use a few percent of one core.
+	// pollInterval is how often files are checked if inotify is unavailable. At this rate, a
+	// hundred waiting steps use a few percent of one core.
 	pollInterval = 50 * time.Millisecond
 
-	// recheckInterval applies with inotify, which misses host-side changes under Kata and gVisor.
+	// recheckInterval is how often files are checked even with inotify, which misses changes made
+	// by the host under Kata and gVisor.
 	recheckInterval = 5 * time.Second
 )
 
@@ -20,7 +22,7 @@ const watchMask = syscall.IN_CREATE | syscall.IN_MOVED_TO | syscall.IN_MODIFY | 
 
 // A watcher signals that watched files may have changed. Its goroutine runs until Close.
 type watcher struct {
-	fd       int      // inotify's descriptor, saved because File.Fd would make it blocking
+	fd       int      // the inotify file descriptor, saved because calling File.Fd would make it blocking
 	inotify  *os.File // owns fd; nil if inotify is unavailable
 	mustPoll bool     // a watch could not be added, so changes may be missed
 	changed  chan struct{}
@@ -54,7 +56,7 @@ func (w *watcher) PollInterval() time.Duration {
 // Watch watches the nearest existing parent directory of file. It is idempotent.
 func (w *watcher) Watch(file string) {
 	for !w.mustPoll {
-		missing := w.watchNearest(filepath.Dir(file))
+		missing := w.watchNearestDir(filepath.Dir(file))
 		if missing == "" {
 			return
 		}
@@ -65,8 +67,8 @@ func (w *watcher) Watch(file string) {
 	}
 }
 
-// watchNearest watches dir or its nearest existing parent, and returns the first missing directory.
-func (w *watcher) watchNearest(dir string) (missing string) {
+// watchNearestDir watches dir or its nearest existing parent, and returns the first missing directory.
+func (w *watcher) watchNearestDir(dir string) (missing string) {
 	for {
 		_, err := syscall.InotifyAddWatch(w.fd, dir, watchMask)
 		switch {
