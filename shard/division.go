@@ -7,18 +7,18 @@ import (
 	"slices"
 )
 
-// A Division assigns one hash range to each shard. The ranges cover all hashes, except in the zero
-// value, which assigns nothing.
+// A Division assigns one range of namespace hashes to each shard. The ranges cover all hashes,
+// except in the zero value, which assigns nothing.
 type Division struct {
 	Version int     `json:"version"`
 	Shares  []Share `json:"shares"` // sorted by From, starting at zero
 }
 
-// A Share assigns the hashes from From up to the next Share to one shard.
+// A Share is one shard's range of namespace hashes. It extends from From to the next Share's From.
 type Share struct {
 	Shard int    `json:"shard"`
 	From  uint64 `json:"-"`
-	Begin string `json:"from"` // From in hexadecimal
+	Begin string `json:"from"` // the From field in hexadecimal, for JSON
 }
 
 // Of returns the range assigned to a shard, if it has one.
@@ -34,7 +34,7 @@ func (d Division) Of(shard int) (Range, bool) {
 	return r, true
 }
 
-// shards returns the assigned shards in range order.
+// shards returns the numbers of the assigned shards, ordered by their hash ranges.
 func (d Division) shards() []int {
 	all := make([]int, len(d.Shares))
 	for i, s := range d.Shares {
@@ -43,19 +43,19 @@ func (d Division) shards() []int {
 	return all
 }
 
-func (d Division) shareWeights(cells []Cell) []float64 {
+func (d Division) shardWeights(buckets []Cell) []float64 {
 	weights := make([]float64, len(d.Shares))
 	share := 0
-	for i, c := range cells {
+	for i, c := range buckets {
 		for share+1 < len(d.Shares) && d.Shares[share+1].From <= c.From {
 			share++
 		}
-		weights[share] += cellWeight(cells, i)
+		weights[share] += bucketWeight(buckets, i)
 	}
 	return weights
 }
 
-// String encodes the division for its Lease annotation.
+// String encodes the shard assignments as JSON, for a Lease annotation.
 func (d Division) String() string {
 	for i, s := range d.Shares {
 		d.Shares[i].Begin = formatHash(s.From)
@@ -92,78 +92,80 @@ func ParseDivision(text string) (d Division, err error) {
 	return d, nil
 }
 
-// cellWeight returns a cell's bytes plus a fraction for its width, so empty cells split evenly.
-func cellWeight(cells []Cell, i int) float64 {
+// bucketWeight returns the bytes in hash bucket i, plus its fraction of the hash space. The
+// fraction makes empty buckets spread evenly over the shards.
+func bucketWeight(buckets []Cell, i int) float64 {
 	to := uint64(0)
-	if i+1 < len(cells) {
-		to = cells[i+1].From
+	if i+1 < len(buckets) {
+		to = buckets[i+1].From
 	}
-	return float64(cells[i].Bytes) + Range{cells[i].From, to}.Fraction()
+	return float64(buckets[i].Bytes) + Range{buckets[i].From, to}.Fraction()
 }
 
-// Divide deterministically assigns each shard one range, at most one cell heavier than the mean.
-// Existing shards keep their order, and a new shard goes where the least weight has to move. The
-// cells must cover all hashes, with at least one cell per shard.
-func Divide(old Division, shards []int, cells []Cell) Division {
+// Divide deterministically assigns each shard one hash range. No range exceeds the mean weight by
+// more than one hash bucket (Cell). Existing shards keep their order, and a new shard goes where
+// the least weight has to move. The buckets must cover all hashes, with at least one per shard.
+func Divide(old Division, shards []int, buckets []Cell) Division {
 	if len(shards) == 0 {
 		return old
 	}
 	order := slices.DeleteFunc(old.shards(), func(s int) bool { return !slices.Contains(shards, s) })
 	for _, s := range shards {
 		if !slices.Contains(order, s) {
-			order = insertShard(old, order, s, cells)
+			order = insertShard(old, order, s, buckets)
 		}
 	}
-	d := partition(order, cells)
+	d := splitEvenly(order, buckets)
 	d.Version = old.Version + 1
 	return d
 }
 
-// insertShard adds a shard to order at the position that moves the least weight.
-func insertShard(old Division, order []int, shard int, cells []Cell) []int {
+// insertShard inserts a new shard into the order, at the position that reassigns the fewest bytes.
+func insertShard(old Division, order []int, shard int, buckets []Cell) []int {
 	var best []int
 	leastMoved := math.Inf(1)
 	for pos := range len(order) + 1 {
 		candidate := slices.Insert(slices.Clone(order), pos, shard)
-		if m := movedWeight(old, partition(candidate, cells), cells); m <= leastMoved {
+		if m := movedWeight(old, splitEvenly(candidate, buckets), buckets); m <= leastMoved {
 			best, leastMoved = candidate, m
 		}
 	}
 	return best
 }
 
-// partition splits the cells into ranges of equal weight, one for each shard in order.
-func partition(order []int, cells []Cell) (d Division) {
+// splitEvenly splits the hash buckets into ranges of equal weight, one for each shard in order.
+func splitEvenly(order []int, buckets []Cell) (d Division) {
 	total := 0.0
-	for i := range cells {
-		total += cellWeight(cells, i)
+	for i := range buckets {
+		total += bucketWeight(buckets, i)
 	}
-	cell, weightBefore := 0, 0.0 // the next cell, and the total weight before it
+	bucket, weightBefore := 0, 0.0 // index of the next hash bucket, and the total weight of the buckets before it
 	for n, shard := range order {
-		// Start at the cell nearest the target, but leave one cell for each remaining shard.
-		target, last := total*float64(n)/float64(len(order)), len(cells)-(len(order)-n)
-		for n > 0 && cell < last && weightBefore+cellWeight(cells, cell)/2 <= target {
-			weightBefore += cellWeight(cells, cell)
-			cell++
+		// Start this shard at the bucket nearest its target weight. Leave a bucket for each later
+		// shard.
+		target, last := total*float64(n)/float64(len(order)), len(buckets)-(len(order)-n)
+		for n > 0 && bucket < last && weightBefore+bucketWeight(buckets, bucket)/2 <= target {
+			weightBefore += bucketWeight(buckets, bucket)
+			bucket++
 		}
-		d.Shares = append(d.Shares, Share{Shard: shard, From: cells[cell].From})
-		weightBefore += cellWeight(cells, cell)
-		cell++
+		d.Shares = append(d.Shares, Share{Shard: shard, From: buckets[bucket].From})
+		weightBefore += bucketWeight(buckets, bucket)
+		bucket++
 	}
 	return d
 }
 
-// movedWeight returns the total weight of the cells that a and b assign to different shards.
-func movedWeight(a, b Division, cells []Cell) (sum float64) {
-	for i, c := range cells {
+// movedWeight returns the total weight of the hash buckets that a and b assign to different shards.
+func movedWeight(a, b Division, buckets []Cell) (sum float64) {
+	for i, c := range buckets {
 		if shardForHash(a, c.From) != shardForHash(b, c.From) {
-			sum += cellWeight(cells, i)
+			sum += bucketWeight(buckets, i)
 		}
 	}
 	return sum
 }
 
-// shardForHash returns -1 if the hash is unassigned.
+// shardForHash returns the shard that a namespace hash is assigned to, or -1 if there is none.
 func shardForHash(d Division, hash uint64) int {
 	for _, s := range slices.Backward(d.Shares) {
 		if s.From <= hash {
@@ -173,20 +175,21 @@ func shardForHash(d Division, hash uint64) int {
 	return -1
 }
 
-// Rebalancing empties the caches, so a shard must exceed the mean by both of these margins.
+// A shard is overloaded if its weight exceeds the mean by both of these margins. They are wide
+// because rebalancing empties the caches.
 const (
 	imbalanceRatio = 1.25
-	imbalanceBytes = 32 << 20 // uncompressed; about a tenth of that in memory
+	imbalanceBytes = 32 << 20 // uncompressed bytes; the compressed cache uses about a tenth of this
 )
 
-// worthRebalancing reports whether d is imbalanced and candidate lightens its heaviest shard by
-// 10%.
-func worthRebalancing(d, candidate Division, cells []Cell) bool {
-	weights := d.shareWeights(cells)
+// worthRebalancing reports whether d has an overloaded shard, and candidate reduces the heaviest
+// shard's weight by more than 10%.
+func worthRebalancing(d, candidate Division, buckets []Cell) bool {
+	weights := d.shardWeights(buckets)
 	mean := 0.0
 	for _, w := range weights {
 		mean += w / float64(len(weights))
 	}
 	heaviest := slices.Max(weights)
-	return heaviest > mean*imbalanceRatio && heaviest > mean+imbalanceBytes && slices.Max(candidate.shareWeights(cells)) < heaviest*0.9
+	return heaviest > mean*imbalanceRatio && heaviest > mean+imbalanceBytes && slices.Max(candidate.shardWeights(buckets)) < heaviest*0.9
 }

@@ -83,7 +83,7 @@ func (w *world) cells() []Cell {
 	if len(w.d.Shares) == 0 {
 		told = w.weights.Summarize()
 	}
-	return withGridCells(told)
+	return withSegmentBuckets(told)
 }
 
 // change lets a replica come or go.
@@ -101,15 +101,15 @@ func (w *world) change() {
 	}
 }
 
-func each(t *testing.T, check func(w *world, was Division, cells []Cell) error) {
+func each(t *testing.T, check func(w *world, was Division, buckets []Cell) error) {
 	t.Helper()
 	for seed := range uint64(100) {
 		w := newWorld(seed)
 		for step := range 12 {
 			w.change()
-			was, cells := w.d, w.cells()
-			w.d = Divide(w.d, w.shards, cells)
-			if err := check(w, was, cells); err != nil {
+			was, buckets := w.d, w.cells()
+			w.d = Divide(w.d, w.shards, buckets)
+			if err := check(w, was, buckets); err != nil {
 				t.Fatalf("seed %d, step %d: %v", seed, step, err)
 			}
 		}
@@ -139,15 +139,15 @@ func TestDivideAssignsEveryNamespaceToOneMember(t *testing.T) {
 
 // Guarantee 4: ranges are balanced to within one cell.
 func TestDivideBalancesWithinOneCell(t *testing.T) {
-	each(t, func(w *world, _ Division, cells []Cell) error {
+	each(t, func(w *world, _ Division, buckets []Cell) error {
 		if len(w.d.Shares) != len(w.shards) {
 			return fmt.Errorf("%d shares for %d shards", len(w.d.Shares), len(w.shards))
 		}
 		largest, total := 0.0, 0.0
-		for i := range cells {
-			largest, total = max(largest, cellWeight(cells, i)), total+cellWeight(cells, i)
+		for i := range buckets {
+			largest, total = max(largest, bucketWeight(buckets, i)), total+bucketWeight(buckets, i)
 		}
-		for i, got := range w.d.shareWeights(cells) {
+		for i, got := range w.d.shardWeights(buckets) {
 			if most := total/float64(len(w.shards)) + largest; got > most*1.000001 {
 				return fmt.Errorf("share %d of %d weighs %.0f, of %.0f in all; the largest cell %.0f", i, len(w.shards), got, total, largest)
 			}
@@ -181,18 +181,18 @@ func TestParseDivisionRejectsInvalidDivisions(t *testing.T) {
 // One range each costs more moves than sets of ranges would: of what lies between a
 // shard that goes and the ends. At most half of it moves that did not have to.
 func TestMembershipChangeMovesAtMostHalfTheWeight(t *testing.T) {
-	each(t, func(w *world, was Division, cells []Cell) error {
+	each(t, func(w *world, was Division, buckets []Cell) error {
 		if len(was.Shares) == 0 {
 			return nil
 		}
 		total, orphaned, largest := 0.0, 0.0, 0.0
-		for i, c := range cells {
-			total, largest = total+cellWeight(cells, i), max(largest, cellWeight(cells, i))
+		for i, c := range buckets {
+			total, largest = total+bucketWeight(buckets, i), max(largest, bucketWeight(buckets, i))
 			if !slices.Contains(w.shards, shardForHash(was, c.From)) {
-				orphaned += cellWeight(cells, i)
+				orphaned += bucketWeight(buckets, i)
 			}
 		}
-		if m := movedWeight(was, w.d, cells); m > total/2+orphaned+largest*float64(len(w.shards)) {
+		if m := movedWeight(was, w.d, buckets); m > total/2+orphaned+largest*float64(len(w.shards)) {
 			return fmt.Errorf("%.0f of %.0f have moved, %.0f of them had to", m, total, orphaned)
 		}
 		return nil
@@ -200,8 +200,8 @@ func TestMembershipChangeMovesAtMostHalfTheWeight(t *testing.T) {
 }
 
 func TestDivideIsStableForUnchangedInput(t *testing.T) {
-	each(t, func(w *world, _ Division, cells []Cell) error {
-		if m := movedWeight(w.d, Divide(w.d, w.shards, cells), cells); m != 0 {
+	each(t, func(w *world, _ Division, buckets []Cell) error {
+		if m := movedWeight(w.d, Divide(w.d, w.shards, buckets), buckets); m != 0 {
 			return fmt.Errorf("%.0f have moved", m)
 		}
 		return nil
@@ -224,12 +224,12 @@ func TestGrownShardIsRebalanced(t *testing.T) {
 		for i := range uint64(8) {
 			w[i<<61] = story.bytes[i/4] / 4
 		}
-		cells := withGridCells(w.Summarize())
-		if got := worthRebalancing(even, Divide(even, []int{0, 1}, cells), cells); got != story.want {
+		buckets := withSegmentBuckets(w.Summarize())
+		if got := worthRebalancing(even, Divide(even, []int{0, 1}, buckets), buckets); got != story.want {
 			t.Errorf("%s: %v, want %v", story.what, got, story.want)
 		}
 	}
-	one := withGridCells([]Cell{{1, 1 << 30}, {1 << 63, 1}}) // one namespace has it all: nothing helps
+	one := withSegmentBuckets([]Cell{{1, 1 << 30}, {1 << 63, 1}}) // one namespace has it all: nothing helps
 	if worthRebalancing(even, Divide(even, []int{0, 1}, one), one) {
 		t.Error("one namespace is heavy, and everything is divided anew for it")
 	}
@@ -237,12 +237,12 @@ func TestGrownShardIsRebalanced(t *testing.T) {
 
 func TestCellsRoundTrip(t *testing.T) {
 	for seed := range uint64(100) {
-		cells := newWorld(seed).weights.Summarize()
-		if len(cells) > maxCells+gridSize+maxCells {
-			t.Errorf("seed %d: %d cells", seed, len(cells))
+		buckets := newWorld(seed).weights.Summarize()
+		if len(buckets) > maxBuckets+hashSegments+maxBuckets {
+			t.Errorf("seed %d: %d cells", seed, len(buckets))
 		}
-		again, err := parseCells(formatCells(cells))
-		if err != nil || !slices.Equal(again, cells) {
+		again, err := parseBuckets(formatBuckets(buckets))
+		if err != nil || !slices.Equal(again, buckets) {
 			t.Errorf("seed %d: %v: %v", seed, again, err)
 		}
 	}

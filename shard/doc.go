@@ -22,7 +22,7 @@
 //	  └──────── remove or replace claim ◀── work returns ◀──┘
 //
 // An unsharded [Leader] follows the same order: it takes its Lease and then checks for claims.
-// On a conflict the leader keeps its Lease and the member withdraws, so they cannot deadlock.
+// On a conflict the leader keeps its Lease and the Member withdraws, so they cannot deadlock.
 //
 // # Guarantees
 //
@@ -31,7 +31,7 @@
 //  2. A replica that cannot renew its Lease stops before its range moves. The caller's leader
 //     election must enforce this. Other replicas measure expiry with their own clocks.
 //  3. A new Division assigns every namespace to exactly one shard that has a holder.
-//  4. No new range exceeds the mean weight by more than a cell: one namespace or 1/128 of a range.
+//  4. No new range exceeds the mean weight by more than one namespace or 1/128 of a range.
 //  5. A replacement that arrives within MemberConfig.Settle inherits the range. No other range moves.
 //
 // # Concurrency

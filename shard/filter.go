@@ -24,7 +24,7 @@ func Over(sink reflector.Sink, r Range, foreign func()) reflector.Sink {
 	return &Filter{sink, r, foreign}
 }
 
-func (f *Filter) accept(key types.NamespacedName) bool {
+func (f *Filter) acceptKey(key types.NamespacedName) bool {
 	if f.Range.Holds(Hash(key.Namespace)) {
 		return true
 	}
@@ -35,15 +35,16 @@ func (f *Filter) accept(key types.NamespacedName) bool {
 }
 
 func (f *Filter) forward(o *wire.Object, deliver func(*wire.Object) error) error {
-	if !f.accept(o.Key()) {
+	if !f.acceptKey(o.Key()) {
 		return nil
 	}
 	return deliver(o)
 }
 
-// forwardEvent replaces a dropped watch event with a bookmark, to advance the resourceVersion.
+// forwardEvent delivers a watch event for an object in the range. For any other object it sends a
+// bookmark, so that the resourceVersion still advances.
 func (f *Filter) forwardEvent(o *wire.Object, deliver func(*wire.Object) error) error {
-	if !f.accept(o.Key()) {
+	if !f.acceptKey(o.Key()) {
 		f.Bookmark(o.ResourceVersion())
 		return nil
 	}

@@ -13,8 +13,8 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// leaderConflict describes the replica that holds the leader Lease, or returns "" if none does. To
-// rule out a race, call it after a list has shown this replica's claim.
+// leaderConflict describes the unsharded replica that holds the leader Lease, or returns "" if none
+// does. To rule out a race, call it after a list has shown this replica's range claim.
 func (l *Leases) leaderConflict(ctx context.Context) (conflict string, err error) {
 	if l.cfg.Leader == "" {
 		return "", nil
@@ -31,7 +31,7 @@ func (l *Leases) leaderConflict(ctx context.Context) (conflict string, err error
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.observeLocked(lease, time.Now())
+	l.observeLeaseLocked(lease, time.Now())
 	holder := holderOf(lease)
 	if holder == "" || holder == l.cfg.Identity || l.expiredLocked(lease, requestedAt) {
 		return "", nil
@@ -42,25 +42,25 @@ func (l *Leases) leaderConflict(ctx context.Context) (conflict string, err error
 // A Leader waits for sharded replicas to stop before an unsharded replica starts work. It is safe
 // for concurrent use.
 type Leader struct {
-	leases  *Leases
-	poll    time.Duration
-	listErr atomic.Pointer[error] // nil unless the last list failed
+	leases       *Leases
+	pollInterval time.Duration
+	listErr      atomic.Pointer[error] // nil unless the last list failed
 }
 
 // NewLeader returns a Leader that lists the Leases every poll interval.
 func NewLeader(leases *Leases, poll time.Duration) *Leader {
-	return &Leader{leases: leases, poll: poll}
+	return &Leader{leases: leases, pollInterval: poll}
 }
 
 // maxListBackoff caps the delay between failed lists, unless the poll interval is longer.
 const maxListBackoff = 5 * time.Second
 
-// AwaitUnclaimed blocks until no replica claims a range, or returns ctx's cause. The caller must
-// hold the Lease named by Config.Leader, which stops members from starting on a range.
+// AwaitUnclaimed blocks until no sharded replica claims a hash range, or until ctx is done. The
+// caller must hold the Lease named by Config.Leader, so that no sharded replica starts new work.
 func (l *Leader) AwaitUnclaimed(ctx context.Context) error {
 	defer l.listErr.Store(nil)
 	var dedup logDedup
-	initialBackoff := wait.Backoff{Duration: l.poll, Factor: 2, Steps: 10, Cap: max(l.poll, maxListBackoff)}
+	initialBackoff := wait.Backoff{Duration: l.pollInterval, Factor: 2, Steps: 10, Cap: max(l.pollInterval, maxListBackoff)}
 	backoff := initialBackoff
 	for ctx.Err() == nil {
 		conflict, err := l.conflictingClaim(ctx)
@@ -73,7 +73,7 @@ func (l *Leader) AwaitUnclaimed(ctx context.Context) error {
 				klog.FromContext(ctx).Info("Acquired leadership; waiting for sharded replicas to stop", "why", conflict)
 			}
 			backoff = initialBackoff
-			sleep(ctx, l.poll)
+			sleep(ctx, l.pollInterval)
 		case ctx.Err() == nil:
 			l.listErr.Store(&err)
 			if dedup.shouldLog(err.Error()) {
@@ -85,8 +85,8 @@ func (l *Leader) AwaitUnclaimed(ctx context.Context) error {
 	return context.Cause(ctx)
 }
 
-// Ready returns an error if the leader cannot list the shard Leases. Waiting for members is not an
-// error, because a rolling update stops them only after this replica is ready.
+// Ready returns an error if the leader cannot list the shard Leases. Waiting for sharded replicas
+// is not an error, because a rolling update stops them only after this replica is ready.
 func (l *Leader) Ready() error {
 	if err := l.listErr.Load(); err != nil {
 		return fmt.Errorf("acquired leadership but cannot read shard Leases: %w", *err)
@@ -94,13 +94,13 @@ func (l *Leader) Ready() error {
 	return nil
 }
 
-// conflictingClaim describes another replica's claim, or returns "" if there is none.
+// conflictingClaim describes a hash range that another replica claims, or returns "" if none does.
 func (l *Leader) conflictingClaim(ctx context.Context) (string, error) {
-	v, err := l.leases.list(ctx)
+	v, err := l.leases.listLeases(ctx)
 	if err != nil {
 		return "", err
 	}
 	// Ignore a claim that this replica left behind before it restarted.
-	ownShard := slices.IndexFunc(v.slots, func(s slot) bool { return s.holder == l.leases.cfg.Identity })
+	ownShard := slices.IndexFunc(v.shards, func(s shardState) bool { return s.holder == l.leases.cfg.Identity })
 	return v.conflictingClaim(ownShard, Range{}), nil
 }

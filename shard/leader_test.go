@@ -29,7 +29,7 @@ func TestMemberWaitsWhileLeaderLeaseIsHeld(t *testing.T) {
 		if r, ok := m.begins(t, 3); ok {
 			t.Fatalf("begins on %v", r)
 		}
-		if claim := s.leases[leaseName(0)].Annotations[claimAnnotation]; claim != "" || !m.Led() || m.Ready() != nil {
+		if claim := s.leases[leaseName(0)].Annotations[rangeClaimAnnotation]; claim != "" || !m.Led() || m.Ready() != nil {
 			t.Errorf("claims %q, waits for a leader: %v, ready: %v", claim, m.Led(), m.Ready())
 		}
 		time.Sleep(14 * time.Second)
@@ -60,7 +60,7 @@ func TestMemberIgnoresReleasedOrOwnLeaderLease(t *testing.T) {
 // Somebody comes to lead between a claim and the look that would have it begin.
 func TestMemberReadsLeaderLeaseAfterConfirmingClaim(t *testing.T) {
 	s, _, m := beside(t)
-	if _, ok, again, err := m.tryClaim(t.Context()); ok || !again || err != nil {
+	if _, ok, again, err := m.tryClaimRange(t.Context()); ok || !again || err != nil {
 		t.Fatalf("the first step was not to claim: %v %v %v", ok, again, err)
 	}
 	s.stands(t, leaderLease, "new", nil)
@@ -73,7 +73,7 @@ func TestMemberWaitsWhenLeaderLeaseIsUnreadable(t *testing.T) {
 	_, l, m := beside(t)
 	l.client = blind{l.client.(*shelf)}
 	for range 3 {
-		if _, ok, _, err := m.tryClaim(t.Context()); ok || !errors.Is(err, errRefused) {
+		if _, ok, _, err := m.tryClaimRange(t.Context()); ok || !errors.Is(err, errRefused) {
 			t.Errorf("begins: %v, %v", ok, err)
 		}
 	}
@@ -93,13 +93,13 @@ func (b blind) Get(ctx context.Context, name string, o metav1.GetOptions) (*coor
 func TestLeaderWaitsForOtherReplicasClaims(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newShelf()
-		s.stands(t, leaseName(0), "a", map[string]string{claimAnnotation: Range{}.String()})
+		s.stands(t, leaseName(0), "a", map[string]string{rangeClaimAnnotation: Range{}.String()})
 		began := time.Now()
 		l := NewLeader(NewLeases(s, Config{Identity: "a", LeaseDuration: 15 * time.Second}), time.Second)
 		if err := l.AwaitUnclaimed(t.Context()); err != nil || time.Since(began) > 0 {
 			t.Errorf("its own: after %v: %v", time.Since(began), err)
 		}
-		s.stands(t, leaseName(1), "b", map[string]string{claimAnnotation: Range{From: 1}.String()})
+		s.stands(t, leaseName(1), "b", map[string]string{rangeClaimAnnotation: Range{From: 1}.String()})
 		ended, end := context.WithTimeout(t.Context(), 10*time.Second)
 		defer end()
 		if err := l.AwaitUnclaimed(ended); !errors.Is(err, context.DeadlineExceeded) || l.Ready() != nil {
@@ -153,7 +153,7 @@ func TestLeaderReportsListErrorsAndBacksOff(t *testing.T) {
 		log := &logged{}
 		server := &keepsOut{shelf: newShelf()}
 		server.out.Store(true)
-		server.stands(t, leaseName(1), "b", map[string]string{claimAnnotation: Range{}.String()})
+		server.stands(t, leaseName(1), "b", map[string]string{rangeClaimAnnotation: Range{}.String()})
 		l := NewLeader(NewLeases(server, Config{Identity: "a", LeaseDuration: 15 * time.Second}), time.Second/2)
 		if err := l.Ready(); err != nil {
 			t.Errorf("before it leads: %v", err)

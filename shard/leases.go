@@ -30,7 +30,7 @@ type Config struct {
 	LeaseDuration time.Duration
 	// Timeout bounds each request. The default is a third of LeaseDuration.
 	Timeout time.Duration
-	// Leader, if set, names the unsharded leader's Lease. No member starts work while it is held.
+	// Leader, if set, names the unsharded leader's Lease. No shard starts work while it is held.
 	Leader string
 }
 
@@ -40,27 +40,27 @@ type Leases struct {
 	client coordination.LeaseInterface
 	cfg    Config
 
-	// writeLock serializes the elector's renewals and the Member's claims. Take it before mu.
+	// writeLock serializes Lease renewals and range claim updates. Take it before mu.
 	writeLock chan struct{}
 
-	mu           sync.Mutex             // guards the fields below; never held during a request
-	observations map[string]observation // by Lease name
-	occupancies  map[int]occupancy      // by shard
-	shard        int                    // the shard held or being acquired, or -1
-	ownLease     *coordinationv1.Lease
-	held         bool
-	claim        *Range // the claim for the next write to ownLease
-	weights      string
+	mu                sync.Mutex                  // guards the fields below; never held during a request
+	leaseObservations map[string]leaseObservation // keyed by Lease name
+	holdStates        map[int]leaseHoldState      // keyed by shard number
+	ownShard          int                         // the shard held or being acquired, or -1
+	ownLease          *coordinationv1.Lease
+	holdsLease        bool
+	claimedRange      *Range // the hash range to claim in the next write to ownLease
+	encodedWeights    string
 }
 
-// An observation records when a Lease last changed, by the local clock to tolerate clock skew.
-type observation struct {
+// A leaseObservation records when a Lease last changed. It uses the local clock, to tolerate skew.
+type leaseObservation struct {
 	resourceVersion string
 	changedAt       time.Time
-	parseErrors     map[string]*logDedup // by annotation
+	parseErrorLogs  map[string]*logDedup // keyed by annotation name
 }
 
-type occupancy struct {
+type leaseHoldState struct {
 	held  bool
 	since time.Time
 }
@@ -70,53 +70,53 @@ func NewLeases(client coordination.LeaseInterface, cfg Config) *Leases {
 	if cfg.Timeout <= 0 {
 		cfg.Timeout = cfg.LeaseDuration / 3
 	}
-	return &Leases{client: client, cfg: cfg, writeLock: make(chan struct{}, 1), observations: map[string]observation{}, occupancies: map[int]occupancy{}, shard: -1}
+	return &Leases{client: client, cfg: cfg, writeLock: make(chan struct{}, 1), leaseObservations: map[string]leaseObservation{}, holdStates: map[int]leaseHoldState{}, ownShard: -1}
 }
 
 var _ resourcelock.Interface = (*Leases)(nil)
 
-// list takes a consistent snapshot of all Leases. It checks expiry as of the start of the request,
-// because a slow response may miss later renewals.
-func (l *Leases) list(ctx context.Context) (snapshot, error) {
+// listLeases takes a consistent snapshot of all Leases. It checks expiry as of the start of the
+// request, because a slow response may miss later renewals.
+func (l *Leases) listLeases(ctx context.Context) (leaseSnapshot, error) {
 	ctx, cancel := context.WithTimeout(ctx, l.cfg.Timeout)
 	defer cancel()
 	requestedAt := time.Now()
 	list, err := l.client.List(ctx, metav1.ListOptions{LabelSelector: Selector})
 	if err != nil {
-		return snapshot{}, fmt.Errorf("list the Leases of shards: %w", err)
+		return leaseSnapshot{}, fmt.Errorf("list the Leases of shards: %w", err)
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	v := snapshot{slots: make([]slot, Most)}                       // other replicas may be configured with more shards
-	now, exists := time.Now(), map[string]bool{l.cfg.Leader: true} // the selector excludes the leader Lease
+	v := leaseSnapshot{shards: make([]shardState, Most)}           // room for all shards, because other replicas may be configured with more
+	now, exists := time.Now(), map[string]bool{l.cfg.Leader: true} // keep the leader Lease's observation, although this list never includes it
 	for i := range list.Items {
 		lease := &list.Items[i]
 		exists[lease.Name] = true
-		l.observeLocked(lease, now)
+		l.observeLeaseLocked(lease, now)
 		if shard, ok := parseLeaseName(lease.Name); ok {
-			v.slots[shard] = l.parseSlotLocked(ctx, lease, requestedAt)
+			v.shards[shard] = l.parseShardLeaseLocked(ctx, lease, requestedAt)
 		} else if lease.Name == DivisionLease {
 			v.divisionLease = lease
 			v.division, err = ParseDivision(lease.Annotations[divisionAnnotation])
 			l.logParseErrorLocked(ctx, lease, divisionAnnotation, err, "Cannot parse the shard assignments; rebalancing all namespaces")
 		}
 	}
-	maps.DeleteFunc(l.observations, func(name string, _ observation) bool { return !exists[name] })
-	for i := range v.slots {
-		v.slots[i].since = l.trackOccupancyLocked(i, v.slots[i].holder != "", now)
+	maps.DeleteFunc(l.leaseObservations, func(name string, _ leaseObservation) bool { return !exists[name] })
+	for i := range v.shards {
+		v.shards[i].heldOrFreeSince = l.trackHoldStateLocked(i, v.shards[i].holder != "", now)
 	}
 	return v, nil
 }
 
-func (l *Leases) observeLocked(lease *coordinationv1.Lease, now time.Time) {
-	last := l.observations[lease.Name]
-	if last.parseErrors == nil {
-		last.parseErrors = map[string]*logDedup{divisionAnnotation: {}, weightsAnnotation: {}, claimAnnotation: {}}
+func (l *Leases) observeLeaseLocked(lease *coordinationv1.Lease, now time.Time) {
+	last := l.leaseObservations[lease.Name]
+	if last.parseErrorLogs == nil {
+		last.parseErrorLogs = map[string]*logDedup{divisionAnnotation: {}, weightsAnnotation: {}, rangeClaimAnnotation: {}}
 	}
 	if last.resourceVersion != lease.ResourceVersion {
 		last.resourceVersion, last.changedAt = lease.ResourceVersion, now
 	}
-	l.observations[lease.Name] = last
+	l.leaseObservations[lease.Name] = last
 }
 
 // logParseErrorLocked logs err once for each invalid value of an observed Lease's annotation.
@@ -125,39 +125,39 @@ func (l *Leases) logParseErrorLocked(ctx context.Context, lease *coordinationv1.
 	if err != nil {
 		text = lease.Annotations[annotation]
 	}
-	if l.observations[lease.Name].parseErrors[annotation].shouldLog(text) {
+	if l.leaseObservations[lease.Name].parseErrorLogs[annotation].shouldLog(text) {
 		klog.FromContext(ctx).Error(err, message, "lease", lease.Name)
 	}
 }
 
 func (l *Leases) expiredLocked(lease *coordinationv1.Lease, requestedAt time.Time) bool {
-	return requestedAt.Sub(l.observations[lease.Name].changedAt) >= l.leaseDuration(lease)
+	return requestedAt.Sub(l.leaseObservations[lease.Name].changedAt) >= l.leaseDuration(lease)
 }
 
-func (l *Leases) trackOccupancyLocked(shard int, held bool, now time.Time) time.Time {
-	if previous, known := l.occupancies[shard]; !known || previous.held != held {
-		l.occupancies[shard] = occupancy{held, now}
+func (l *Leases) trackHoldStateLocked(shard int, held bool, now time.Time) time.Time {
+	if previous, known := l.holdStates[shard]; !known || previous.held != held {
+		l.holdStates[shard] = leaseHoldState{held, now}
 	}
-	return l.occupancies[shard].since
+	return l.holdStates[shard].since
 }
 
-// parseSlotLocked requires an earlier observeLocked call for the Lease.
-func (l *Leases) parseSlotLocked(ctx context.Context, lease *coordinationv1.Lease, requestedAt time.Time) slot {
-	s := slot{lease: lease, holder: holderOf(lease)}
-	rangeText, cells, _ := strings.Cut(lease.Annotations[weightsAnnotation], " ")
+// parseShardLeaseLocked parses one shard's Lease. Call observeLeaseLocked for the Lease first.
+func (l *Leases) parseShardLeaseLocked(ctx context.Context, lease *coordinationv1.Lease, requestedAt time.Time) shardState {
+	s := shardState{lease: lease, holder: holderOf(lease)}
+	rangeText, buckets, _ := strings.Cut(lease.Annotations[weightsAnnotation], " ")
 	var err error
 	if s.weightsRange, err = ParseRange(rangeText); err == nil {
-		s.cells, err = parseCells(cells)
+		s.hashBuckets, err = parseBuckets(buckets)
 	}
 	s.hasWeights = err == nil
 	l.logParseErrorLocked(ctx, lease, weightsAnnotation, err, "Cannot parse a shard's weight")
 	if s.holder != "" && s.holder != l.cfg.Identity && l.expiredLocked(lease, requestedAt) {
 		s.holder, s.expired = "", true
 	}
-	if text := lease.Annotations[claimAnnotation]; text != "" && s.holder != "" {
-		claim, err := ParseRange(text) // an unparsable claim counts as all hashes
-		l.logParseErrorLocked(ctx, lease, claimAnnotation, err, "Cannot parse a shard's range; other shards cannot start until its Lease is corrected or expires")
-		s.claim = &claim
+	if text := lease.Annotations[rangeClaimAnnotation]; text != "" && s.holder != "" {
+		claim, err := ParseRange(text) // an unparsable range claim blocks all hashes, to be safe
+		l.logParseErrorLocked(ctx, lease, rangeClaimAnnotation, err, "Cannot parse a shard's range; other shards cannot start until its Lease is corrected or expires")
+		s.claimedRange = &claim
 	}
 	return s
 }
@@ -177,8 +177,8 @@ func (l *Leases) leaseDuration(lease *coordinationv1.Lease) time.Duration {
 	return l.cfg.LeaseDuration
 }
 
-// writeClaim stores claim on this replica's Lease. Nil removes the claim.
-func (l *Leases) writeClaim(ctx context.Context, claim *Range) error {
+// writeRangeClaim writes the claimed hash range to this replica's Lease. Nil removes the claim.
+func (l *Leases) writeRangeClaim(ctx context.Context, claim *Range) error {
 	ctx, cancel := context.WithTimeout(ctx, l.cfg.Timeout)
 	defer cancel()
 	return l.writeSerially(ctx, func() (*coordinationv1.Lease, error) {
@@ -186,20 +186,20 @@ func (l *Leases) writeClaim(ctx context.Context, claim *Range) error {
 		if !held {
 			return nil, errors.New("claim a range: no Lease is held")
 		}
-		l.setClaim(claim)
+		l.setClaimedRange(claim)
 		l.annotate(lease)
 		return l.client.Update(ctx, lease, metav1.UpdateOptions{})
 	})
 }
 
-// writeSerially calls write under writeLock and caches the result. If the response is lost, the
-// elector reads the Lease again.
+// writeSerially calls write under writeLock and caches the returned Lease. If the response is lost,
+// leader election refreshes the cached Lease with its next read.
 func (l *Leases) writeSerially(ctx context.Context, write func() (*coordinationv1.Lease, error)) error {
 	select {
 	case l.writeLock <- struct{}{}:
 		defer func() { <-l.writeLock }()
 	case <-ctx.Done():
-		return ctx.Err() //nolint:wrapcheck // The elector inspects the unwrapped error.
+		return ctx.Err() //nolint:wrapcheck // Leader election inspects the unwrapped error.
 	}
 	lease, err := write()
 	if err != nil {
@@ -207,7 +207,7 @@ func (l *Leases) writeSerially(ctx context.Context, write func() (*coordinationv
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.ownLease, l.held = lease, holderOf(lease) == l.cfg.Identity
+	l.ownLease, l.holdsLease = lease, holderOf(lease) == l.cfg.Identity
 	return nil
 }
 
@@ -215,31 +215,31 @@ func (l *Leases) writeSerially(ctx context.Context, write func() (*coordinationv
 func (l *Leases) cachedLease() (lease *coordinationv1.Lease, held bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.ownLease.DeepCopy(), l.held && holderOf(l.ownLease) == l.cfg.Identity
+	return l.ownLease.DeepCopy(), l.holdsLease && holderOf(l.ownLease) == l.cfg.Identity
 }
 
-func (l *Leases) setClaim(claim *Range) {
+func (l *Leases) setClaimedRange(claim *Range) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.claim = claim
+	l.claimedRange = claim
 }
 
-// wantsClaim reports whether the next renewal will keep the claim on r.
-func (l *Leases) wantsClaim(r Range) bool {
+// wantsRangeClaim reports whether the next Lease renewal will still claim the hash range r.
+func (l *Leases) wantsRangeClaim(r Range) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.claim != nil && *l.claim == r
+	return l.claimedRange != nil && *l.claimedRange == r
 }
 
-// setWeights stores the weights of r for the next renewal to publish.
+// setWeights stores the namespace sizes in range r, which the next Lease renewal publishes.
 func (l *Leases) setWeights(r Range, w Weights) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.weights = r.String() + " " + formatCells(w.Summarize())
+	l.encodedWeights = r.String() + " " + formatBuckets(w.Summarize())
 }
 
-// writeDivision stores a division. It fails if the division Lease has changed since v was listed.
-func (l *Leases) writeDivision(ctx context.Context, v snapshot, next Division) error {
+// writeDivision stores new shard assignments. It fails if their Lease has changed since snapshot v.
+func (l *Leases) writeDivision(ctx context.Context, v leaseSnapshot, next Division) error {
 	ctx, cancel := context.WithTimeout(ctx, l.cfg.Timeout)
 	defer cancel()
 	now := metav1.NowMicro()
@@ -262,37 +262,39 @@ func (l *Leases) writeDivision(ctx context.Context, v snapshot, next Division) e
 	return nil
 }
 
-// annotate sets the claim and weights on lease, and returns the chosen shard's Lease name or "".
+// annotate sets the range claim and weights annotations on lease. It returns the Lease name of this
+// replica's shard, or "" if no shard is chosen.
 func (l *Leases) annotate(lease *coordinationv1.Lease) (name string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.claim != nil {
-		metav1.SetMetaDataAnnotation(&lease.ObjectMeta, claimAnnotation, l.claim.String())
+	if l.claimedRange != nil {
+		metav1.SetMetaDataAnnotation(&lease.ObjectMeta, rangeClaimAnnotation, l.claimedRange.String())
 	} else {
-		delete(lease.Annotations, claimAnnotation)
+		delete(lease.Annotations, rangeClaimAnnotation)
 	}
-	if l.weights != "" {
-		metav1.SetMetaDataAnnotation(&lease.ObjectMeta, weightsAnnotation, l.weights)
+	if l.encodedWeights != "" {
+		metav1.SetMetaDataAnnotation(&lease.ObjectMeta, weightsAnnotation, l.encodedWeights)
 	}
-	if l.shard < 0 {
+	if l.ownShard < 0 {
 		return ""
 	}
-	return leaseName(l.shard)
+	return leaseName(l.ownShard)
 }
 
 func (l *Leases) heldShard() (shard int, ok bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.shard, l.held
+	return l.ownShard, l.holdsLease
 }
 
-// ownSlot returns this replica's slot, or nil if v does not show this replica as its holder.
-func (l *Leases) ownSlot(v snapshot) (shard int, own *slot) {
+// ownShardState returns this replica's shard. own is nil if v does not show this replica holding
+// it.
+func (l *Leases) ownShardState(v leaseSnapshot) (shard int, own *shardState) {
 	shard, held := l.heldShard()
-	if !held || v.slots[shard].holder != l.cfg.Identity {
+	if !held || v.shards[shard].holder != l.cfg.Identity {
 		return shard, nil
 	}
-	return shard, &v.slots[shard]
+	return shard, &v.shards[shard]
 }
 
 func leaseLabels() map[string]string {

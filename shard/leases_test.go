@@ -21,11 +21,11 @@ func TestSlowListDoesNotExpireLeases(t *testing.T) {
 		s.stands(t, leaseName(1), "b", nil)
 		l := NewLeases(s, Config{Shards: 2, Identity: "a", LeaseDuration: 15 * time.Second, Timeout: time.Minute})
 		silent := func() bool {
-			v, err := l.list(t.Context())
+			v, err := l.listLeases(t.Context())
 			if err != nil {
 				t.Fatal(err)
 			}
-			return v.slots[1].expired
+			return v.shards[1].expired
 		}
 		if silent() {
 			t.Error("silent as it was first seen")
@@ -53,7 +53,7 @@ func TestInvalidAnnotationIsLoggedOncePerValue(t *testing.T) {
 		spoil()
 		before := [...]int{out.count("Cannot parse a shard's range"), out.count("Cannot parse a shard's weight"), out.count("Cannot parse the shard assignments; rebalancing all namespaces")}
 		for range 3 {
-			if _, err := l.list(out.in(t)); err != nil {
+			if _, err := l.listLeases(out.in(t)); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -64,7 +64,7 @@ func TestInvalidAnnotationIsLoggedOncePerValue(t *testing.T) {
 	}
 	on := func(shard int, claim, weights string) func() {
 		return func() {
-			s.stands(t, leaseName(shard), "b", map[string]string{claimAnnotation: claim, weightsAnnotation: weights})
+			s.stands(t, leaseName(shard), "b", map[string]string{rangeClaimAnnotation: claim, weightsAnnotation: weights})
 		}
 	}
 	good := Range{}.String()
@@ -89,9 +89,9 @@ func TestEveryRequestHasATimeout(t *testing.T) {
 		hold(t, l)
 		s.mute = true
 		for what, ask := range map[string]func(context.Context) error{
-			"list":   func(ctx context.Context) error { _, err := l.list(ctx); return err },
-			"claim":  func(ctx context.Context) error { return l.writeClaim(ctx, &Range{}) },
-			"divide": func(ctx context.Context) error { return l.writeDivision(ctx, snapshot{}, Division{}) },
+			"list":   func(ctx context.Context) error { _, err := l.listLeases(ctx); return err },
+			"claim":  func(ctx context.Context) error { return l.writeRangeClaim(ctx, &Range{}) },
+			"divide": func(ctx context.Context) error { return l.writeDivision(ctx, leaseSnapshot{}, Division{}) },
 		} {
 			began := time.Now()
 			ctx, cancel := context.WithTimeout(t.Context(), time.Hour)

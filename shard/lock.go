@@ -19,7 +19,7 @@ import (
 // acquire. An expired Lease is returned without a holder.
 func (l *Leases) Get(ctx context.Context) (*resourcelock.LeaderElectionRecord, []byte, error) {
 	l.mu.Lock()
-	held, shard := l.held, l.shard
+	held, shard := l.holdsLease, l.ownShard
 	l.mu.Unlock()
 	if held {
 		lease, err := l.client.Get(ctx, leaseName(shard), metav1.GetOptions{})
@@ -31,23 +31,24 @@ func (l *Leases) Get(ctx context.Context) (*resourcelock.LeaderElectionRecord, [
 		l.ownLease = lease
 		return electionRecord(lease, holderOf(lease))
 	}
-	v, err := l.list(ctx)
+	v, err := l.listLeases(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.shard, l.ownLease = l.chooseShardLocked(v), nil
+	l.ownShard, l.ownLease = l.chooseShardLocked(v), nil
 	switch {
-	case l.shard < 0:
-		// All shards are taken. Vary the raw record, or the elector would consider it expired.
+	case l.ownShard < 0:
+		// All shards are taken, so report a lock that is held by others. The raw record changes
+		// with each call, or leader election would consider the lock expired.
 		others := &resourcelock.LeaderElectionRecord{HolderIdentity: "others", LeaseDurationSeconds: int(l.cfg.LeaseDuration / time.Second)}
 		return others, fmt.Append(nil, time.Now()), nil
-	case v.slots[l.shard].lease == nil:
-		return nil, nil, apierrors.NewNotFound(schema.GroupResource{Group: coordinationv1.GroupName, Resource: "leases"}, leaseName(l.shard))
+	case v.shards[l.ownShard].lease == nil:
+		return nil, nil, apierrors.NewNotFound(schema.GroupResource{Group: coordinationv1.GroupName, Resource: "leases"}, leaseName(l.ownShard))
 	}
-	l.ownLease = v.slots[l.shard].lease
-	return electionRecord(l.ownLease, v.slots[l.shard].holder)
+	l.ownLease = v.shards[l.ownShard].lease
+	return electionRecord(l.ownLease, v.shards[l.ownShard].holder)
 }
 
 func electionRecord(lease *coordinationv1.Lease, holder string) (*resourcelock.LeaderElectionRecord, []byte, error) {
@@ -57,14 +58,15 @@ func electionRecord(lease *coordinationv1.Lease, holder string) (*resourcelock.L
 	return record, raw, err
 }
 
-// chooseShardLocked prefers the shard that this replica held before a restart, then an unheld shard
-// with a range, then any free shard. Replicas start at different offsets to avoid contention.
-func (l *Leases) chooseShardLocked(v snapshot) int {
-	heldBySelf := func(i int) bool { return v.slots[i].holder == l.cfg.Identity }
-	orphaned := func(i int) bool { _, has := v.division.Of(i); return has && v.slots[i].holder == "" }
-	free := func(i int) bool { return v.slots[i].holder == "" }
+// chooseShardLocked picks a shard to acquire, or -1. It prefers the shard that this replica held
+// before a restart, then a free shard that has a range, then any free shard. Replicas start
+// searching at different offsets to avoid contention.
+func (l *Leases) chooseShardLocked(v leaseSnapshot) int {
+	heldBySelf := func(i int) bool { return v.shards[i].holder == l.cfg.Identity }
+	orphaned := func(i int) bool { _, has := v.division.Of(i); return has && v.shards[i].holder == "" }
+	free := func(i int) bool { return v.shards[i].holder == "" }
 	identityHash := fnv.New32a()
-	_, _ = identityHash.Write([]byte(l.cfg.Identity)) // a hash takes everything
+	_, _ = identityHash.Write([]byte(l.cfg.Identity)) // hash writes never fail
 	for _, eligible := range []func(int) bool{heldBySelf, orphaned, free} {
 		for i := range l.cfg.Shards {
 			if i = (i + int(identityHash.Sum32()%uint32(l.cfg.Shards))) % l.cfg.Shards; eligible(i) {
@@ -94,11 +96,11 @@ func (l *Leases) Update(ctx context.Context, record resourcelock.LeaderElectionR
 		if lease == nil {
 			return nil, errors.New("update a Lease: none was read")
 		}
-		if record.HolderIdentity == "" { // a release, after all work has stopped
+		if record.HolderIdentity == "" { // the Lease is being released, so all work has stopped
 			if !held {
 				return nil, errors.New("release a Lease: another replica holds it")
 			}
-			l.setClaim(nil)
+			l.setClaimedRange(nil)
 		}
 		lease.Spec = resourcelock.LeaderElectionRecordToLeaseSpec(&record)
 		l.annotate(lease)

@@ -11,7 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/sharding"
 )
 
-// hashedField is the namespace, so a run, its children and their pods stay on one shard.
+// hashedField is the field that selects an object's shard. Using the namespace keeps a run, its
+// children and their pods on one shard.
 const hashedField = "object.metadata.namespace"
 
 // Hash returns the FNV-1a hash of a namespace, as the API server computes it (KEP-5866).

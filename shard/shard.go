@@ -11,21 +11,21 @@ import (
 
 // MemberConfig configures a Member.
 type MemberConfig struct {
-	// Poll is the interval between Lease lists. A handover polls four times as often.
+	// Poll is the interval between Lease lists. While waiting for a range, it is divided by four.
 	Poll time.Duration
-	// Settle is how long a shard must stay newly held or vacant before it triggers a rebalance.
+	// Settle is how long to wait after a replica joins or leaves before rebalancing.
 	Settle time.Duration
-	// Weigh returns the weights of the active range, or false if they are not known yet.
+	// Weigh returns the size of each namespace in the current range, or false if not yet known.
 	Weigh func() (Weights, bool)
 	Trace Trace
 }
 
 // A Member is one sharded replica. It must hold a shard Lease for as long as Run runs.
 type Member struct {
-	leases  *Leases
-	cfg     MemberConfig
-	waiting atomic.Pointer[waitReason] // nil while working or without a Lease
-	waitLog logDedup                   // used only by Run's goroutine
+	leases       *Leases
+	cfg          MemberConfig
+	waitReason   atomic.Pointer[waitReason] // why the replica is waiting for a range; nil if it is not waiting
+	waitLogDedup logDedup                   // used only by Run's goroutine
 }
 
 // NewMember returns a Member. Call Run to start it.
@@ -60,7 +60,7 @@ func (m *Member) runWork(ctx context.Context, r Range, work func(context.Context
 	var monitorDone sync.WaitGroup
 	monitorDone.Go(func() {
 		defer stop()
-		m.monitor(ctx, r)
+		m.monitorRange(ctx, r)
 	})
 	defer monitorDone.Wait()
 	defer stop()
@@ -69,11 +69,11 @@ func (m *Member) runWork(ctx context.Context, r Range, work func(context.Context
 
 // acquireRange blocks until this replica may work on a range. It returns false if ctx is cancelled.
 func (m *Member) acquireRange(ctx context.Context) (Range, bool) {
-	defer m.waiting.Store(nil)
-	m.waitLog = logDedup{}
+	defer m.waitReason.Store(nil)
+	m.waitLogDedup = logDedup{}
 	var errLog logDedup
 	for ctx.Err() == nil {
-		r, ok, retryNow, err := m.tryClaim(ctx)
+		r, ok, retryNow, err := m.tryClaimRange(ctx)
 		if ok {
 			return r, true
 		}
@@ -88,7 +88,8 @@ func (m *Member) acquireRange(ctx context.Context) (Range, bool) {
 	return Range{}, false
 }
 
-// retryDelay is short during a handover, and longer after an error or while a leader is active.
+// retryDelay returns the delay before the next attempt to claim a range. The delay is longer after
+// an error or while an unsharded leader is active.
 func (m *Member) retryDelay(err error) time.Duration {
 	if err != nil || m.Led() {
 		return m.cfg.Poll
@@ -96,14 +97,14 @@ func (m *Member) retryDelay(err error) time.Duration {
 	return m.cfg.Poll / 4
 }
 
-// tryClaim takes one step towards claiming the assigned range. It returns ok when work may start,
-// and retryNow after it has written a claim that the next list must confirm.
-func (m *Member) tryClaim(ctx context.Context) (r Range, ok, retryNow bool, err error) {
-	v, err := m.poll(ctx)
+// tryClaimRange makes one attempt to claim this shard's hash range. ok means that work may start.
+// retryNow means that it wrote a claim, which the next list of the Leases must confirm.
+func (m *Member) tryClaimRange(ctx context.Context) (r Range, ok, retryNow bool, err error) {
+	v, err := m.pollLeases(ctx)
 	if err != nil {
 		return Range{}, false, false, err
 	}
-	shard, own := m.leases.ownSlot(v)
+	shard, own := m.leases.ownShardState(v)
 	if own == nil {
 		m.setWaiting(ctx, waitReason{message: "it does not hold its Lease"}, true)
 		return Range{}, false, false, nil
@@ -113,18 +114,18 @@ func (m *Member) tryClaim(ctx context.Context) (r Range, ok, retryNow bool, err 
 		return Range{}, false, false, err
 	}
 	if leader != "" {
-		m.setWaiting(ctx, waitReason{message: leader, forLeader: true}, true)
-		return Range{}, false, false, m.releaseClaim(ctx, own.claim)
+		m.setWaiting(ctx, waitReason{message: leader, blockedByLeader: true}, true)
+		return Range{}, false, false, m.releaseRangeClaim(ctx, own.claimedRange)
 	}
-	return m.tryClaimAssigned(ctx, v, shard, own.claim)
+	return m.tryClaimAssignedRange(ctx, v, shard, own.claimedRange)
 }
 
-// tryClaimAssigned is the part of tryClaim that runs when there is no leader.
-func (m *Member) tryClaimAssigned(ctx context.Context, v snapshot, shard int, claimed *Range) (r Range, ok, retryNow bool, err error) {
+// tryClaimAssignedRange continues tryClaimRange once it is known that no unsharded leader is active.
+func (m *Member) tryClaimAssignedRange(ctx context.Context, v leaseSnapshot, shard int, claimed *Range) (r Range, ok, retryNow bool, err error) {
 	assigned, isAssigned := v.division.Of(shard)
 	if !isAssigned {
 		m.setWaiting(ctx, waitReason{message: "waiting for rebalancing"}, false)
-		return Range{}, false, false, m.releaseClaim(ctx, claimed)
+		return Range{}, false, false, m.releaseRangeClaim(ctx, claimed)
 	}
 	conflict := v.conflictingClaim(shard, assigned)
 	reason := conflict
@@ -133,25 +134,25 @@ func (m *Member) tryClaimAssigned(ctx context.Context, v snapshot, shard int, cl
 	}
 	m.setWaiting(ctx, waitReason{message: reason}, conflict != "")
 	switch {
-	case claimed != nil && *claimed == assigned && m.leases.wantsClaim(assigned):
+	case claimed != nil && *claimed == assigned && m.leases.wantsRangeClaim(assigned):
 		return assigned, conflict == "", false, nil
 	case conflict != "":
-		return Range{}, false, false, m.releaseClaim(ctx, claimed)
+		return Range{}, false, false, m.releaseRangeClaim(ctx, claimed)
 	default:
-		err = m.leases.writeClaim(ctx, &assigned)
+		err = m.leases.writeRangeClaim(ctx, &assigned)
 		return Range{}, false, err == nil, err
 	}
 }
 
-func (m *Member) releaseClaim(ctx context.Context, claimed *Range) error {
+func (m *Member) releaseRangeClaim(ctx context.Context, claimed *Range) error {
 	if claimed == nil {
 		return nil
 	}
-	return m.leases.writeClaim(ctx, nil)
+	return m.leases.writeRangeClaim(ctx, nil)
 }
 
-// monitor publishes weights and polls the Leases. It returns when work on r must stop.
-func (m *Member) monitor(ctx context.Context, r Range) {
+// monitorRange polls the Leases and publishes namespace sizes. It returns when work on r must stop.
+func (m *Member) monitorRange(ctx context.Context, r Range) {
 	var errLog logDedup
 	for n := 0; ctx.Err() == nil; n++ {
 		if n%pollsPerWeightUpdate == 0 {
@@ -159,10 +160,10 @@ func (m *Member) monitor(ctx context.Context, r Range) {
 			if ok {
 				m.leases.setWeights(r, w)
 			} else {
-				n-- // try again at the next poll
+				n-- // the sizes are not known yet, so try again at the next poll
 			}
 		}
-		v, err := m.poll(ctx)
+		v, err := m.pollLeases(ctx)
 		if err == nil {
 			if m.mustStop(v, r) {
 				return
@@ -177,21 +178,22 @@ func (m *Member) monitor(ctx context.Context, r Range) {
 	}
 }
 
-// shouldYieldToLeader reports whether a leader is waiting while some range is unclaimed, which no
-// member could then start. While all ranges are claimed the leader waits: it may be a bad rollout.
-func (m *Member) shouldYieldToLeader(ctx context.Context, v snapshot) (bool, error) {
-	if v.fullyClaimed() {
+// shouldYieldToLeader reports whether this replica must stop for a waiting unsharded leader. It
+// must if some range is unclaimed, because the leader's Lease keeps every replica from claiming
+// that range. If all ranges are claimed, work continues, since the leader may be a bad rollout.
+func (m *Member) shouldYieldToLeader(ctx context.Context, v leaseSnapshot) (bool, error) {
+	if v.allRangesClaimed() {
 		return false, nil
 	}
 	leader, err := m.leases.leaderConflict(ctx)
 	return leader != "", err
 }
 
-// mustStop reports whether r's claim is missing from v, part of r was reassigned, or the assigned
-// range has grown and the added part is free.
-func (m *Member) mustStop(v snapshot, r Range) bool {
-	shard, own := m.leases.ownSlot(v)
-	if own == nil || own.claim == nil || *own.claim != r {
+// mustStop reports whether work on range r must stop. It must if this replica's claim is gone, or
+// if part of r was reassigned. It also stops to restart with a larger range, once that is free.
+func (m *Member) mustStop(v leaseSnapshot, r Range) bool {
+	shard, own := m.leases.ownShardState(v)
+	if own == nil || own.claimedRange == nil || *own.claimedRange != r {
 		return true
 	}
 	assigned, isAssigned := v.division.Of(shard)
@@ -205,21 +207,21 @@ func (m *Member) mustStop(v snapshot, r Range) bool {
 	}
 }
 
-// poll lists the Leases. The member with the lowest shard number also rebalances when necessary.
-func (m *Member) poll(ctx context.Context) (snapshot, error) {
-	v, err := m.leases.list(ctx)
+// pollLeases lists the Leases. The replica with the lowest shard number also rebalances if needed.
+func (m *Member) pollLeases(ctx context.Context) (leaseSnapshot, error) {
+	v, err := m.leases.listLeases(ctx)
 	if err != nil {
-		return snapshot{}, err
+		return leaseSnapshot{}, err
 	}
-	members := v.members()
+	members := v.heldShards()
 	if shard, ok := m.leases.heldShard(); ok && len(members) > 0 && members[0] == shard {
 		if next, due := v.nextDivision(m.cfg.Settle); due {
 			if err := m.leases.writeDivision(ctx, v, next); err != nil {
-				return snapshot{}, err
+				return leaseSnapshot{}, err
 			}
 			klog.FromContext(ctx).Info("Rebalanced the namespaces", "shards", next.shards(), "version", next.Version)
-			if v, err = m.leases.list(ctx); err != nil {
-				return snapshot{}, err
+			if v, err = m.leases.listLeases(ctx); err != nil {
+				return leaseSnapshot{}, err
 			}
 		}
 	}

@@ -14,7 +14,7 @@ func pair(t *testing.T) (*shelf, *Leases, *Member) {
 	s := newShelf()
 	even := Division{Version: 1, Shares: []Share{{Shard: 0}, {Shard: 1, From: 1 << 63}}}
 	s.stands(t, DivisionLease, "b", map[string]string{divisionAnnotation: even.String()})
-	s.stands(t, leaseName(1), "b", map[string]string{claimAnnotation: Range{From: 1 << 63}.String()})
+	s.stands(t, leaseName(1), "b", map[string]string{rangeClaimAnnotation: Range{From: 1 << 63}.String()})
 	l := NewLeases(s, Config{Shards: 1, Identity: "a", LeaseDuration: 15 * time.Second})
 	hold(t, l)
 	return s, l, NewMember(l, MemberConfig{Poll: time.Second, Settle: 15 * time.Second})
@@ -25,7 +25,7 @@ func (m *Member) begins(t *testing.T, steps int) (r Range, ok bool) {
 	t.Helper()
 	for range steps {
 		var err error
-		if r, ok, _, err = m.tryClaim(t.Context()); err != nil {
+		if r, ok, _, err = m.tryClaimRange(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		if ok {
@@ -46,7 +46,7 @@ func TestClaimIsRewrittenAfterFailedRelease(t *testing.T) {
 		t.Fatalf("begins on %v: %v", half, ok)
 	}
 	s.refuse = true
-	if err := m.releaseClaim(t.Context(), &half); err == nil {
+	if err := m.releaseRangeClaim(t.Context(), &half); err == nil {
 		t.Fatal("the claim was taken back")
 	}
 	s.refuse = false
@@ -56,7 +56,7 @@ func TestClaimIsRewrittenAfterFailedRelease(t *testing.T) {
 	if err := l.Update(t.Context(), recordFor(l)); err != nil {
 		t.Fatal(err)
 	}
-	if got := s.leases[leaseName(0)].Annotations[claimAnnotation]; got != half.String() {
+	if got := s.leases[leaseName(0)].Annotations[rangeClaimAnnotation]; got != half.String() {
 		t.Errorf("at work on %v, and the claim is %q", half, got)
 	}
 }
@@ -70,7 +70,7 @@ func TestClaimCountsOnlyOnHeldLease(t *testing.T) {
 	if !ok {
 		t.Fatal("does not begin")
 	}
-	s.stands(t, leaseName(0), "c", map[string]string{claimAnnotation: half.String()})
+	s.stands(t, leaseName(0), "c", map[string]string{rangeClaimAnnotation: half.String()})
 	if _, ok := m.begins(t, 3); ok {
 		t.Error("begins on what c claims")
 	}
@@ -97,7 +97,7 @@ func TestWorkStopsWhenClaimDisappears(t *testing.T) {
 				t.Fatal("does not begin")
 			}
 			ends := func() bool {
-				v, err := l.list(context.Background())
+				v, err := l.listLeases(context.Background())
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -11,15 +11,16 @@ import (
 )
 
 const (
-	// DivisionLease names the Lease that stores the Division. Its holder is the last writer.
+	// DivisionLease names the Lease that stores the shard assignments. Its holder is the last
+	// writer.
 	DivisionLease = "millrace-shards"
 	leasePrefix   = "millrace-shard-" // followed by the shard number
 
-	divisionAnnotation = "millrace/division"
-	claimAnnotation    = "millrace/claim"   // the range that the holder may be working on
-	weightsAnnotation  = "millrace/weights" // a range, a space, and the range's cells
+	divisionAnnotation   = "millrace/division"
+	rangeClaimAnnotation = "millrace/claim"   // the range that the holder may be working on
+	weightsAnnotation    = "millrace/weights" // a hash range, followed by the bytes in each of its hash buckets
 
-	// Selector is the label selector for the shard Leases and the division Lease.
+	// Selector is the label selector for the shard Leases and the Lease with the shard assignments.
 	Selector = "app.kubernetes.io/component=sharding,app.kubernetes.io/part-of=millrace"
 )
 
@@ -34,28 +35,28 @@ func parseLeaseName(name string) (shard int, ok bool) {
 	return shard, err == nil && shard >= 0 && shard < Most && leaseName(shard) == name
 }
 
-// A snapshot is the parsed result of one list of the Leases.
-type snapshot struct {
+// A leaseSnapshot is the parsed result of one list of the Leases.
+type leaseSnapshot struct {
 	division      Division
-	divisionLease *coordinationv1.Lease // nil until the first division is written
-	slots         []slot                // indexed by shard
+	divisionLease *coordinationv1.Lease // nil until the shard assignments are first written
+	shards        []shardState          // indexed by shard number
 }
 
-// A slot is the parsed state of one shard's Lease.
-type slot struct {
-	lease        *coordinationv1.Lease // nil if the Lease does not exist
-	holder       string                // empty if the Lease is free or expired
-	expired      bool
-	since        time.Time // when this replica saw the Lease become held or free
-	claim        *Range    // nil if the holder claims no range
-	weightsRange Range     // the range that cells describes
-	cells        []Cell    // empty if the range has no objects
-	hasWeights   bool
+// A shardState is the parsed state of one shard's Lease.
+type shardState struct {
+	lease           *coordinationv1.Lease // nil if the Lease does not exist
+	holder          string                // empty if the Lease is free or expired
+	expired         bool
+	heldOrFreeSince time.Time // when this replica saw the Lease become held or free
+	claimedRange    *Range    // nil if the holder claims no range
+	weightsRange    Range     // the hash range that the published buckets cover
+	hashBuckets     []Cell    // empty if the range has no objects
+	hasWeights      bool
 }
 
-// members returns the shards that have a holder.
-func (v snapshot) members() (all []int) {
-	for i, s := range v.slots {
+// heldShards returns the numbers of the shards whose Lease has a holder.
+func (v leaseSnapshot) heldShards() (all []int) {
+	for i, s := range v.shards {
 		if s.holder != "" {
 			all = append(all, i)
 		}
@@ -63,65 +64,66 @@ func (v snapshot) members() (all []int) {
 	return all
 }
 
-// conflictingClaim describes another shard's claim that overlaps r, or returns "".
-func (v snapshot) conflictingClaim(ownShard int, r Range) string {
-	for i, s := range v.slots {
-		if i != ownShard && s.claim != nil && s.claim.Overlaps(r) {
-			return fmt.Sprintf("%s, which %s holds, claims %v", leaseName(i), s.holder, *s.claim)
+// conflictingClaim describes another shard whose claimed range overlaps r, or returns "".
+func (v leaseSnapshot) conflictingClaim(ownShard int, r Range) string {
+	for i, s := range v.shards {
+		if i != ownShard && s.claimedRange != nil && s.claimedRange.Overlaps(r) {
+			return fmt.Sprintf("%s, which %s holds, claims %v", leaseName(i), s.holder, *s.claimedRange)
 		}
 	}
 	return ""
 }
 
-func (v snapshot) unclaimed() bool { return v.conflictingClaim(-1, Range{}) == "" }
+func (v leaseSnapshot) noRangeClaimed() bool { return v.conflictingClaim(-1, Range{}) == "" }
 
-// fullyClaimed reports whether the claims match the division exactly.
-func (v snapshot) fullyClaimed() bool {
-	for i, s := range v.slots {
+// allRangesClaimed reports whether each shard claims exactly the range that is assigned to it.
+func (v leaseSnapshot) allRangesClaimed() bool {
+	for i, s := range v.shards {
 		assigned, isAssigned := v.division.Of(i)
-		if isAssigned != (s.claim != nil) || isAssigned && *s.claim != assigned {
+		if isAssigned != (s.claimedRange != nil) || isAssigned && *s.claimedRange != assigned {
 			return false
 		}
 	}
 	return true
 }
 
-// settled reports whether every range is claimed and has current weights. Rebalancing during a
-// handover would miss the moving range's weight and undo the move.
-func (v snapshot) settled() bool {
-	return v.fullyClaimed() && !slices.ContainsFunc(v.slots, func(s slot) bool { return s.claim != nil && !s.hasCurrentWeights() })
+// isStable reports whether every range is claimed and has current weights. Rebalancing must wait
+// for that, or it would miss the weight of a range that is changing shards and undo the move.
+func (v leaseSnapshot) isStable() bool {
+	return v.allRangesClaimed() && !slices.ContainsFunc(v.shards, func(s shardState) bool { return s.claimedRange != nil && !s.hasCurrentWeights() })
 }
 
-func (s slot) hasCurrentWeights() bool {
-	return s.hasWeights && s.claim != nil && s.weightsRange == *s.claim
+func (s shardState) hasCurrentWeights() bool {
+	return s.hasWeights && s.claimedRange != nil && s.weightsRange == *s.claimedRange
 }
 
-// cells merges the published weights. It uses outdated weights only where there are no current
-// ones.
-func (v snapshot) cells() []Cell {
+// mergedBuckets merges the hash buckets that all shards published. It uses outdated buckets only
+// for hashes that no current ones cover.
+func (v leaseSnapshot) mergedBuckets() []Cell {
 	var published []Cell
-	for _, s := range v.slots {
+	for _, s := range v.shards {
 		if s.hasCurrentWeights() {
-			published = append(published, s.cells...)
+			published = append(published, s.hashBuckets...)
 		}
 	}
-	for _, s := range v.slots {
+	for _, s := range v.shards {
 		if s.hasCurrentWeights() {
 			continue
 		}
-		for _, c := range s.cells {
-			if !slices.ContainsFunc(v.slots, func(o slot) bool { return o.hasCurrentWeights() && o.claim.Holds(c.From) }) {
+		for _, c := range s.hashBuckets {
+			if !slices.ContainsFunc(v.shards, func(o shardState) bool { return o.hasCurrentWeights() && o.claimedRange.Holds(c.From) }) {
 				published = append(published, c)
 			}
 		}
 	}
-	return withGridCells(published)
+	return withSegmentBuckets(published)
 }
 
-// nextDivision returns a new division, and whether a membership change or imbalance calls for it.
-func (v snapshot) nextDivision(settleTime time.Duration) (Division, bool) {
-	members := v.members()
-	next := Divide(v.division, members, v.cells())
+// nextDivision returns new shard assignments, and whether to apply them because a replica joined or
+// left, or because the load is imbalanced.
+func (v leaseSnapshot) nextDivision(settleTime time.Duration) (Division, bool) {
+	members := v.heldShards()
+	next := Divide(v.division, members, v.mergedBuckets())
 	switch {
 	case len(members) == 0:
 		return Division{}, false
@@ -129,23 +131,24 @@ func (v snapshot) nextDivision(settleTime time.Duration) (Division, bool) {
 		return next, true
 	}
 	memberLeft, memberJoined := false, false
-	for i, s := range v.slots {
+	for i, s := range v.shards {
 		_, isAssigned := v.division.Of(i)
 		if isAssigned == (s.holder != "") {
 			continue
 		}
-		// An expired Lease has already been waited for.
-		memberLeft = memberLeft || isAssigned && (s.expired || time.Since(s.since) >= settleTime)
-		memberJoined = memberJoined || !isAssigned && time.Since(s.since) >= settleTime
+		// An expired Lease counts at once, because its holder has been silent for a whole lease
+		// duration.
+		memberLeft = memberLeft || isAssigned && (s.expired || time.Since(s.heldOrFreeSince) >= settleTime)
+		memberJoined = memberJoined || !isAssigned && time.Since(s.heldOrFreeSince) >= settleTime
 	}
 	if memberLeft {
 		return next, true
 	}
-	if v.unclaimed() {
+	if v.noRangeClaimed() {
 		return next, memberJoined // no replica is working, so rebalancing costs nothing
 	}
-	if !v.settled() {
+	if !v.isStable() {
 		return Division{}, false
 	}
-	return next, memberJoined || len(members) == len(v.division.Shares) && worthRebalancing(v.division, next, v.cells())
+	return next, memberJoined || len(members) == len(v.division.Shares) && worthRebalancing(v.division, next, v.mergedBuckets())
 }

@@ -14,16 +14,16 @@ import (
 func TestEmptyRangeCountsAsWeighed(t *testing.T) {
 	l := NewLeases(nil, Config{Shards: 2, Identity: "a", LeaseDuration: time.Minute})
 	half, holder := Range{To: 1 << 63}, "a"
-	lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: leaseName(0), Annotations: map[string]string{claimAnnotation: half.String()}}}
+	lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: leaseName(0), Annotations: map[string]string{rangeClaimAnnotation: half.String()}}}
 	lease.Spec.HolderIdentity = &holder
-	l.observeLocked(lease, time.Now())
-	if s := l.parseSlotLocked(context.Background(), lease, time.Now()); s.hasCurrentWeights() {
+	l.observeLeaseLocked(lease, time.Now())
+	if s := l.parseShardLeaseLocked(context.Background(), lease, time.Now()); s.hasCurrentWeights() {
 		t.Error("nobody has weighed it yet")
 	}
-	l.claim = &half
+	l.claimedRange = &half
 	l.setWeights(half, Weights{})
 	l.annotate(lease)
-	if s := l.parseSlotLocked(context.Background(), lease, time.Now()); !s.hasCurrentWeights() || len(s.cells) > 0 {
+	if s := l.parseShardLeaseLocked(context.Background(), lease, time.Now()); !s.hasCurrentWeights() || len(s.hashBuckets) > 0 {
 		t.Errorf("it was weighed: %+v", s)
 	}
 }

@@ -9,36 +9,36 @@ import (
 
 // Trace holds optional hooks, which Run's goroutines call.
 type Trace struct {
-	// Looked is called after each poll, with the member count and the division's version.
+	// Looked is called after each poll, with the number of held shards and the assignment version.
 	Looked func(members, version int)
 	// Began and Ended are called when work on a range starts and stops.
 	Began, Ended func(Range)
 }
 
-// A waitReason explains why a member is not working.
+// A waitReason explains why a sharded replica has not started work.
 type waitReason struct {
-	message   string
-	forLeader bool // an unsharded leader holds its Lease
+	message         string
+	blockedByLeader bool // the replica is waiting for an unsharded leader to release its Lease
 }
 
-// Ready returns an error while the member waits for a range, unless it is waiting for a leader.
+// Ready returns an error while the replica waits for a range, unless an unsharded leader is active.
 func (m *Member) Ready() error {
-	if w := m.waiting.Load(); w != nil && !w.forLeader {
+	if w := m.waitReason.Load(); w != nil && !w.blockedByLeader {
 		return errors.New("the shard assignment is changing: " + w.message)
 	}
 	return nil
 }
 
-// Led reports whether the member is waiting for an unsharded leader to stop.
+// Led reports whether this replica is waiting for an unsharded leader to stop.
 func (m *Member) Led() bool {
-	w := m.waiting.Load()
-	return w != nil && w.forLeader
+	w := m.waitReason.Load()
+	return w != nil && w.blockedByLeader
 }
 
-// setWaiting records the reason for Ready, and logs a new reason if log is true.
+// setWaiting records why the replica is waiting. If log is true, it logs a changed reason.
 func (m *Member) setWaiting(ctx context.Context, reason waitReason, log bool) {
-	m.waiting.Store(&reason)
-	if log && m.waitLog.shouldLog(reason.message) {
+	m.waitReason.Store(&reason)
+	if log && m.waitLogDedup.shouldLog(reason.message) {
 		klog.FromContext(ctx).Info("Waiting for a shard assignment", "why", reason.message)
 	}
 }
@@ -55,11 +55,11 @@ func (m *Member) logError(ctx context.Context, dedup *logDedup, err error, messa
 }
 
 // logDedup suppresses repeated log messages in a polling loop. It is not safe for concurrent use.
-type logDedup struct{ last string }
+type logDedup struct{ lastMessage string }
 
 // shouldLog reports whether text differs from the previous message. An empty text only resets d.
 func (d *logDedup) shouldLog(text string) bool {
-	previous := d.last
-	d.last = text
+	previous := d.lastMessage
+	d.lastMessage = text
 	return text != "" && text != previous
 }

@@ -10,68 +10,71 @@ import (
 )
 
 // Weights maps a namespace hash to the uncompressed size of the namespace's objects, in bytes.
-// Compressed sizes would make equally loaded replicas differ up to tenfold.
+// Compressed sizes are not used, because they differ up to tenfold between equally loaded replicas.
 type Weights map[uint64]int64
 
-// A Cell is the unit of assignment: the hashes from From to the next Cell, and their weight.
+// A Cell is a hash bucket, the smallest unit that is assigned to a shard. It covers the namespace
+// hashes from From to the next Cell's From, and Bytes is the size of their objects.
 type Cell struct {
 	From  uint64
 	Bytes int64
 }
 
 const (
-	// No cell crosses a boundary of the gridSize equal segments, so every shard can get a cell.
-	gridSize = Most
-	// 128 cells make a 4 KB annotation and place a boundary within 0.4% of a shard's weight.
-	maxCells = 128
+	// hashSegments is the number of equal segments of the hash space. No hash bucket spans two
+	// segments, so there are always enough buckets for all shards.
+	hashSegments = Most
+	// maxBuckets is the target number of hash buckets per shard. 128 buckets need a 4 KB
+	// annotation, and let rebalancing place a boundary within 0.4% of a shard's weight.
+	maxBuckets = 128
 )
 
-// Summarize groups the namespaces into cells of similar weight. It never splits a namespace.
-func (w Weights) Summarize() (cells []Cell) {
+// Summarize groups the namespaces into hash buckets of similar size. It never splits a namespace.
+func (w Weights) Summarize() (buckets []Cell) {
 	var total int64
 	for _, bytes := range w {
 		total += bytes
 	}
-	targetBytes := total / maxCells
+	targetBytes := total / maxBuckets
 	for _, hash := range slices.Sorted(maps.Keys(w)) {
-		last := len(cells) - 1
-		if last >= 0 && cells[last].Bytes+w[hash]/2 <= targetBytes && gridSegment(cells[last].From) == gridSegment(hash) {
-			cells[last].Bytes += w[hash]
+		last := len(buckets) - 1
+		if last >= 0 && buckets[last].Bytes+w[hash]/2 <= targetBytes && hashSegmentOf(buckets[last].From) == hashSegmentOf(hash) {
+			buckets[last].Bytes += w[hash]
 			continue
 		}
-		cells = append(cells, Cell{hash, w[hash]})
+		buckets = append(buckets, Cell{hash, w[hash]})
 	}
-	return cells
+	return buckets
 }
 
-func gridSegment(hash uint64) uint64 { return hash / (math.MaxUint64/gridSize + 1) }
+func hashSegmentOf(hash uint64) uint64 { return hash / (math.MaxUint64/hashSegments + 1) }
 
-// withGridCells adds an empty cell at each grid boundary, so that the cells cover all hashes.
-func withGridCells(published []Cell) []Cell {
+// withSegmentBuckets adds an empty bucket at the start of each hash segment, to cover all hashes.
+func withSegmentBuckets(published []Cell) []Cell {
 	bytes := Weights{}
-	for line := range uint64(gridSize) {
-		bytes[line*(math.MaxUint64/gridSize+1)] = 0
+	for line := range uint64(hashSegments) {
+		bytes[line*(math.MaxUint64/hashSegments+1)] = 0
 	}
 	for _, c := range published {
 		bytes[c.From] += c.Bytes
 	}
-	cells := make([]Cell, 0, len(bytes))
+	buckets := make([]Cell, 0, len(bytes))
 	for _, from := range slices.Sorted(maps.Keys(bytes)) {
-		cells = append(cells, Cell{from, bytes[from]})
+		buckets = append(buckets, Cell{from, bytes[from]})
 	}
-	return cells
+	return buckets
 }
 
-// formatCells encodes cells for an annotation: "0x4000000000000000=1234 …".
-func formatCells(cells []Cell) string {
-	text := make([]string, len(cells))
-	for i, c := range cells {
+// formatBuckets encodes hash buckets for an annotation: "0x4000000000000000=1234 …".
+func formatBuckets(buckets []Cell) string {
+	text := make([]string, len(buckets))
+	for i, c := range buckets {
 		text[i] = formatHash(c.From) + "=" + strconv.FormatInt(c.Bytes, 10)
 	}
 	return strings.Join(text, " ")
 }
 
-func parseCells(text string) (cells []Cell, err error) {
+func parseBuckets(text string) (buckets []Cell, err error) {
 	for entry := range strings.FieldsSeq(text) {
 		from, bytes, _ := strings.Cut(entry, "=")
 		var c Cell
@@ -81,7 +84,7 @@ func parseCells(text string) (cells []Cell, err error) {
 		if c.Bytes, err = strconv.ParseInt(bytes, 10, 64); err != nil || c.Bytes < 0 {
 			return nil, fmt.Errorf("weight %q: want a number of bytes", entry)
 		}
-		cells = append(cells, c)
+		buckets = append(buckets, c)
 	}
-	return cells, nil
+	return buckets, nil
 }
