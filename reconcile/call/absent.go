@@ -15,25 +15,25 @@ const AbsentFor = 10 * time.Second
 // children and attempt writes that must fail. The zero value is ready for concurrent use.
 type Absent struct {
 	mu    sync.Mutex
-	byKey map[types.NamespacedName]absence
+	byKey map[types.NamespacedName]deletedRun
 }
 
-type absence struct {
-	uid   types.UID
-	until time.Time
+type deletedRun struct {
+	uid       types.UID
+	skipUntil time.Time
 }
 
 // Note records that the API server returned NotFound for the cached run with this UID.
 func (a *Absent) Note(key types.NamespacedName, uid types.UID, now time.Time) {
 	if uid == "" {
-		return // the run is not cached either
+		return // an empty UID means that the run is not cached, so there is nothing to skip
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.byKey == nil {
-		a.byKey = map[types.NamespacedName]absence{}
+		a.byKey = map[types.NamespacedName]deletedRun{}
 	}
-	a.byKey[key] = absence{uid, now.Add(AbsentFor)}
+	a.byKey[key] = deletedRun{uid, now.Add(AbsentFor)}
 }
 
 // Look returns how long to skip the cached run with this UID. After that time, recheck is true and
@@ -48,8 +48,8 @@ func (a *Absent) Look(key types.NamespacedName, uid types.UID, now time.Time) (w
 	case entry.uid != uid:
 		delete(a.byKey, key)
 		return 0, false
-	case entry.until.After(now):
-		return entry.until.Sub(now), false
+	case entry.skipUntil.After(now):
+		return entry.skipUntil.Sub(now), false
 	default:
 		return 0, true
 	}

@@ -17,8 +17,8 @@ type patchOperation struct {
 // backing array with the old list. The patch is nil if no list grew, or if another change needs a
 // merge.
 //
-// The API server rejects a stale patch as Invalid. Retry with [StatusPatch] to get a Conflict or
-// the real reason.
+// If resourceVersion is stale, the API server rejects the patch as Invalid, not as a Conflict.
+// After an Invalid error, retry with [StatusPatch] to find the real cause.
 func StatusAppend[T any](before, after T, resourceVersion string) ([]byte, error) {
 	oldStatus, newStatus := reflect.ValueOf(before), reflect.ValueOf(after)
 	operations := []patchOperation{{"test", "/metadata/resourceVersion", resourceVersion}}
@@ -37,7 +37,7 @@ func StatusAppend[T any](before, after T, resourceVersion string) ([]byte, error
 		case updated.Kind() == reflect.Slice || isEmpty(old):
 			operations = append(operations, patchOperation{"add", path, updated.Interface()})
 		default:
-			return nil, nil // replacing the object could drop unknown fields
+			return nil, nil // a nested object changed; replacing it whole could drop its unknown fields
 		}
 	}
 	if !appended {

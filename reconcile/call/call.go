@@ -20,11 +20,12 @@ func Get[T any](ctx context.Context, request *rest.Request, kind string) (*T, er
 	if err != nil {
 		return nil, err
 	}
-	return decode[T](raw, kind)
+	return decodeKind[T](raw, kind)
 }
 
-// decode checks the kind, because a metadata-only response would look like an unstarted run.
-func decode[T any](raw []byte, kind string) (*T, error) {
+// decodeKind decodes a response, and fails if the response is not of the given kind. A
+// metadata-only response would otherwise be mistaken for a run that has not started.
+func decodeKind[T any](raw []byte, kind string) (*T, error) {
 	var typeMeta metav1.TypeMeta
 	if err := json.Unmarshal(raw, &typeMeta); err != nil {
 		return nil, fmt.Errorf("decode the answer: %w", err)
@@ -33,15 +34,15 @@ func decode[T any](raw []byte, kind string) (*T, error) {
 		return nil, fmt.Errorf("decode the answer: its kind is %q, and not %s", typeMeta.Kind, kind)
 	}
 	object := new(T)
-	if err := unmarshal(raw, object); err != nil {
+	if err := unmarshalObject(raw, object); err != nil {
 		return nil, &UnreadableError{err}
 	}
 	return object, nil
 }
 
-// unmarshal prefers a type's DecodeJSON method, as wire.Decode does, so that an object has
+// unmarshalObject prefers a type's DecodeJSON method, as wire.Decode does, so that an object has
 // the same value from the API server as from the cache.
-func unmarshal(raw []byte, into any) error {
+func unmarshalObject(raw []byte, into any) error {
 	if custom, ok := into.(interface{ DecodeJSON(raw []byte) error }); ok {
 		return custom.DecodeJSON(raw)
 	}
@@ -60,7 +61,7 @@ func List[T any](ctx context.Context, request *rest.Request, kind string) ([]T, 
 	items := make([]T, 0, len(list.Items))
 	var unreadable *UnreadableError
 	for i, raw := range list.Items {
-		item, err := decode[T](raw, kind)
+		item, err := decodeKind[T](raw, kind)
 		switch {
 		case err == nil:
 			items = append(items, *item)
@@ -84,7 +85,7 @@ func Body(result rest.Result) ([]byte, error) {
 	return raw, nil
 }
 
-// acceptMetadata requests a response without spec and status.
+// acceptMetadata is the Accept header that requests only the object's metadata.
 const acceptMetadata = runtime.ContentTypeJSON + ";as=PartialObjectMetadata;g=meta.k8s.io;v=v1," + runtime.ContentTypeJSON
 
 // Write sends a JSON body and returns the object's new resourceVersion.
@@ -100,9 +101,9 @@ func Write(ctx context.Context, request *rest.Request, body []byte) (resourceVer
 	return response.ResourceVersion, nil
 }
 
-// Find reads an object from the cache, and on a miss from the API server, because an object created
-// together with its run may be cached later than the run. A missing or undecodable object is
-// reported as permanent, and any other error as transient.
+// Find reads an object from the cache. On a miss it reads from the API server, because a new object
+// may not be cached yet. It returns the error for a missing or undecodable object as permanent, and
+// any other error as transient.
 func Find[T any](
 	ctx context.Context, key types.NamespacedName,
 	cache func(types.NamespacedName) (T, bool, error), server func(context.Context, types.NamespacedName) (*T, error),

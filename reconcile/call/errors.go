@@ -10,8 +10,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// UnlessGone returns nil if err means that the object was deleted or recreated. A UID mismatch is a
-// Conflict for a delete, and Invalid for a patch.
+// UnlessGone returns err, or nil if err means that the object was deleted or recreated. For a
+// recreated object, the API server answers a delete with Conflict and a patch with Invalid.
 func UnlessGone(err error) error {
 	if apierrors.IsNotFound(err) || apierrors.IsConflict(err) || isUIDMismatch(err) {
 		return nil

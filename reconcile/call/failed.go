@@ -32,8 +32,9 @@ func Stopped(gate Gate, absent *Absent, key types.NamespacedName, uid types.UID,
 	}
 }
 
-// Judged stores the first [Unstorable] error in rejection and tells the caller to plan again with
-// that error as input. It returns every other error, including a second rejection.
+// Judged handles the error of a write to a run. It stores the first [Unstorable] error in
+// *rejection and returns replan, so that the next plan can fail the run. It returns any other error
+// unchanged, including a second Unstorable error.
 func Judged(rejection *error, err error) (replan bool, _ error) {
 	if err == nil || *rejection != nil || !Unstorable(err) {
 		return false, err

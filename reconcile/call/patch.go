@@ -53,7 +53,8 @@ func jsonName(f reflect.StructField) string {
 	return name
 }
 
-// fieldPatch returns the merge patch of one field, or nil. Every status field must be omitempty.
+// fieldPatch returns the merge patch for one status field, or nil if the field is unchanged. It
+// assumes that the field's JSON tag has omitempty.
 func fieldPatch(oldField, newField reflect.Value) ([]byte, error) {
 	switch {
 	case equalFields(oldField, newField):
@@ -72,7 +73,7 @@ func fieldPatch(oldField, newField reflect.Value) ([]byte, error) {
 	return diffJSON(before, after)
 }
 
-// equalFields does not follow identical pointers, and treats empty as equal to nil.
+// equalFields reports whether two field values are deeply equal. Empty and nil count as equal.
 func equalFields(a, b reflect.Value) bool {
 	if a.Kind() == reflect.Pointer && a.Pointer() == b.Pointer() || isEmpty(a) && isEmpty(b) {
 		return true
@@ -115,7 +116,8 @@ func Missing(from, existing map[string]string) map[string]string {
 // Merged returns a new map with the entries of base and overrides.
 func Merged(base, overrides map[string]string) map[string]string { return pure.Merged(base, overrides) }
 
-// MetadataPatch returns a merge patch that adds labels and annotations at one resourceVersion.
+// MetadataPatch returns a merge patch that adds labels and annotations. The patch has a
+// resourceVersion precondition.
 func MetadataPatch(labels, annotations map[string]string, resourceVersion string) ([]byte, error) {
 	metadata := map[string]any{"resourceVersion": resourceVersion}
 	if len(labels) > 0 {

@@ -10,12 +10,12 @@ import (
 // MayBeLifted reports whether a rejected create may succeed later with the same object. Examples
 // are a quota, a webhook denial or a missing ServiceAccount, but not AlreadyExists.
 func MayBeLifted(err error) bool {
-	return apierrors.IsForbidden(err) || // LimitRange, ServiceAccount, namespace terminating, RBAC
+	return apierrors.IsForbidden(err) || // denied by a LimitRange, a missing ServiceAccount, a terminating namespace or RBAC
 		apierrors.IsUnauthorized(err) ||
 		apierrors.IsNotFound(err) || // the namespace is missing
 		apierrors.IsConflict(err) ||
 		apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) ||
-		strings.Contains(err.Error(), "denied the request") || // an admission webhook denied it
+		strings.Contains(err.Error(), "denied the request") || // an admission webhook denied the request
 		WebhookAway(err)
 }
 

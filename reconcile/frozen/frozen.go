@@ -12,7 +12,7 @@ import (
 // Annotation is the status annotation that holds the recorded timeout as a Go duration.
 const Annotation = "millrace.dev/default-timeout"
 
-// Common is Tekton's default timeout. It is never recorded, so a missing annotation implies it.
+// Common is Tekton's default timeout, which applies to a started run without the annotation.
 const Common = time.Hour
 
 // Timeout returns the timeout of a run that specifies none: the recorded default if the run has

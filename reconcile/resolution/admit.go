@@ -34,19 +34,20 @@ func (s *Scope) setDefaults(definition any) {
 	}
 }
 
-// validate applies the webhook's rules. As in Tekton, it skips the definition's name.
-func (s *Scope) validate(definition any) error {
+// validateDefinition applies the admission webhook's validation rules. As in Tekton, it does not
+// validate the definition's name.
+func (s *Scope) validateDefinition(definition any) error {
 	if s.Rules == nil {
 		return nil
 	}
 	var errs field.ErrorList
 	switch d := definition.(type) {
 	case *crds.Task:
-		errs, _ = validation.Task(&crds.Task{ObjectMeta: withoutIdentity(d), Spec: d.Spec}, *s.Rules)
+		errs, _ = validation.Task(&crds.Task{ObjectMeta: metadataForValidation(d), Spec: d.Spec}, *s.Rules)
 	case *crds.Pipeline:
-		errs, _ = validation.Pipeline(&crds.Pipeline{ObjectMeta: withoutIdentity(d), Spec: d.Spec}, *s.Rules)
+		errs, _ = validation.Pipeline(&crds.Pipeline{ObjectMeta: metadataForValidation(d), Spec: d.Spec}, *s.Rules)
 	case *crds.StepAction:
-		errs, _ = validation.StepAction(&crds.StepAction{ObjectMeta: withoutIdentity(d), Spec: d.Spec}, *s.Rules)
+		errs, _ = validation.StepAction(&crds.StepAction{ObjectMeta: metadataForValidation(d), Spec: d.Spec}, *s.Rules)
 	}
 	if len(errs) == 0 {
 		return nil
@@ -61,7 +62,7 @@ func (s *Scope) validate(definition any) error {
 	return fmt.Errorf("%w %.253s: %s", ErrInvalid, metadataOf(definition).GetName(), strings.Join(messages, "; "))
 }
 
-func withoutIdentity(definition metav1.Object) metav1.ObjectMeta {
+func metadataForValidation(definition metav1.Object) metav1.ObjectMeta {
 	return metav1.ObjectMeta{Name: "remote", Labels: definition.GetLabels(), Annotations: definition.GetAnnotations()}
 }
 
@@ -72,8 +73,8 @@ func metadataOf(definition any) metav1.Object {
 	return &metav1.ObjectMeta{}
 }
 
-// admit applies admission policies. As in Tekton, a policy can change only the spec.
-func admit[T any](ctx context.Context, s *Scope, kind string, definition *T, out Outcome) (*T, Outcome, error) {
+// applyAdmissionPolicies applies admission policies. As in Tekton, a policy can change only the spec.
+func applyAdmissionPolicies[T any](ctx context.Context, s *Scope, kind string, definition *T, out Outcome) (*T, Outcome, error) {
 	if s.Admit == nil {
 		return definition, out, nil
 	}
@@ -84,7 +85,7 @@ func admit[T any](ctx context.Context, s *Scope, kind string, definition *T, out
 	if err := convertViaJSON(definition, &object); err != nil {
 		return nil, out, err
 	}
-	spec, admitted, err := s.Admit(ctx, s.query(kind, crds.ResolverRef{}), object.Metadata, object.Spec)
+	spec, admitted, err := s.Admit(ctx, s.newQuery(kind, crds.ResolverRef{}), object.Metadata, object.Spec)
 	if err != nil || admitted.Pending || admitted.Err != nil {
 		admitted.Source, admitted.Pinned = out.Source, out.Pinned
 		return nil, admitted, err

@@ -43,7 +43,7 @@ func Cluster(ref crds.ResolverRef, kind, namespace string) (types.NamespacedName
 	return key, nil
 }
 
-// Within returns an error if key is outside the watched namespace. Empty means all namespaces.
+// Within returns an error if key is outside the watched namespace. An empty watched allows all.
 func Within(watched string, key types.NamespacedName) error {
 	if watched == "" || watched == key.Namespace {
 		return nil
@@ -52,7 +52,7 @@ func Within(watched string, key types.NamespacedName) error {
 }
 
 // Provenance returns a copy of base, which may be nil, with RefSource set to resolved. If resolved
-// is nil, the source is the in-cluster object.
+// is nil, RefSource identifies the given in-cluster object instead.
 func Provenance(base *crds.Provenance, resolved *crds.RefSource, kind string, object metav1.Object, spec any) *crds.Provenance {
 	var p crds.Provenance
 	if base != nil {

@@ -13,12 +13,12 @@ import (
 	"millrace/internal/yamlread"
 )
 
-// decode returns a document as a v1 object, and as unconverted JSON. Like Tekton, it
-// matches field names exactly and rejects unknown and duplicate fields.
+// decodeDocument parses a resolved document. It returns the v1 object and the unconverted JSON.
+// Like Tekton, it matches field names exactly and rejects unknown and duplicate fields.
 //
-// Until the document proves to be Tekton's, errors do not quote it: it could be the
-// reply of any server that the controller can reach.
-func decode[T any](data []byte, kind string) (object *T, raw []byte, err error) {
+// Errors quote the document only if it is a Tekton object. Otherwise they could leak the response
+// of any server that the controller can reach.
+func decodeDocument[T any](data []byte, kind string) (object *T, raw []byte, err error) {
 	raw, err = yamlread.ToJSON(data)
 	if invalid, ok := errors.AsType[*yamlread.Error](err); ok {
 		return nil, nil, fmt.Errorf("cannot read the resolved document: %s", invalid.Redacted())
@@ -40,7 +40,7 @@ func decode[T any](data []byte, kind string) (object *T, raw []byte, err error) 
 	return object, raw, nil
 }
 
-// checkKind returns the API version of a document of the expected kind.
+// checkKind verifies that the document has the expected kind, and returns its API version.
 func checkKind(raw []byte, kind string) (version string, err error) {
 	var meta metav1.TypeMeta
 	switch {

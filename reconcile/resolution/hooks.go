@@ -18,8 +18,8 @@ import (
 // Hooks connect [Load] to the rest of the controller. Each may be nil. An error
 // that a hook returns is transient, and the reconcile is retried.
 type Hooks struct {
-	// Fetch implements the resolvers for which IsRemote is true. It must not wait for
-	// the remote server: it reports a pending outcome and enqueues the run later.
+	// Fetch gets a document from the git, bundles, http or hub resolver. It must not block on the
+	// network: it returns a pending Outcome and enqueues the run later.
 	Fetch func(context.Context, Query) ([]byte, Outcome, error)
 	// ClusterPolicy returns the settings of the cluster resolver.
 	ClusterPolicy func(context.Context) (ClusterPolicy, error)
@@ -43,7 +43,7 @@ func IsCustom(resolver string) bool {
 	return resolver != "" && resolver != ClusterResolver && !IsRemote(resolver)
 }
 
-// A Query asks for the document that a run refers to.
+// A Query is a request for the Task, Pipeline or StepAction that a run refers to.
 type Query struct {
 	Run     metav1.Object
 	Kind    string
@@ -56,26 +56,26 @@ type Document struct {
 	Namespace string // the run's namespace
 	Kind      string
 	Raw       []byte          // JSON, in the document's own apiVersion
-	Source    *crds.RefSource // nil if an external resolver reported none
+	Source    *crds.RefSource // the document's origin; nil if an external resolver reported none
 }
 
 // A Verdict is the result of verifying a Document.
 type Verdict struct {
-	Condition *crds.Condition // added to the run's status, if not nil
-	Rejected  error           // fails the run with ResourceVerificationFailed
+	Condition *crds.Condition // the verification condition to add to the run's status; may be nil
+	Rejected  error           // if set, the run fails with reason ResourceVerificationFailed
 }
 
 // ClusterPolicy restricts the cluster resolver. The zero value allows everything.
 type ClusterPolicy struct {
-	Disabled         error  // why the resolver is off
-	DefaultKind      string // default: the kind that the reference needs
-	DefaultNamespace string // default: the run's, unless RequireNamespace is set
+	Disabled         error  // why the cluster resolver is disabled; nil if it is enabled
+	DefaultKind      string // used if the kind param is omitted; empty means the kind that the reference needs
+	DefaultNamespace string // used if the namespace param is omitted; empty means the run's namespace, unless RequireNamespace is set
 	RequireNamespace bool
 	Allowed, Blocked []string
 }
 
-// key returns the object that ref refers to, with the policy's defaults for omitted params.
-func (p ClusterPolicy) key(ref crds.ResolverRef, kind, runNamespace string) (types.NamespacedName, error) {
+// objectKey returns the namespace and name that ref refers to, with the policy's defaults applied.
+func (p ClusterPolicy) objectKey(ref crds.ResolverRef, kind, runNamespace string) (types.NamespacedName, error) {
 	namespace := p.DefaultNamespace
 	if namespace == "" && !p.RequireNamespace && !slices.ContainsFunc(ref.Params, func(p crds.Param) bool { return p.Name == "namespace" }) {
 		namespace = runNamespace
@@ -84,8 +84,8 @@ func (p ClusterPolicy) key(ref crds.ResolverRef, kind, runNamespace string) (typ
 	return key, cmp.Or(err, CheckDefaultKind(ref, kind, p.DefaultKind, "cluster-resolver-config"))
 }
 
-// CheckDefaultKind returns an error if ref omits the param kind, and the default-kind of the
-// resolver's ConfigMap is set to another kind than the reference needs.
+// CheckDefaultKind returns an error if ref has no "kind" param and the default-kind setting in the
+// resolver's ConfigMap differs from the expected kind.
 func CheckDefaultKind(ref crds.ResolverRef, kind, defaultKind, configMap string) error {
 	given := slices.ContainsFunc(ref.Params, func(p crds.Param) bool { return p.Name == "kind" && p.Value.StringVal != "" })
 	if given || defaultKind == "" || strings.EqualFold(defaultKind, kind) {
@@ -94,7 +94,7 @@ func CheckDefaultKind(ref crds.ResolverRef, kind, defaultKind, configMap string)
 	return fmt.Errorf("param kind is missing and default-kind in %s is %.63q: set kind to %s", configMap, defaultKind, strings.ToLower(kind))
 }
 
-func (p ClusterPolicy) check(key types.NamespacedName) error {
+func (p ClusterPolicy) checkAccess(key types.NamespacedName) error {
 	allowed := slices.Contains(p.Allowed, key.Namespace)
 	switch {
 	case p.Disabled != nil:

@@ -26,8 +26,8 @@ func Inherited(definition, run metav1.Object) (labels, annotations map[string]st
 	return labels, annotations
 }
 
-// IsInheritable reports whether an annotation passes from a definition to its run, and
-// from a run to its children and pods. The others describe only the object they are on.
+// IsInheritable reports whether an annotation is copied from a definition to its run, and from a
+// run to its children and pods. Annotations that describe a single object are not copied.
 func IsInheritable(annotation string) bool {
 	switch annotation {
 	case corev1.LastAppliedConfigAnnotation, crds.AnnotationRerunOf, crds.AnnotationReuseRequest, variables.LiteralsAnnotation:

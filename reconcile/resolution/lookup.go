@@ -19,19 +19,19 @@ import (
 	"millrace/crds/validation"
 )
 
-// maxRunBytes limits the JSON of all objects that one run resolves.
-const maxRunBytes = 16 << 20
+// maxResolvedBytes limits the total JSON size of the definitions that one run resolves.
+const maxResolvedBytes = 16 << 20
 
-// A Scope is what the lookups of one reconcile share.
+// A Scope holds the run, the settings and the hooks that all lookups in one reconcile share.
 type Scope struct {
 	Hooks
 
 	Run        metav1.Object
-	Owner      metav1.OwnerReference      // refers to Run
+	Owner      metav1.OwnerReference      // an owner reference that points to Run
 	Watched    string                     // the only namespace that may be read; empty for all
-	External   func(resolver string) bool // selects resolvers that use ResolutionRequests; may be nil
+	External   func(resolver string) bool // reports whether a resolver is called through a ResolutionRequest; may be nil
 	GetRequest func(context.Context, types.NamespacedName) (*crds.ResolutionRequest, error)
-	Timeout    time.Duration // limits one resolution; default: one minute
+	Timeout    time.Duration // time limit for resolving one reference; default: one minute
 	Now        time.Time
 	// Rules holds the cluster's defaults and validation options. Nil skips validation.
 	Rules *validation.Options
@@ -39,32 +39,32 @@ type Scope struct {
 	resolvedBytes int
 }
 
-// An Outcome is the state of one lookup.
+// An Outcome describes a lookup of a definition, which is pending, has failed or has succeeded.
 type Outcome struct {
 	Verdict
 
 	Source *crds.RefSource
 	Err    error // a permanent error, which fails the run
 
-	// Document is what a resolver delivered, and Pinned is set if it came from a pin.
+	// Document is the resolver's output. Pinned is set if it is a PipelineRun's stored copy.
 	Document *Document
 	Pinned   bool
 
 	Pending bool
-	// Create is the ResolutionRequest that a pending lookup still needs.
+	// Create is the ResolutionRequest that the caller must create for a pending lookup.
 	Create *crds.ResolutionRequest
-	// Started is set while a built-in resolver is fetching.
+	// Started is when a built-in resolver began a fetch that is still running.
 	Started time.Time
-	// Requested is set while a ResolutionRequest has no answer.
+	// Requested is the creation time of a ResolutionRequest that is still unanswered.
 	Requested time.Time
-	// Poll is set while a new run waits for a missing object. It is the time until the next read.
+	// Poll is the delay before a new run looks again for a definition that does not exist yet.
 	Poll time.Duration
-	// Obstacle is the error that a pending lookup is retrying, for the run's condition.
+	// Obstacle is the last transient error of a pending lookup. The run's condition shows it.
 	Obstacle error
 }
 
-// Quiet returns how much longer a pending run should wait without updating its status.
-// Most fetches complete in that time and so cost no write.
+// Quiet returns how much longer the run should wait before its status reports this pending lookup.
+// Most fetches complete within that time, which saves a status write.
 func (o Outcome) Quiet(now time.Time) time.Duration {
 	return max(o.Poll, o.Started.Add(5*time.Second).Sub(now))
 }
@@ -80,7 +80,7 @@ func Awaiting(kind string, run metav1.Object, pending []Outcome) string {
 	return message
 }
 
-// Requests returns the distinct ResolutionRequests that pending lookups still need.
+// Requests returns the distinct ResolutionRequests to create for the pending lookups.
 func Requests(pending []Outcome) []*crds.ResolutionRequest {
 	var requests []*crds.ResolutionRequest
 	seen := map[string]bool{}
@@ -93,7 +93,7 @@ func Requests(pending []Outcome) []*crds.ResolutionRequest {
 	return requests
 }
 
-// QuietAll returns the shortest Quiet of pending lookups.
+// QuietAll returns the shortest of the [Outcome.Quiet] delays of the pending lookups.
 func QuietAll(pending []Outcome, now time.Time) time.Duration {
 	var shortest time.Duration
 	for i, out := range pending {
@@ -104,8 +104,8 @@ func QuietAll(pending []Outcome, now time.Time) time.Duration {
 	return shortest
 }
 
-// Overdue reports whether a resolver has kept a run waiting for the run's whole timeout. Such a
-// run has no start time yet, because it may still have to queue. A timeout of 0 never expires.
+// Overdue reports whether a lookup has been pending for the run's whole timeout. It measures from
+// the start of the lookup, because the run has no start time yet. A timeout of 0 never expires.
 func Overdue(pending []Outcome, timeout time.Duration, now time.Time) bool {
 	return timeout > 0 && slices.ContainsFunc(pending, func(out Outcome) bool {
 		since := cmp.Or(out.Requested, out.Started)
@@ -117,37 +117,36 @@ func Overdue(pending []Outcome, timeout time.Duration, now time.Time) bool {
 // why there is none, or a transient error.
 type Finder[T any] func(context.Context, types.NamespacedName) (object *T, permanent, err error)
 
-// fromRequest reads the run's ResolutionRequest from the API server.
-func (s *Scope) fromRequest(ctx context.Context, ref crds.ResolverRef) ([]byte, Outcome, error) {
+func (s *Scope) readResolutionRequest(ctx context.Context, ref crds.ResolverRef) ([]byte, Outcome, error) {
 	wanted := Request(s.Run.GetNamespace(), s.Run.GetName(), s.Owner, ref)
 	if len(content.IsDNS1123Subdomain(wanted.Name))+len(content.IsLabelValue(ref.Resolver)) > 0 {
 		return nil, Outcome{Err: fmt.Errorf("invalid resolver name %.63q: use up to 63 lower-case letters, digits, dots and hyphens", ref.Resolver)}, nil
 	}
 	request, err := s.GetRequest(ctx, types.NamespacedName{Namespace: wanted.Namespace, Name: wanted.Name})
-	if apierrors.IsNotFound(err) || err == nil && !metav1.IsControlledBy(request, s.Run) { // an earlier run may have had this name
+	if apierrors.IsNotFound(err) || err == nil && !metav1.IsControlledBy(request, s.Run) { // the request is missing, or belongs to an earlier run with the same name
 		return nil, Outcome{Pending: true, Create: wanted}, nil
 	}
 	if err != nil {
 		return nil, Outcome{}, fmt.Errorf("get ResolutionRequest: %w", err)
 	}
-	data, err := resolvedData(request, s.Now, s.timeout())
+	data, err := resolvedData(request, s.Now, s.resolutionTimeout())
 	if errors.Is(err, ErrPending) {
 		return nil, Outcome{Pending: true, Requested: request.CreationTimestamp.Time}, nil
 	}
-	return data, Outcome{Source: sourceOf(request.Status), Err: err}, nil
+	return data, Outcome{Source: refSourceOf(request.Status), Err: err}, nil
 }
 
-func fromCluster[T any](ctx context.Context, s *Scope, kind string, ref crds.ResolverRef, find Finder[T]) (data []byte, out Outcome, err error) {
+func readFromClusterResolver[T any](ctx context.Context, s *Scope, kind string, ref crds.ResolverRef, find Finder[T]) (data []byte, out Outcome, err error) {
 	var policy ClusterPolicy
 	if s.ClusterPolicy != nil {
 		if policy, err = s.ClusterPolicy(ctx); err != nil {
 			return nil, out, err
 		}
 	}
-	key, invalid := policy.key(ref, kind, s.Run.GetNamespace())
+	key, invalid := policy.objectKey(ref, kind, s.Run.GetNamespace())
 	var object *T
-	if out.Err = cmp.Or(invalid, policy.check(key), Within(s.Watched, key)); out.Err == nil {
-		object, out, err = fromName(ctx, s, key, find)
+	if out.Err = cmp.Or(invalid, policy.checkAccess(key), Within(s.Watched, key)); out.Err == nil {
+		object, out, err = loadByName(ctx, s, key, find)
 	}
 	if object == nil {
 		return nil, out, err

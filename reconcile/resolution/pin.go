@@ -18,18 +18,19 @@ import (
 	"millrace/crds"
 )
 
-// A pin is a ResolutionRequest in which a PipelineRun stores a document that it resolved.
-// Its children and reruns read the pin, so they use the same version after the source has
-// changed or the controller has restarted.
+// A PipelineRun pins the version of a resolved document by storing a copy in a ResolutionRequest,
+// which is called a pin. Its children and reruns read the copy, so they use the same version after
+// the source has changed or the controller has restarted.
 //
-// The document and its source are in the status, which users cannot write. Otherwise a
-// user could forge provenance, or choose which VerificationPolicy applies.
+// The document and its source are in the status, which users cannot write. Otherwise a user could
+// forge provenance, or choose which VerificationPolicy applies.
 
-// pinResolver is the resolver label of a pin. No resolver controller selects it.
-const pinResolver = "millrace-pin"
+// storedCopyResolver is the resolver label of stored copies. No resolver controller selects it.
+const storedCopyResolver = "millrace-pin"
 
-// pinName derives a name from the run's UID, so a recreated run has its own pins.
-func pinName(run types.UID, kind string, ref crds.ResolverRef) string {
+// storedCopyName returns the name of the ResolutionRequest that holds a run's copy of a document.
+// The name depends on the run's UID, so a recreated run does not reuse old copies.
+func storedCopyName(run types.UID, kind string, ref crds.ResolverRef) string {
 	id, err := json.Marshal([]any{run, kind, ref})
 	if err != nil {
 		panic(err) // unreachable: the values are strings
@@ -38,7 +39,7 @@ func pinName(run types.UID, kind string, ref crds.ResolverRef) string {
 	return fmt.Sprintf("pin-%x", sum[:16])
 }
 
-// NewPin returns the pin in which owner stores the document that ref resolved to.
+// NewPin returns a ResolutionRequest that stores owner's copy of the document that ref resolved to.
 func NewPin(owner metav1.OwnerReference, ref crds.ResolverRef, doc Document, now metav1.Time) *crds.ResolutionRequest {
 	var compressed bytes.Buffer
 	w := gzip.NewWriter(&compressed)
@@ -46,7 +47,7 @@ func NewPin(owner metav1.OwnerReference, ref crds.ResolverRef, doc Document, now
 	_ = w.Close()
 
 	pin := Request(doc.Namespace, owner.Name, owner, ref)
-	pin.Name, pin.Labels[crds.LabelResolver] = pinName(owner.UID, doc.Kind, ref), pinResolver
+	pin.Name, pin.Labels[crds.LabelResolver] = storedCopyName(owner.UID, doc.Kind, ref), storedCopyResolver
 	pin.Status = crds.ResolutionRequestStatus{
 		Conditions: crds.Conditions{{Type: crds.ConditionSucceeded, Status: corev1.ConditionTrue, LastTransitionTime: now}},
 		Data:       base64.StdEncoding.EncodeToString(compressed.Bytes()),
@@ -55,20 +56,20 @@ func NewPin(owner metav1.OwnerReference, ref crds.ResolverRef, doc Document, now
 	return pin
 }
 
-// ReadPin returns the document that a PipelineRun pinned for ref, and whether there is one.
+// ReadPin returns a PipelineRun's stored copy of the document for ref, and whether it exists.
 func (s *Scope) ReadPin(ctx context.Context, run types.UID, kind string, ref crds.ResolverRef) (Document, bool, error) {
-	data, out, err := s.fromPin(ctx, run, kind, ref)
+	data, out, err := s.readStoredCopy(ctx, run, kind, ref)
 	return Document{Namespace: s.Run.GetNamespace(), Kind: kind, Raw: data, Source: out.Source}, out.Pinned && out.Err == nil, err
 }
 
-// fromPin reads a pin from the API server. The outcome is not Pinned if there is none.
-func (s *Scope) fromPin(ctx context.Context, run types.UID, kind string, ref crds.ResolverRef) ([]byte, Outcome, error) {
+// readStoredCopy reads a PipelineRun's copy of a document. Outcome.Pinned is false if none exists.
+func (s *Scope) readStoredCopy(ctx context.Context, run types.UID, kind string, ref crds.ResolverRef) ([]byte, Outcome, error) {
 	if run == "" {
 		return nil, Outcome{}, nil
 	}
-	pin, err := s.GetRequest(ctx, types.NamespacedName{Namespace: s.Run.GetNamespace(), Name: pinName(run, kind, ref)})
+	pin, err := s.GetRequest(ctx, types.NamespacedName{Namespace: s.Run.GetNamespace(), Name: storedCopyName(run, kind, ref)})
 	switch {
-	case apierrors.IsNotFound(err), err == nil && pin.Status.Data == "": // the status is written after the create
+	case apierrors.IsNotFound(err), err == nil && pin.Status.Data == "": // no copy exists, or its status has not been written yet
 		return nil, Outcome{}, nil
 	case err != nil:
 		return nil, Outcome{}, fmt.Errorf("get ResolutionRequest: %w", err)
@@ -86,9 +87,9 @@ func decompress(encoded string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	data, err := io.ReadAll(io.LimitReader(r, maxRunBytes+1))
-	if len(data) > maxRunBytes {
-		return nil, fmt.Errorf("it holds more than %d MiB", maxRunBytes>>20)
+	data, err := io.ReadAll(io.LimitReader(r, maxResolvedBytes+1))
+	if len(data) > maxResolvedBytes {
+		return nil, fmt.Errorf("it holds more than %d MiB", maxResolvedBytes>>20)
 	}
 	return data, err
 }

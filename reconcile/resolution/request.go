@@ -15,7 +15,8 @@ import (
 	"millrace/crds"
 )
 
-// Patience is how long [Read] waits for an answer. [Load] uses Scope.Timeout instead.
+// Patience is how long [Read] allows a ResolutionRequest to stay unanswered. [Load] uses
+// Scope.Timeout instead.
 const Patience = 2 * time.Minute
 
 // RequestPath returns the API path of a ResolutionRequest, or of the collection if name is empty.
@@ -27,7 +28,8 @@ func RequestPath(namespace, name string) string {
 	return path
 }
 
-// RequestName hashes the run and the params as Tekton does, which makes creation idempotent.
+// RequestName returns the name of a run's ResolutionRequest. As in Tekton, it is a hash of the run
+// and the params, which makes creation idempotent.
 func RequestName(namespace, run string, ref crds.ResolverRef) string {
 	sum := fnv.New128a()
 	sum.Write([]byte(namespace + "/" + run))
@@ -70,15 +72,16 @@ func Read[T any](request *crds.ResolutionRequest, kind string, now time.Time) (*
 	if err != nil {
 		return nil, nil, err
 	}
-	object, _, err := decode[T](data, kind)
+	object, _, err := decodeDocument[T](data, kind)
 	if err != nil {
-		return nil, sourceOf(request.Status), err
+		return nil, refSourceOf(request.Status), err
 	}
 	new(Scope).setDefaults(object)
-	return object, sourceOf(request.Status), nil
+	return object, refSourceOf(request.Status), nil
 }
 
-// resolvedData returns a request's document. Tekton's resolvers set data but no condition.
+// resolvedData returns the document in a ResolutionRequest's status. It does not require a
+// Succeeded condition, because Tekton's resolvers set only the data.
 func resolvedData(request *crds.ResolutionRequest, now time.Time, timeout time.Duration) ([]byte, error) {
 	switch condition := request.Succeeded(); {
 	case condition.Status == "False":
@@ -96,7 +99,7 @@ func resolvedData(request *crds.ResolutionRequest, now time.Time, timeout time.D
 	}
 }
 
-func sourceOf(status crds.ResolutionRequestStatus) *crds.RefSource {
+func refSourceOf(status crds.ResolutionRequestStatus) *crds.RefSource {
 	if status.RefSource != nil {
 		return status.RefSource
 	}

@@ -15,7 +15,7 @@ import (
 	"millrace/crds/fields"
 )
 
-// toCurrentVersion returns a document in the version of the Go types.
+// toCurrentVersion converts a document to the API version that package crds implements.
 func toCurrentVersion(raw []byte, kind, version string) ([]byte, error) {
 	if kind == crds.KindStepAction && (version == "v1alpha1" || version == crds.VersionStepActions) {
 		return raw, nil
@@ -35,7 +35,7 @@ func toCurrentVersion(raw []byte, kind, version string) ([]byte, error) {
 	}
 	if version == crds.Version {
 		visitSpec(tree["spec"], field.NewPath("spec"), func(p specPart) {
-			maps.DeleteFunc(p.fields, func(name string, value any) bool { return fields.SignedByTkn(p.container, name, value) })
+			maps.DeleteFunc(p.fields, func(name string, value any) bool { return fields.SignedByTkn(p.containerKind, name, value) })
 		})
 		return json.Marshal(tree)
 	}
@@ -50,9 +50,9 @@ func toCurrentVersion(raw []byte, kind, version string) ([]byte, error) {
 }
 
 // checkWorkspaces rejects unknown fields in a container's workspaces. The strict decoder misses
-// them, because crds.WorkspaceUsage decodes itself.
+// them, because crds.WorkspaceUsage has a custom JSON decoder.
 func checkWorkspaces(p specPart) error {
-	if p.container == "" {
+	if p.containerKind == "" {
 		return nil
 	}
 	entries, _ := p.fields["workspaces"].([]any)
@@ -67,13 +67,13 @@ func checkWorkspaces(p specPart) error {
 	return nil
 }
 
-// checkConvertible rejects the v1beta1 fields that Tekton rejects and that conversion could drop.
+// checkConvertible rejects invalid v1beta1 fields that the conversion to v1 could silently drop.
 func checkConvertible(p specPart) error {
 	list, isList := p.fields["resources"].([]any)
 	switch {
-	case p.container != "" && p.fields["computeResources"] != nil:
+	case p.containerKind != "" && p.fields["computeResources"] != nil:
 		return fmt.Errorf("%s: unknown field: use resources in v1beta1", p.path.Child("computeResources"))
-	case p.container == "" && p.fields["resources"] != nil && (!isList || len(list) > 0):
+	case p.containerKind == "" && p.fields["resources"] != nil && (!isList || len(list) > 0):
 		return fmt.Errorf("%w: %s: PipelineResources were removed: use workspaces and params", ErrInvalid, p.path.Child("resources"))
 	}
 	for _, name := range []string{"taskRef", "pipelineRef"} {
@@ -84,14 +84,15 @@ func checkConvertible(p specPart) error {
 	return nil
 }
 
-// A part is a spec, a pipeline task, or a container: a step, sidecar or stepTemplate.
+// A specPart is one JSON object in a spec: the spec, a pipeline task, step, sidecar or
+// stepTemplate.
 type specPart struct {
-	fields    map[string]any
-	path      *field.Path
-	container string // Step, Sidecar, StepTemplate or empty
+	fields        map[string]any
+	path          *field.Path
+	containerKind string // "Step", "Sidecar" or "StepTemplate"; empty if the object is not a container
 }
 
-// visitSpec calls visit for the JSON of a Task's or Pipeline's spec, and for each part in it.
+// visitSpec calls visit for a Task's or Pipeline's spec, and for each task and container in it.
 func visitSpec(value any, path *field.Path, visit func(specPart)) {
 	spec, ok := value.(map[string]any)
 	if !ok {

@@ -23,16 +23,16 @@ import (
 
 const maxLogBytes = 4 << 20
 
-// logRetryPeriod limits the retries of a log read after the steps finish; the node may come back.
+// logRetryPeriod is how long a failed read of the results log is retried after the steps finish.
 const logRetryPeriod = time.Hour
 
-// readMissingInput performs the read that a plan requested.
-func (r *Reconciler) readMissingInput(ctx context.Context, key types.NamespacedName, o *observation, p plan.Plan) (replan bool, result reconcile.Result, err error) {
+// performPlannedRead does the read that p requests: images, results log, pod events or pod.
+func (r *Reconciler) performPlannedRead(ctx context.Context, key types.NamespacedName, o *observation, p plan.Plan) (replan bool, result reconcile.Result, err error) {
 	if len(p.Lookups) > 0 {
 		return true, result, r.lookUpImages(ctx, o, p.Lookups)
 	}
 	if p.ReadLog {
-		return true, result, r.readLog(ctx, o)
+		return true, result, r.readResultsLog(ctx, o)
 	}
 	if p.Inquire {
 		return true, result, r.readPodEvents(ctx, key, o)
@@ -40,8 +40,8 @@ func (r *Reconciler) readMissingInput(ctx context.Context, key types.NamespacedN
 	return r.refreshPod(ctx, key, o)
 }
 
-// refreshPod reads the pod from the API server. If only the cache has the pod, the cached run may
-// be stale too, so the next reconcile bypasses both caches.
+// refreshPod reads the pod from the API server. If the pod is cached but no longer exists, the
+// cached run may be stale too, so the next reconcile bypasses both caches.
 func (r *Reconciler) refreshPod(ctx context.Context, key types.NamespacedName, o *observation) (replan bool, result reconcile.Result, err error) {
 	cached := o.Pod != nil
 	o.Pod = nil
@@ -49,27 +49,28 @@ func (r *Reconciler) refreshPod(ctx context.Context, key types.NamespacedName, o
 		return false, result, err
 	}
 	if cached && o.Pod == nil {
-		r.parts.Gate.Doubt(key)
+		r.deps.Gate.Doubt(key)
 		return false, reconcile.Result{Requeue: true}, nil
 	}
-	r.runStates.sync(key, o)
+	r.runStates.syncObservation(key, o)
 	return true, result, nil
 }
 
-// readPodEvents reads the pod's latest warning event. A rejected read counts as no warning.
+// readPodEvents reads the pod's latest warning event. A rejected request is treated as no event.
 func (r *Reconciler) readPodEvents(ctx context.Context, key types.NamespacedName, o *observation) error {
-	warning, err := r.parts.Client.Warning(ctx, o.Pod.Namespace, o.Pod.UID)
+	warning, err := r.deps.Client.Warning(ctx, o.Pod.Namespace, o.Pod.UID)
 	if err != nil && !call.IsAnswer(err) {
 		return fmt.Errorf("read the events of the pod: %w", err)
 	}
 	o.Events = o.Events.Next(o.Pod.UID, time.Now(), warning)
-	r.runStates.update(key, func(a *activeRun) { a.events = o.Events })
+	r.runStates.updateActiveState(key, func(a *activeRun) { a.lastEventCheck = o.Events })
 	return nil
 }
 
-// readLog reads the collector's log. A permanent or lasting error means that the results are lost.
-func (r *Reconciler) readLog(ctx context.Context, o *observation) error {
-	log, err := r.parts.Client.ReadLog(ctx, types.NamespacedName{Namespace: o.Pod.Namespace, Name: o.Pod.Name}, layout.CollectorName, maxLogBytes)
+// readResultsLog reads the log of the results sidecar. A transient error is retried for
+// logRetryPeriod, because the node may come back. Any other error means that the results are lost.
+func (r *Reconciler) readResultsLog(ctx context.Context, o *observation) error {
+	log, err := r.deps.Client.ReadLog(ctx, types.NamespacedName{Namespace: o.Pod.Namespace, Name: o.Pod.Name}, layout.ResultsSidecarName, maxLogBytes)
 	transient := err != nil && (!call.IsAnswer(err) || apierrors.IsForbidden(err))
 	if transient && time.Since(status.FinishedAt(o.Pod)) < logRetryPeriod {
 		return fmt.Errorf("read the log of the results: %w", err)
@@ -79,7 +80,7 @@ func (r *Reconciler) readLog(ctx context.Context, o *observation) error {
 	return nil
 }
 
-func actionVerb(action plan.Action) string {
+func describeAction(action plan.Action) string {
 	switch action.(type) {
 	case plan.PatchMetadata:
 		return "patch metadata of TaskRun"
@@ -106,10 +107,10 @@ func actionVerb(action plan.Action) string {
 	}
 }
 
-func (r *Reconciler) execute(ctx context.Context, key types.NamespacedName, o *observation, action plan.Action) (replan bool, err error) {
+func (r *Reconciler) executeAction(ctx context.Context, key types.NamespacedName, o *observation, action plan.Action) (replan bool, err error) {
 	switch a := action.(type) {
 	case plan.PatchMetadata:
-		return call.Judged(&o.StoreErr, r.runs.PatchMetadata(ctx, key, o.Run, a.Labels, a.Annotations))
+		return call.Judged(&o.StoreErr, r.runClient.PatchMetadata(ctx, key, o.Run, a.Labels, a.Annotations))
 	case plan.PatchStatus:
 		return call.Judged(&o.StoreErr, r.patchStatus(ctx, key, o, a))
 	case plan.CreatePod:
@@ -117,26 +118,26 @@ func (r *Reconciler) execute(ctx context.Context, key types.NamespacedName, o *o
 	case plan.CreateClaim:
 		return r.createClaim(ctx, o, a.Claim)
 	case plan.FindClaim:
-		return r.findClaim(ctx, o, types.NamespacedName{Namespace: key.Namespace, Name: a.Name})
+		return r.checkClaimExists(ctx, o, types.NamespacedName{Namespace: key.Namespace, Name: a.Name})
 	case plan.CreateRequest:
-		return r.createRequest(ctx, o, a.Request)
+		return r.createResolutionRequest(ctx, o, a.Request)
 	case plan.DeletePod:
 		version, err := r.deletePod(ctx, key, o, a)
 		if apierrors.IsConflict(err) {
-			r.parts.Gate.Doubt(key) // the cache may take a long time to catch up
+			r.deps.Gate.Doubt(key) // bypass the stale cache in the next reconcile, because it may take long to catch up
 		}
-		r.parts.Gate.Wrote(key, r.parts.Caches.Pods, version)
+		r.deps.Gate.Wrote(key, r.deps.Caches.Pods, version)
 		return false, err
 	case plan.StopPod:
-		version, err := r.parts.Client.StopPod(ctx, types.NamespacedName{Namespace: key.Namespace, Name: a.Name}, a.UID)
-		r.parts.Gate.Wrote(key, r.parts.Caches.Pods, version)
+		version, err := r.deps.Client.StopPod(ctx, types.NamespacedName{Namespace: key.Namespace, Name: a.Name}, a.UID)
+		r.deps.Gate.Wrote(key, r.deps.Caches.Pods, version)
 		return false, err
 	case plan.UnblockPod:
 		return r.unblockPod(ctx, key, o, a)
 	case plan.MarkPodReady:
-		return false, r.markReady(ctx, key, a)
+		return false, r.markPodReady(ctx, key, a)
 	case plan.FallBack:
-		r.fallBack(ctx, key, o, a)
+		r.fallBackToInitContainer(ctx, key, o, a)
 		return false, nil
 	default:
 		panic(fmt.Sprintf("action %T", action))
@@ -147,13 +148,13 @@ func (r *Reconciler) deletePod(ctx context.Context, key types.NamespacedName, o 
 	if err := r.confirmRunUnchanged(ctx, key, o); err != nil {
 		return "", err
 	}
-	return r.parts.Client.DeletePod(ctx, types.NamespacedName{Namespace: key.Namespace, Name: a.Name}, a.UID, a.Version)
+	return r.deps.Client.DeletePod(ctx, types.NamespacedName{Namespace: key.Namespace, Name: a.Name}, a.UID, a.Version)
 }
 
-// confirmRunUnchanged reads the run from the API server before its pod is deleted. A conflict on
-// the later status write cannot undo a deletion that was based on a stale run.
+// confirmRunUnchanged returns a Conflict if the run has changed on the API server. It is called
+// before a pod is deleted, because a deletion that was based on a stale run cannot be undone.
 func (r *Reconciler) confirmRunUnchanged(ctx context.Context, key types.NamespacedName, o *observation) error {
-	current, err := r.parts.Client.GetTaskRun(ctx, key)
+	current, err := r.deps.Client.GetTaskRun(ctx, key)
 	if err != nil {
 		return fmt.Errorf("read the run before its pod is deleted: %w", err)
 	}
@@ -168,34 +169,35 @@ func (r *Reconciler) patchStatus(ctx context.Context, key types.NamespacedName, 
 	if err != nil {
 		return err
 	}
-	version, err := r.parts.Client.PatchTaskRunStatus(ctx, key, patch)
+	version, err := r.deps.Client.PatchTaskRunStatus(ctx, key, patch)
 	if err != nil {
 		return err
 	}
 	before := *o.Run
 	o.Run.ResourceVersion = version
 	o.Run.Status = action.Status
-	r.runs.StatusWritten(key, &before, o.Run, before.Status.Conditions)
+	r.runClient.StatusWritten(key, &before, o.Run, before.Status.Conditions)
 	return nil
 }
 
-// createPod creates the pod, and records a rejection for the next plan. Admission runs before the
-// name check, so a rejected pod may already exist, uncached because its labels were removed.
+// createPod creates the pod, and records any rejection for the next plan. After a rejection it
+// checks whether the pod already exists, because admission errors take precedence over
+// AlreadyExists.
 func (r *Reconciler) createPod(ctx context.Context, key types.NamespacedName, o *observation, pod *corev1.Pod) (replan bool, err error) {
-	// The watch may have reported a started and deleted pod since this reconcile began.
-	if r.runStates.sync(key, o); o.StartObserved {
+	// Do not run the steps twice: a pod may have started and been deleted during this reconcile.
+	if r.runStates.syncObservation(key, o); o.StartObserved {
 		return true, nil
 	}
-	created, err := r.parts.Client.CreatePod(ctx, pod)
+	created, err := r.deps.Client.CreatePod(ctx, pod)
 	switch {
 	case err == nil:
-		r.parts.Gate.Wrote(key, r.parts.Caches.Pods, created.ResourceVersion)
+		r.deps.Gate.Wrote(key, r.deps.Caches.Pods, created.ResourceVersion)
 		o.Pod = created
 		if o.imageVolumeErr != nil {
-			r.fallBack(ctx, key, o, plan.FallBack{Because: o.imageVolumeErr.Error()})
+			r.fallBackToInitContainer(ctx, key, o, plan.FallBack{Because: o.imageVolumeErr.Error()})
 		}
-		if status.NeedsReadyMark(created) {
-			return false, r.markReady(ctx, key, plan.MarkPodReady{Name: created.Name, UID: created.UID})
+		if status.NeedsReadyAnnotation(created) {
+			return false, r.markPodReady(ctx, key, plan.MarkPodReady{Name: created.Name, UID: created.UID})
 		}
 		return false, nil
 	case apierrors.IsAlreadyExists(err):
@@ -217,15 +219,16 @@ func (r *Reconciler) createPod(ctx context.Context, key types.NamespacedName, o 
 	}
 }
 
-// createClaim creates a PVC. The name derives from the run's UID, so an existing PVC is the run's.
-// A rejected PVC may also exist: a full quota rejects the repeated create of a retry.
+// createClaim creates a PVC. An existing PVC counts as success, because the name derives from the
+// run's UID. After a rejection it checks whether the PVC already exists, because quota errors take
+// precedence over AlreadyExists.
 func (r *Reconciler) createClaim(ctx context.Context, o *observation, claim *corev1.PersistentVolumeClaim) (replan bool, err error) {
-	err = r.parts.Client.CreateClaim(ctx, claim)
+	err = r.deps.Client.CreateClaim(ctx, claim)
 	switch {
 	case err == nil, apierrors.IsAlreadyExists(err):
 		return false, nil
 	case call.IsAnswer(err), call.WebhookAway(err):
-		exists, readErr := r.parts.Client.HasClaim(ctx, types.NamespacedName{Namespace: claim.Namespace, Name: claim.Name})
+		exists, readErr := r.deps.Client.HasClaim(ctx, types.NamespacedName{Namespace: claim.Namespace, Name: claim.Name})
 		if readErr != nil || exists {
 			return false, readErr
 		}
@@ -236,8 +239,8 @@ func (r *Reconciler) createClaim(ctx context.Context, o *observation, claim *cor
 	}
 }
 
-func (r *Reconciler) findClaim(ctx context.Context, o *observation, key types.NamespacedName) (replan bool, err error) {
-	exists, err := r.parts.Client.HasClaim(ctx, key)
+func (r *Reconciler) checkClaimExists(ctx context.Context, o *observation, key types.NamespacedName) (replan bool, err error) {
+	exists, err := r.deps.Client.HasClaim(ctx, key)
 	if err != nil || exists {
 		return false, err
 	}
@@ -245,10 +248,10 @@ func (r *Reconciler) findClaim(ctx context.Context, o *observation, key types.Na
 	return true, nil
 }
 
-// createRequest creates a ResolutionRequest. A request that already exists belongs to an earlier
+// createResolutionRequest creates a ResolutionRequest. A request that already exists belongs to an earlier
 // run with the same name, so the run waits until that request is deleted.
-func (r *Reconciler) createRequest(ctx context.Context, o *observation, request *crds.ResolutionRequest) (replan bool, err error) {
-	err = r.parts.Client.CreateRequest(ctx, request)
+func (r *Reconciler) createResolutionRequest(ctx context.Context, o *observation, request *crds.ResolutionRequest) (replan bool, err error) {
+	err = r.deps.Client.CreateRequest(ctx, request)
 	switch {
 	case err == nil:
 		return false, nil
@@ -264,23 +267,23 @@ func (r *Reconciler) createRequest(ctx context.Context, o *observation, request 
 	}
 }
 
-func (r *Reconciler) fallBack(ctx context.Context, key types.NamespacedName, o *observation, a plan.FallBack) {
+func (r *Reconciler) fallBackToInitContainer(ctx context.Context, key types.NamespacedName, o *observation, a plan.FallBack) {
 	klog.FromContext(ctx).Info("A pod cannot use the image volume of the entrypoint; new pods get an init container for a while",
-		"because", a.Because, "for", fallbackPeriod)
+		"because", a.Because, "for", initContainerFallbackPeriod)
 	namespace := key.Namespace
-	if status.UsesImageVolume(o.Pod) { // admission accepted the image volume, so the node is the cause
+	if status.UsesImageVolume(o.Pod) { // the pod was admitted, so a node lacks image volumes: fall back in all namespaces
 		namespace = metav1.NamespaceAll
 	}
-	r.modeSelector.fallBack(namespace, time.Now())
+	r.modeSelector.recordImageVolumeFailure(namespace, time.Now())
 	o.ImageVolume = false
-	if r.parts.Trace.FellBack != nil {
-		r.parts.Trace.FellBack(key, a.Because)
+	if r.deps.Trace.FellBack != nil {
+		r.deps.Trace.FellBack(key, a.Because)
 	}
 }
 
 func (r *Reconciler) traceCompletion(key types.NamespacedName, run *crds.TaskRun) {
-	if condition := run.Succeeded(); r.parts.Trace.Done != nil {
-		r.parts.Trace.Done(Done{
+	if condition := run.Succeeded(); r.deps.Trace.Done != nil {
+		r.deps.Trace.Done(Done{
 			Key:      key,
 			Task:     taskRefName(run),
 			Status:   condition.Status,
@@ -299,12 +302,12 @@ func taskRefName(run *crds.TaskRun) string {
 	return run.Spec.TaskRef.Name
 }
 
-func (r *Reconciler) markReady(ctx context.Context, key types.NamespacedName, a plan.MarkPodReady) error {
-	marker, ok := r.parts.Client.(ReadyMarker)
+func (r *Reconciler) markPodReady(ctx context.Context, key types.NamespacedName, a plan.MarkPodReady) error {
+	marker, ok := r.deps.Client.(ReadyMarker)
 	if !ok {
 		return errors.New("the pod waits for the ready annotation: implement ReadyMarker in the Client")
 	}
 	version, err := marker.MarkPodReady(ctx, types.NamespacedName{Namespace: key.Namespace, Name: a.Name}, a.UID)
-	r.parts.Gate.Wrote(key, r.parts.Caches.Pods, version)
+	r.deps.Gate.Wrote(key, r.deps.Caches.Pods, version)
 	return err
 }

@@ -85,7 +85,7 @@ func (c *cluster) settle(crash func()) {
 			continue
 		}
 		if len(c.server.Calls) == before && !result.Requeue {
-			if c.rec.runStates.get(c.key()).retryAt.After(time.Now()) {
+			if c.rec.runStates.getActiveState(c.key()).retryCreateAt.After(time.Now()) {
 				time.Sleep(result.RequeueAfter) // nothing but time helps
 				continue
 			}
@@ -623,7 +623,7 @@ func TestImageVolumeFallbackIsConfirmedWithServer(t *testing.T) {
 				c.server.freeze()
 				story.happens(c)
 				c.reconcile()
-				if mode, _ := c.rec.modeSelector.mode(ModeAuto, "default", time.Now()); mode != story.mode || (c.pod() != nil) != story.stays {
+				if mode, _ := c.rec.modeSelector.selectMode(ModeAuto, "default", time.Now()); mode != story.mode || (c.pod() != nil) != story.stays {
 					t.Errorf("new pods get the entrypoint by %s, the pod stays: %t", mode, c.pod() != nil)
 				}
 			})

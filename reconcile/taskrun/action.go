@@ -11,7 +11,8 @@ import (
 	"millrace/reconcile/taskrun/internal/plan"
 )
 
-// A Plan describes one reconcile to Trace.Planned: its actions, followed by a read or a requeue.
+// A Plan lists the actions of one reconcile, and the read or requeue that follows them. It is
+// passed to Trace.Planned.
 type Plan struct {
 	Why     string // explanation for logs and traces
 	Actions []Action
@@ -19,7 +20,7 @@ type Plan struct {
 	ReadLog bool          // read the log that holds the results
 	Inquire bool          // read the pod's events
 	FindPod bool          // read the pod from the API server
-	Requeue time.Duration // delay until the next reconcile; 0 waits for a watch event
+	Requeue time.Duration // delay until the next reconcile; 0 means wait for a watch event
 }
 
 func (p Plan) String() string {
@@ -33,7 +34,7 @@ func (p Plan) String() string {
 // An Action is one idempotent step of a Plan.
 type Action interface {
 	fmt.Stringer
-	action()
+	isAction()
 }
 
 // PatchMetadata adds labels and annotations to the run.
@@ -51,13 +52,13 @@ type CreatePod struct{ Pod *corev1.Pod }
 // CreateClaim creates the PVC of a workspace.
 type CreateClaim struct{ Claim *corev1.PersistentVolumeClaim }
 
-// FindClaim checks that a PVC that was created for the run still exists.
+// FindClaim checks that one of the run's PVCs still exists.
 type FindClaim struct{ Name string }
 
 // CreateRequest creates a ResolutionRequest.
 type CreateRequest struct{ Request *crds.ResolutionRequest }
 
-// DeletePod deletes the pod if it still has this UID and, if Version is set, this resource version.
+// DeletePod deletes a pod. UID and the optional resource Version are preconditions.
 type DeletePod struct {
 	Name    string
 	UID     types.UID
@@ -76,22 +77,22 @@ type MarkPodReady struct {
 	UID  types.UID
 }
 
-// FallBack makes new pods copy the entrypoint with an init container for a limited time.
+// FallBack switches new pods from the image volume to an init container, for a limited time.
 type FallBack struct{ Because string }
 
-type unblockPod struct{ fmt.Stringer }
+type unblockPodAction struct{ fmt.Stringer }
 
-func (PatchMetadata) action() {}
-func (PatchStatus) action()   {}
-func (CreatePod) action()     {}
-func (CreateClaim) action()   {}
-func (FindClaim) action()     {}
-func (CreateRequest) action() {}
-func (DeletePod) action()     {}
-func (StopPod) action()       {}
-func (MarkPodReady) action()  {}
-func (FallBack) action()      {}
-func (unblockPod) action()    {}
+func (PatchMetadata) isAction()    {}
+func (PatchStatus) isAction()      {}
+func (CreatePod) isAction()        {}
+func (CreateClaim) isAction()      {}
+func (FindClaim) isAction()        {}
+func (CreateRequest) isAction()    {}
+func (DeletePod) isAction()        {}
+func (StopPod) isAction()          {}
+func (MarkPodReady) isAction()     {}
+func (FallBack) isAction()         {}
+func (unblockPodAction) isAction() {}
 
 func (a PatchMetadata) String() string { return plan.PatchMetadata(a).String() }
 func (a PatchStatus) String() string   { return plan.PatchStatus(a).String() }
@@ -104,7 +105,7 @@ func (a StopPod) String() string       { return plan.StopPod(a).String() }
 func (a MarkPodReady) String() string  { return plan.MarkPodReady(a).String() }
 func (a FallBack) String() string      { return plan.FallBack(a).String() }
 
-// exportPlan converts a plan to this package's types, which the planner cannot import.
+// exportPlan converts the internal planner's Plan to the public Plan type.
 func exportPlan(p plan.Plan) Plan {
 	exported := Plan{Why: p.Why, Lookups: p.Lookups, ReadLog: p.ReadLog, Inquire: p.Inquire, FindPod: p.FindPod, Requeue: p.Requeue}
 	for _, action := range p.Actions {
@@ -136,6 +137,6 @@ func exportAction(action plan.Action) Action {
 	case plan.FallBack:
 		return FallBack(a)
 	default:
-		return unblockPod{a}
+		return unblockPodAction{a}
 	}
 }

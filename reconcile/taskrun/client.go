@@ -51,8 +51,8 @@ type Client interface {
 	StopPod(ctx context.Context, key types.NamespacedName, uid types.UID) (resourceVersion string, err error)
 }
 
-// ReadyMarker is an optional extension of Client. With a Client that lacks it,
-// sidecars are native and steps do not wait for injected ones.
+// ReadyMarker is an optional extension of Client that sets a pod's ready annotation. If the Client
+// lacks it, pods use native sidecars, and steps do not wait for injected sidecars.
 type ReadyMarker interface {
 	// MarkPodReady sets the tekton.dev/ready annotation if the pod still has this UID.
 	MarkPodReady(ctx context.Context, key types.NamespacedName, uid types.UID) (resourceVersion string, err error)
@@ -61,36 +61,36 @@ type ReadyMarker interface {
 // APIClient implements Client with a REST client. It ignores Retry-After and never retries, because
 // a retry would block a worker; the work queue applies the backoff.
 type APIClient struct {
-	tekton rest.Interface
-	core   rest.Interface
+	tektonClient rest.Interface
+	coreClient   rest.Interface
 }
 
 var _ Client = (*APIClient)(nil)
 
 // NewAPIClient returns an APIClient for tekton.dev/v1 and the core group. core may use protobuf.
 func NewAPIClient(tekton rest.Interface, core typedcorev1.CoreV1Interface) *APIClient {
-	return &APIClient{tekton: tekton, core: core.RESTClient()}
+	return &APIClient{tektonClient: tekton, coreClient: core.RESTClient()}
 }
 
 // GetTaskRun reads a TaskRun.
 func (c *APIClient) GetTaskRun(ctx context.Context, key types.NamespacedName) (*crds.TaskRun, error) {
-	return call.Get[crds.TaskRun](ctx, c.tekton.Get().Namespace(key.Namespace).Resource(crds.ResourceTaskRuns).Name(key.Name), crds.KindTaskRun)
+	return call.Get[crds.TaskRun](ctx, c.tektonClient.Get().Namespace(key.Namespace).Resource(crds.ResourceTaskRuns).Name(key.Name), crds.KindTaskRun)
 }
 
 // GetTask reads a Task.
 func (c *APIClient) GetTask(ctx context.Context, key types.NamespacedName) (*crds.Task, error) {
-	return call.Get[crds.Task](ctx, c.tekton.Get().Namespace(key.Namespace).Resource(crds.ResourceTasks).Name(key.Name), crds.KindTask)
+	return call.Get[crds.Task](ctx, c.tektonClient.Get().Namespace(key.Namespace).Resource(crds.ResourceTasks).Name(key.Name), crds.KindTask)
 }
 
 // GetStepAction reads a StepAction, which has a different API version from the other kinds.
 func (c *APIClient) GetStepAction(ctx context.Context, key types.NamespacedName) (*crds.StepAction, error) {
-	return call.Get[crds.StepAction](ctx, c.tekton.Get().AbsPath("apis", crds.Group, crds.VersionStepActions,
+	return call.Get[crds.StepAction](ctx, c.tektonClient.Get().AbsPath("apis", crds.Group, crds.VersionStepActions,
 		"namespaces", key.Namespace, crds.ResourceStepActions, key.Name), crds.KindStepAction)
 }
 
 // GetRequest reads a ResolutionRequest.
 func (c *APIClient) GetRequest(ctx context.Context, key types.NamespacedName) (*crds.ResolutionRequest, error) {
-	return call.Get[crds.ResolutionRequest](ctx, c.tekton.Get().AbsPath(resolution.RequestPath(key.Namespace, key.Name)), crds.KindResolutionRequest)
+	return call.Get[crds.ResolutionRequest](ctx, c.tektonClient.Get().AbsPath(resolution.RequestPath(key.Namespace, key.Name)), crds.KindResolutionRequest)
 }
 
 // CreateRequest creates a ResolutionRequest.
@@ -99,53 +99,53 @@ func (c *APIClient) CreateRequest(ctx context.Context, request *crds.ResolutionR
 	if err != nil {
 		return fmt.Errorf("encode ResolutionRequest: %w", err)
 	}
-	_, err = call.Write(ctx, c.tekton.Post().AbsPath(resolution.RequestPath(request.Namespace, "")).SetHeader("Content-Type", "application/json"), raw)
+	_, err = call.Write(ctx, c.tektonClient.Post().AbsPath(resolution.RequestPath(request.Namespace, "")).SetHeader("Content-Type", "application/json"), raw)
 	return err
 }
 
 // PatchTaskRun patches a TaskRun's metadata or spec.
 func (c *APIClient) PatchTaskRun(ctx context.Context, key types.NamespacedName, patch []byte) (string, error) {
-	return c.patch(ctx, key, patch)
+	return c.patchTaskRun(ctx, key, patch)
 }
 
 // PatchTaskRunStatus patches a TaskRun's status subresource.
 func (c *APIClient) PatchTaskRunStatus(ctx context.Context, key types.NamespacedName, patch []byte) (string, error) {
-	return c.patch(ctx, key, patch, "status")
+	return c.patchTaskRun(ctx, key, patch, "status")
 }
 
-func (c *APIClient) patch(ctx context.Context, key types.NamespacedName, patch []byte, subresource ...string) (string, error) {
-	return call.Write(ctx, c.tekton.Patch(types.MergePatchType).Namespace(key.Namespace).Resource(crds.ResourceTaskRuns).Name(key.Name).
+func (c *APIClient) patchTaskRun(ctx context.Context, key types.NamespacedName, patch []byte, subresource ...string) (string, error) {
+	return call.Write(ctx, c.tektonClient.Patch(types.MergePatchType).Namespace(key.Namespace).Resource(crds.ResourceTaskRuns).Name(key.Name).
 		SubResource(subresource...), patch)
 }
 
 // GetPod reads a pod.
 func (c *APIClient) GetPod(ctx context.Context, key types.NamespacedName) (*corev1.Pod, error) {
 	pod := &corev1.Pod{}
-	return pod, c.podRequest(c.core.Get(), key).Do(ctx).Into(pod)
+	return pod, c.podRequest(c.coreClient.Get(), key).Do(ctx).Into(pod)
 }
 
 // GetServiceAccount reads a ServiceAccount.
 func (c *APIClient) GetServiceAccount(ctx context.Context, key types.NamespacedName) (*corev1.ServiceAccount, error) {
 	account := &corev1.ServiceAccount{}
-	return account, c.core.Get().MaxRetries(0).Namespace(key.Namespace).Resource("serviceaccounts").Name(key.Name).Do(ctx).Into(account)
+	return account, c.coreClient.Get().MaxRetries(0).Namespace(key.Namespace).Resource("serviceaccounts").Name(key.Name).Do(ctx).Into(account)
 }
 
 // GetSecret reads a Secret.
 func (c *APIClient) GetSecret(ctx context.Context, key types.NamespacedName) (*corev1.Secret, error) {
 	secret := &corev1.Secret{}
-	return secret, c.core.Get().MaxRetries(0).Namespace(key.Namespace).Resource("secrets").Name(key.Name).Do(ctx).Into(secret)
+	return secret, c.coreClient.Get().MaxRetries(0).Namespace(key.Namespace).Resource("secrets").Name(key.Name).Do(ctx).Into(secret)
 }
 
 // ReadLog reads a container's log.
 func (c *APIClient) ReadLog(ctx context.Context, pod types.NamespacedName, container string, limit int64) ([]byte, error) {
-	return call.Body(c.podRequest(c.core.Get(), pod).SubResource("log").Param("container", container).
+	return call.Body(c.podRequest(c.coreClient.Get(), pod).SubResource("log").Param("container", container).
 		Param("limitBytes", strconv.FormatInt(limit, 10)).Do(ctx))
 }
 
 // Warning returns the latest warning event for an object.
 func (c *APIClient) Warning(ctx context.Context, namespace string, uid types.UID) (string, error) {
 	events := &corev1.EventList{}
-	err := c.core.Get().MaxRetries(0).Namespace(namespace).Resource("events").
+	err := c.coreClient.Get().MaxRetries(0).Namespace(namespace).Resource("events").
 		Param("fieldSelector", "involvedObject.uid="+string(uid)+",type="+corev1.EventTypeWarning).Do(ctx).Into(events)
 	if err != nil || len(events.Items) == 0 {
 		return "", err
@@ -169,13 +169,13 @@ func eventTime(e corev1.Event) time.Time {
 // CreatePod creates a pod.
 func (c *APIClient) CreatePod(ctx context.Context, pod *corev1.Pod) (*corev1.Pod, error) {
 	created := &corev1.Pod{}
-	return created, c.core.Post().MaxRetries(0).Namespace(pod.Namespace).Resource("pods").Body(pod).Do(ctx).Into(created)
+	return created, c.coreClient.Post().MaxRetries(0).Namespace(pod.Namespace).Resource("pods").Body(pod).Do(ctx).Into(created)
 }
 
 // HasClaim reports whether a PVC exists and is not being deleted.
 func (c *APIClient) HasClaim(ctx context.Context, key types.NamespacedName) (bool, error) {
 	claim := &corev1.PersistentVolumeClaim{}
-	err := c.core.Get().MaxRetries(0).Namespace(key.Namespace).Resource("persistentvolumeclaims").Name(key.Name).Do(ctx).Into(claim)
+	err := c.coreClient.Get().MaxRetries(0).Namespace(key.Namespace).Resource("persistentvolumeclaims").Name(key.Name).Do(ctx).Into(claim)
 	if apierrors.IsNotFound(err) {
 		return false, nil
 	}
@@ -187,7 +187,7 @@ func (c *APIClient) HasClaim(ctx context.Context, key types.NamespacedName) (boo
 
 // CreateClaim creates a PersistentVolumeClaim.
 func (c *APIClient) CreateClaim(ctx context.Context, claim *corev1.PersistentVolumeClaim) error {
-	return c.core.Post().MaxRetries(0).Namespace(claim.Namespace).Resource("persistentvolumeclaims").Body(claim).Do(ctx).Error()
+	return c.coreClient.Post().MaxRetries(0).Namespace(claim.Namespace).Resource("persistentvolumeclaims").Body(claim).Do(ctx).Error()
 }
 
 // DeletePod deletes a pod with the grace period from the pod's spec.
@@ -196,11 +196,11 @@ func (c *APIClient) DeletePod(ctx context.Context, key types.NamespacedName, uid
 	if version != "" {
 		options.Preconditions.ResourceVersion = &version
 	}
-	result := c.podRequest(c.core.Delete(), key).Body(options).Do(ctx)
+	result := c.podRequest(c.coreClient.Delete(), key).Body(options).Do(ctx)
 	if err := result.Error(); version != "" && apierrors.IsConflict(err) {
 		return "", err
 	}
-	return podVersion(result)
+	return podResourceVersion(result)
 }
 
 // StopPod lowers activeDeadlineSeconds, so the kubelet kills the containers and keeps the logs.
@@ -227,15 +227,15 @@ func (c *APIClient) patchPod(ctx context.Context, key types.NamespacedName, chan
 	if err != nil {
 		return "", fmt.Errorf("encode patch: %w", err)
 	}
-	result := c.podRequest(c.core.Patch(types.MergePatchType), key).Body(patch).Do(ctx)
+	result := c.podRequest(c.coreClient.Patch(types.MergePatchType), key).Body(patch).Do(ctx)
 	if err := result.Error(); apierrors.IsConflict(err) {
-		return "", err // the pod may still be the run's, and the patch was not applied
+		return "", err // report the conflict: the patch was not applied, and the pod may still need it
 	}
-	return podVersion(result)
+	return podResourceVersion(result)
 }
 
-// podVersion returns the resource version in a response, or "" if the pod no longer exists.
-func podVersion(result rest.Result) (string, error) {
+// podResourceVersion returns the resource version in a response, or "" if the pod no longer exists.
+func podResourceVersion(result rest.Result) (string, error) {
 	object, err := result.Get()
 	if pod, ok := object.(*corev1.Pod); err == nil && ok {
 		return pod.ResourceVersion, nil

@@ -26,12 +26,12 @@ func collecting(t *testing.T, collector corev1.ContainerState) *observation {
 	run.Status.StartTime = &now
 	pod := &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{Name: "run-pod", OwnerReferences: []metav1.OwnerReference{{Kind: crds.KindTaskRun, Name: "run", UID: "u", Controller: &yes}}},
-		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}, {Name: layout.CollectorName}}},
+		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}, {Name: layout.ResultsSidecarName}}},
 	}
 	pod.Status = ended(0)
 	pod.Status.Phase = corev1.PodFailed
 	pod.Status.ContainerStatuses[0].State.Terminated.FinishedAt = now
-	pod.Status.ContainerStatuses = append(pod.Status.ContainerStatuses, corev1.ContainerStatus{Name: layout.CollectorName, State: collector})
+	pod.Status.ContainerStatuses = append(pod.Status.ContainerStatuses, corev1.ContainerStatus{Name: layout.ResultsSidecarName, State: collector})
 	return &observation{Observation: plan.Observation{Run: run, Pod: pod, ResultsLog: []byte{}}}
 }
 
@@ -69,11 +69,11 @@ func TestUnreadableResultsLogEventuallyFailsTheRun(t *testing.T) {
 		o := collecting(t, corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}})
 		o.ResultsLog = nil
 		rec := New(Config{}, Parts{Client: noLog{}})
-		if err := rec.readLog(t.Context(), o); err == nil || o.ResultsLog != nil {
+		if err := rec.readResultsLog(t.Context(), o); err == nil || o.ResultsLog != nil {
 			t.Error("not tried again")
 		}
 		time.Sleep(logRetryPeriod)
-		if err := rec.readLog(t.Context(), o); err != nil {
+		if err := rec.readResultsLog(t.Context(), o); err != nil {
 			t.Error(err)
 		}
 		c := conclusion(t, makePlan(*o, time.Now(), Config{}))

@@ -25,8 +25,8 @@ type Config struct {
 	EntrypointImage string
 	// EntrypointPullPolicy is the pull policy of EntrypointImage. Default: IfNotPresent.
 	EntrypointPullPolicy corev1.PullPolicy
-	// Mode selects how pods get the entrypoint. Default: ModeAuto. On clusters without image
-	// volumes, ModeInitContainer avoids an occasional rejected request.
+	// Mode selects how pods get the entrypoint binary. Default: ModeAuto. On clusters without image
+	// volumes, set ModeInitContainer, because ModeAuto tries an image volume periodically.
 	Mode Mode
 	// ManagedBy lists the spec.managedBy values that this controller handles. An unset
 	// spec.managedBy counts as crds.ManagedBy. Default: crds.ManagedBy.
@@ -37,18 +37,19 @@ type Config struct {
 	DefaultServiceAccount string
 	// ManagedByLabel is the app.kubernetes.io/managed-by label of pods. Default: tekton-pipelines.
 	ManagedByLabel string
-	// Release is the 7-digit hex pipeline.tekton.dev/release pod annotation. Default: "unknown".
+	// Release is the pods' pipeline.tekton.dev/release annotation (7 hex digits). Default:
+	// "unknown".
 	Release string
 	// ImagePullBackOffTimeout is how long a run tolerates ImagePullBackOff. Default: zero.
 	ImagePullBackOffTimeout time.Duration
 	// CreateContainerErrorTimeout is how long a run tolerates CreateContainerError. Default: zero.
 	CreateContainerErrorTimeout time.Duration
-	// ExplainPendingAfter is the pod age at which a run reports status.podName and why the pod is
-	// pending. Errors are reported immediately. Default: 5 s, because tkn waits 10 s for the name.
+	// ExplainPendingAfter is how long a pod may be pending before the run's status shows its name
+	// and the reason. Errors are shown at once. Default: 5 s, because tkn waits 10 s for the name.
 	ExplainPendingAfter time.Duration
 	// ResultsFrom selects how results reach the controller. Default: ResultsFromMessages.
 	ResultsFrom ResultsFrom
-	// MaxResultSize limits one result with ResultsFromLogs, in bytes. Default: 4096.
+	// MaxResultSize is the byte limit of one result when ResultsFromLogs is used. Default: 4096.
 	MaxResultSize int
 	// CompressMessages makes a step compress an oversized termination message instead of failing.
 	CompressMessages bool
@@ -58,18 +59,18 @@ type Config struct {
 	KeepPodOnCancel bool
 	// SkipSidecarReadiness starts the first step without waiting for sidecars.
 	SkipSidecarReadiness bool
-	// NoInjectedSidecars declares that admission adds no sidecars, which can save a write per run.
+	// NoInjectedSidecars declares that no webhook injects sidecars, which can save a pod patch.
 	NoInjectedSidecars bool
 	// NativeSidecars runs sidecars as restartable init containers.
 	NativeSidecars bool
-	// noReadyMarker is set if the Client is not a ReadyMarker.
+	// noReadyMarker is true if the Client cannot set a pod's ready annotation.
 	noReadyMarker bool
 	// PodTemplate supplies the fields that a run's pod template omits.
 	PodTemplate *crds.PodTemplate
-	// ContainerResources applies to containers without resources. A key is a container name,
-	// "prefix-NAME" for names that start with "NAME-", or "default".
+	// ContainerResources sets default resources for containers that specify none. A key is a
+	// container name, "prefix-NAME" for names that start with "NAME-", or "default".
 	ContainerResources map[string]corev1.ResourceRequirements
-	// WorkspaceBinding binds required workspaces that a run leaves unbound. Its name is ignored.
+	// WorkspaceBinding is the default for required workspaces. Its Name field is ignored.
 	WorkspaceBinding *crds.WorkspaceBinding
 	// SinglePVC fails a run that binds more than one PVC (coschedule: workspaces).
 	SinglePVC bool
@@ -91,14 +92,14 @@ type Config struct {
 	RequireSPIRE bool
 	// SetSecurityContext keeps the controller's own containers non-root even if the pod runs as root.
 	SetSecurityContext bool
-	// Resolver selects the external resolvers, which are called through a
-	// ResolutionRequest even if one of that name is built in. Default: none.
+	// Resolver reports whether a resolver is external. An external resolver is called through a
+	// ResolutionRequest, and overrides a built-in one of the same name. Default: none.
 	Resolver func(name string) bool
 	// DefaultResolver applies to references without a name or a resolver (default-resolver-type).
 	DefaultResolver string
 	// ResolutionTimeout limits the resolution of one reference. Default: one minute.
 	ResolutionTimeout time.Duration
-	// hasRemoteResolvers is set if Parts.Resolution has the built-in remote resolvers.
+	// hasRemoteResolvers is true if the built-in git, bundles, http and hub resolvers are enabled.
 	hasRemoteResolvers bool
 	// Namespace restricts Task references to one namespace. Default: all namespaces.
 	Namespace string
@@ -128,23 +129,23 @@ type ResultsFrom string
 const (
 	// ResultsFromMessages uses termination messages, which hold 4 KiB per step and 12 KiB per pod.
 	ResultsFromMessages ResultsFrom = "termination-message"
-	// ResultsFromLogs uses the log of a collector container; see Config.MaxResultSize.
+	// ResultsFromLogs uses the log of a sidecar that prints the results; see Config.MaxResultSize.
 	ResultsFromLogs ResultsFrom = "sidecar-logs"
 )
 
 func (r *Reconciler) currentConfig() Config {
 	c := r.config
-	c.hasRemoteResolvers = r.parts.Resolution.Fetch != nil
-	if r.parts.Settings != nil {
-		r.parts.Settings(&c)
+	c.hasRemoteResolvers = r.deps.Resolution.Fetch != nil
+	if r.deps.Settings != nil {
+		r.deps.Settings(&c)
 	}
-	if _, ok := r.parts.Client.(ReadyMarker); !ok {
+	if _, ok := r.deps.Client.(ReadyMarker); !ok {
 		c.noReadyMarker, c.NativeSidecars = true, true
 	}
 	return c
 }
 
-// planConfig applies the defaults and gives each planning package its settings.
+// planConfig converts c to the planner's Config, with the defaults applied.
 func (c Config) planConfig(workspaces workspace.Config) plan.Config {
 	defaults := defaulting.Defaults{ManagedBy: c.ManagedByLabel, Timeout: c.DefaultTimeout}
 	return plan.Config{
@@ -188,12 +189,12 @@ func (c Config) validationOptions() validation.Options {
 	return validation.Options{ParamEnum: c.ParamEnum, CEL: c.CEL, Alpha: c.Alpha, Stable: c.Stable, DisableInlineSpec: c.DisableInlineSpec}
 }
 
-// resolverEnabled reports whether a resolver other than cluster is available.
+// resolverEnabled reports whether the named remote or external resolver can be used.
 func (c Config) resolverEnabled(resolver string) bool {
 	return c.hasRemoteResolvers && resolution.IsRemote(resolver) || c.Resolver != nil && c.Resolver(resolver)
 }
 
-func (c Config) manages(run *crds.TaskRun) bool {
+func (c Config) managesRun(run *crds.TaskRun) bool {
 	manager := managerOf(run)
 	if len(c.ManagedBy) == 0 {
 		return manager == crds.ManagedBy

@@ -19,7 +19,7 @@ func TestStartedRunKeepsItsTimeout(t *testing.T) {
 		byDefault, account := 5*time.Minute, "first"
 		c := newCluster(t, "metadata: {name: run}\nspec:\n  retries: 1\n  taskSpec:\n    steps: [{name: a, image: busybox, command: [work]}]\n")
 		settings := func(to *Config) { to.DefaultTimeout, to.DefaultServiceAccount = byDefault, account }
-		c.rec.parts.Settings = settings
+		c.rec.deps.Settings = settings
 		c.settle(nil)
 		if deadline := *c.pod().Spec.ActiveDeadlineSeconds; deadline != layout.ActiveDeadline(5*time.Minute) || c.pod().Spec.ServiceAccountName != "first" {
 			t.Fatalf("%d s, as %s", deadline, c.pod().Spec.ServiceAccountName)
@@ -29,7 +29,7 @@ func TestStartedRunKeepsItsTimeout(t *testing.T) {
 		byDefault, account = time.Minute, "second"
 		time.Sleep(2 * time.Minute)
 		c.restart()
-		c.rec.parts.Settings = settings
+		c.rec.deps.Settings = settings
 		c.settle(nil)
 		if c.server.run.IsDone() {
 			t.Fatalf("ended: %+v", c.server.run.Succeeded())
@@ -54,7 +54,7 @@ func TestStartedRunKeepsItsTimeout(t *testing.T) {
 func TestReconcileReadsSettingsOnce(t *testing.T) {
 	asked := 0
 	c := newCluster(t, oneStep)
-	c.rec.parts.Settings = func(*Config) { asked++ }
+	c.rec.deps.Settings = func(*Config) { asked++ }
 	if _, err := c.rec.Reconcile(context.Background(), c.key()); err != nil || len(c.server.Calls) < 2 || asked != 1 {
 		t.Errorf("asked %d times for %q: %v", asked, c.server.Calls, err)
 	}

@@ -11,8 +11,9 @@ import (
 	"millrace/reconcile/taskrun/internal/plan"
 )
 
-// applyCoscheduling adds the affinity that the parent run requested to a planned pod. A user's copy
-// of a child run has no parent, and the affinity assistant that the copy names no longer exists.
+// applyCoscheduling adds the affinity that the parent PipelineRun requested to a planned pod. If
+// the run has no parent, it removes the affinity assistant annotation. Such a run is a user's copy
+// of a child run, and its affinity assistant no longer exists.
 func applyCoscheduling(p plan.Plan, run *crds.TaskRun, previousNode string) {
 	for _, action := range p.Actions {
 		if create, ok := action.(plan.CreatePod); ok {
@@ -24,20 +25,19 @@ func applyCoscheduling(p plan.Plan, run *crds.TaskRun, previousNode string) {
 	}
 }
 
-// observePreviousNode finds the node that the run's coscheduling group used last.
 func (r *Reconciler) observePreviousNode(o *observation) {
-	if group := o.Run.Labels[coschedule.LabelGroup]; group != "" && r.parts.Caches.PreviousNode != nil {
-		o.previousNode = r.parts.Caches.PreviousNode(o.Run.Namespace, group)
+	if group := o.Run.Labels[coschedule.LabelGroup]; group != "" && r.deps.Caches.PreviousNode != nil {
+		o.previousNode = r.deps.Caches.PreviousNode(o.Run.Namespace, group)
 	}
 }
 
 func (r *Reconciler) unblockPod(ctx context.Context, key types.NamespacedName, o *observation, a plan.UnblockPod) (replan bool, err error) {
-	client, ok := r.parts.Client.(*APIClient)
+	client, ok := r.deps.Client.(*APIClient)
 	if !ok {
 		return false, nil
 	}
-	if recreate, err := coschedule.Unblock(ctx, client.core, o.Pod); !recreate {
+	if recreate, err := coschedule.Unblock(ctx, client.coreClient, o.Pod); !recreate {
 		return false, err
 	}
-	return r.execute(ctx, key, o, a.Recreate)
+	return r.executeAction(ctx, key, o, a.Recreate)
 }

@@ -15,7 +15,7 @@ import (
 )
 
 // A definitionLoader loads the Task and the StepActions of a run.
-type definitionLoader struct{ parts *Parts }
+type definitionLoader struct{ deps *Parts }
 
 // observeTask loads the Task of a run that has no status.taskSpec yet. A new Task may reach its
 // cache after the run does, so a cache miss is confirmed with the API server.
@@ -24,12 +24,12 @@ func (l definitionLoader) observeTask(ctx context.Context, o *observation) error
 	if run.Status.TaskSpec != nil || run.IsDone() {
 		return nil
 	}
-	if ref := run.Spec.TaskRef; ref != nil && ref.Name == "" && ref.Resolver == "" { // admission may not have run
+	if ref := run.Spec.TaskRef; ref != nil && ref.Name == "" && ref.Resolver == "" { // apply the default resolver, in case the admission webhook did not
 		ref.Resolver = o.config.DefaultResolver
 	}
 	_, failed := taskspec.Source(run, taskspec.Config{Namespace: o.config.Namespace, ResolverEnabled: o.config.resolverEnabled})
 	if failed != nil || o.Pod == nil && (run.IsPending() && !run.HasStarted() || run.IsCancelled()) {
-		return nil //nolint:nilerr // the plan reports the error, or needs no Task
+		return nil //nolint:nilerr // the planner reports an invalid reference, and a pending or cancelled run needs no Task
 	}
 	scope := l.resolutionScope(o)
 	task, outcome, err := resolution.Load(ctx, scope, crds.KindTask, taskspec.Reference(run), l.getTask)
@@ -41,10 +41,10 @@ func (l definitionLoader) observeTask(ctx context.Context, o *observation) error
 	} else {
 		o.Task = task
 	}
-	return l.observeActions(ctx, o, scope)
+	return l.observeStepActions(ctx, o, scope)
 }
 
-func (l definitionLoader) observeActions(ctx context.Context, o *observation, scope *resolution.Scope) error {
+func (l definitionLoader) observeStepActions(ctx context.Context, o *observation, scope *resolution.Scope) error {
 	o.StepActions = taskspec.Actions{}
 	for _, name := range taskspec.ActionNames(taskspec.Written(o.Run, o.Task)) {
 		action, outcome, err := resolution.Load(ctx, scope, crds.KindStepAction, resolution.Reference[crds.StepAction]{Name: name}, l.getStepAction)
@@ -53,11 +53,12 @@ func (l definitionLoader) observeActions(ctx context.Context, o *observation, sc
 		}
 		o.StepActions[name] = taskspec.ActionLookup{Action: action, Outcome: outcome}
 	}
-	return l.observeRemoteActions(ctx, o, scope)
+	return l.observeRemoteStepActions(ctx, o, scope)
 }
 
-// observeRemoteActions starts the lookups of all steps, so that they run concurrently.
-func (l definitionLoader) observeRemoteActions(ctx context.Context, o *observation, scope *resolution.Scope) error {
+// observeRemoteStepActions looks up the StepActions that come from resolvers. It does not stop at a
+// pending lookup, so the fetches run concurrently.
+func (l definitionLoader) observeRemoteStepActions(ctx context.Context, o *observation, scope *resolution.Scope) error {
 	spec := taskspec.Written(o.Run, o.Task)
 	if !taskspec.NeedsResolvers(o.Run, spec) {
 		return nil
@@ -83,14 +84,14 @@ func (l definitionLoader) resolutionScope(o *observation) *resolution.Scope {
 	rules := o.config.validationOptions()
 	rules.Artifacts, rules.Defaults.Resolver = o.config.Artifacts, o.config.DefaultResolver
 	return &resolution.Scope{
-		Hooks: l.parts.Resolution, Run: o.Run, Owner: layout.Owner(o.Run), GetRequest: l.parts.Client.GetRequest,
+		Hooks: l.deps.Resolution, Run: o.Run, Owner: layout.Owner(o.Run), GetRequest: l.deps.Client.GetRequest,
 		Watched: o.config.Namespace, External: o.config.Resolver, Timeout: o.config.ResolutionTimeout, Now: time.Now(), Rules: &rules,
 	}
 }
 
-// getTask returns a missing Task's error as notFound, and any other error as err.
+// getTask reads a Task. It returns notFound if the Task is missing or undecodable.
 func (l definitionLoader) getTask(ctx context.Context, key types.NamespacedName) (task *crds.Task, notFound, err error) {
-	task, notFound, err = call.Find(ctx, key, l.parts.Caches.Task, l.parts.Client.GetTask)
+	task, notFound, err = call.Find(ctx, key, l.deps.Caches.Task, l.deps.Client.GetTask)
 	if err != nil {
 		err = fmt.Errorf("get Task: %w", err)
 	}
@@ -98,7 +99,7 @@ func (l definitionLoader) getTask(ctx context.Context, key types.NamespacedName)
 }
 
 func (l definitionLoader) getStepAction(ctx context.Context, key types.NamespacedName) (action *crds.StepAction, notFound, err error) {
-	if action, notFound, err = call.Find(ctx, key, l.parts.Caches.StepAction, l.parts.Client.GetStepAction); err != nil {
+	if action, notFound, err = call.Find(ctx, key, l.deps.Caches.StepAction, l.deps.Client.GetStepAction); err != nil {
 		err = fmt.Errorf("get StepAction: %w", err)
 	}
 	return action, notFound, err

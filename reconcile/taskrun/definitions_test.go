@@ -41,7 +41,7 @@ func (c *cluster) settleAt(reason crds.TaskRunReason) {
 func TestRemoteStepActionKeepsProvenance(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, files := newCluster(t, remoteRun), map[string]string{}
-		c.rec.parts.Resolution = fetchFrom(files)
+		c.rec.deps.Resolution = fetchFrom(files)
 		if c.settle(nil); len(c.server.Calls) > 0 {
 			t.Errorf("a new fetch caused API calls: %v", c.server.Calls)
 		}
@@ -79,8 +79,8 @@ func TestStepsShareOneResolutionRequest(t *testing.T) {
 
 func TestRejectedTaskDoesNotRun(t *testing.T) {
 	c := newCluster(t, remoteRun)
-	c.rec.parts.Resolution = fetchFrom(map[string]string{"task": remoteTask, "dir/run": remoteAction})
-	c.rec.parts.Resolution.Verify = func(context.Context, resolution.Document) (resolution.Verdict, error) {
+	c.rec.deps.Resolution = fetchFrom(map[string]string{"task": remoteTask, "dir/run": remoteAction})
+	c.rec.deps.Resolution.Verify = func(context.Context, resolution.Document) (resolution.Verdict, error) {
 		return resolution.Verdict{Condition: &crds.Condition{Type: "Verified", Status: corev1.ConditionFalse}, Rejected: errors.New("unsigned")}, nil
 	}
 	c.settleAt(crds.TaskRunReasonResourceVerificationFailed)

@@ -352,8 +352,8 @@ func (w *world) reconcile(at, say string) {
 // tellPlan prints the first plan of the reconcile, and holds it to being a pure
 // function: the same arguments give the same plan, and stay the same.
 func (w *world) tellPlan(key types.NamespacedName) {
-	o := must(w.rec.readState(context.Background(), key))
-	w.rec.runStates.update(key, func(a *activeRun) { a.secrets = cachedSecrets{} }) // the reconcile itself is told of below
+	o := must(w.rec.readClusterState(context.Background(), key))
+	w.rec.runStates.updateActiveState(key, func(a *activeRun) { a.secrets = cachedSecrets{} }) // the reconcile itself is told of below
 	w.server.Calls = nil
 	before := string(must(yaml.Marshal(o.Run))) + string(must(yaml.Marshal(o.Pod))) + string(must(yaml.Marshal(o.Task)))
 	first := makePlan(*o, time.Now(), w.rec.config)

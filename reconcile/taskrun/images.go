@@ -24,7 +24,7 @@ var ErrNoImage = pod.ErrNoImage
 
 // Image holds the parts of an image's configuration that pods need.
 type Image struct {
-	// Pinned is the image by digest. It is empty if nodes may pull from a different registry.
+	// Pinned is the image reference with a digest. It is empty if the lookup used a mirror.
 	Pinned     string
 	Entrypoint []string
 	Cmd        []string
@@ -38,7 +38,7 @@ func (r *Reconciler) lookUpImages(ctx context.Context, o *observation, images []
 		return err
 	}
 	for _, image := range images {
-		if err != nil { // the run reports the missing permission and waits
+		if err != nil { // reading the pull secrets is forbidden; the run reports that and waits
 			o.Images[image] = pod.ImageLookup{Err: err}
 			continue
 		}
@@ -49,9 +49,9 @@ func (r *Reconciler) lookUpImages(ctx context.Context, o *observation, images []
 
 // lookUpImage looks up an image for a run. If that fails, the error names the missing pull secrets.
 func (r *Reconciler) lookUpImage(ctx context.Context, run types.UID, image string, secrets []corev1.Secret, missing []string) pod.ImageLookup {
-	if r.parts.Images == nil {
+	if r.deps.Images == nil {
 		return pod.ImageLookup{Err: errors.New("image lookups are not configured: set Parts.Images")}
 	}
-	found, err := r.parts.Images.Entrypoint(context.WithValue(ctx, lookupOwnerKey{}, run), image, secrets)
+	found, err := r.deps.Images.Entrypoint(context.WithValue(ctx, runUIDContextKey{}, run), image, secrets)
 	return pod.ImageLookup{Image: pod.Image(found), Err: registry.NameMissing(err, missing)}
 }

@@ -8,17 +8,20 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// fallbackPeriod is how long pods avoid image volumes after a failure; nodes may be upgraded later.
-const fallbackPeriod = 10 * time.Minute
+// initContainerFallbackPeriod is how long new pods use an init container after an image volume has
+// failed. Image volumes are then tried again, because the nodes may have been upgraded.
+const initContainerFallbackPeriod = 10 * time.Minute
 
-// A modeSelector remembers where image volumes fail, so that each run need not discover it again.
+// A modeSelector chooses between an image volume and an init container for new pods. It remembers
+// recent image volume failures, so that later runs do not repeat them.
 type modeSelector struct {
 	mu sync.Mutex
-	// fallbackUntil is keyed by namespace for admission rejections, and by NamespaceAll for nodes.
+	// fallbackUntil holds, per namespace, the time until which pods use an init container. The key
+	// NamespaceAll applies to all namespaces, and is set when a node lacks image volumes.
 	fallbackUntil map[string]time.Time
 }
 
-func (i *modeSelector) mode(configured Mode, namespace string, now time.Time) (mode Mode, mayFallBack bool) {
+func (i *modeSelector) selectMode(configured Mode, namespace string, now time.Time) (mode Mode, mayFallBack bool) {
 	if configured == ModeInitContainer || configured == ModeImageVolume {
 		return configured, false
 	}
@@ -30,12 +33,12 @@ func (i *modeSelector) mode(configured Mode, namespace string, now time.Time) (m
 	return ModeImageVolume, true
 }
 
-func (i *modeSelector) fallBack(namespace string, now time.Time) {
+func (i *modeSelector) recordImageVolumeFailure(namespace string, now time.Time) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	if i.fallbackUntil == nil {
 		i.fallbackUntil = map[string]time.Time{}
 	}
 	maps.DeleteFunc(i.fallbackUntil, func(_ string, until time.Time) bool { return until.Before(now) })
-	i.fallbackUntil[namespace] = now.Add(fallbackPeriod)
+	i.fallbackUntil[namespace] = now.Add(initContainerFallbackPeriod)
 }

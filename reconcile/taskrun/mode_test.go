@@ -55,7 +55,7 @@ func TestAutoModeFallsBack(t *testing.T) {
 					t.Fatalf("want a second pod with an init container; calls: %s", verbs(c.server.Calls))
 				}
 				for namespace, want := range map[string]Mode{"default": ModeInitContainer, "other": tc.elsewhere} {
-					if got, _ := c.rec.modeSelector.mode(ModeAuto, namespace, time.Now()); got != want {
+					if got, _ := c.rec.modeSelector.selectMode(ModeAuto, namespace, time.Now()); got != want {
 						t.Errorf("the next pod in %s uses %s, want %s", namespace, got, want)
 					}
 				}
@@ -77,7 +77,7 @@ func TestUnrelatedRejectionCausesNoFallback(t *testing.T) {
 		if got := c.server.run.Succeeded(); got.Reason != "PodCreationFailed" || !strings.Contains(got.Message, "team label") {
 			t.Errorf("condition = %+v", got)
 		}
-		if got, _ := c.rec.modeSelector.mode(ModeAuto, "default", time.Now()); got != ModeImageVolume {
+		if got, _ := c.rec.modeSelector.selectMode(ModeAuto, "default", time.Now()); got != ModeImageVolume {
 			t.Errorf("the next pod uses %s", got)
 		}
 	})

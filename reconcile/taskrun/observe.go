@@ -18,15 +18,15 @@ import (
 	"millrace/reconcile/taskrun/internal/taskspec"
 )
 
-// An observation holds the planner's input and the other state of one reconcile.
+// An observation holds everything that one reconcile has read, including the planner's input.
 type observation struct {
 	plan.Observation
 
-	config         Config // fixed for the whole reconcile
-	queuePosition  string // the run's queue position if it joins a concurrency group
-	previousNode   string // the node that the run's coscheduling group used last
-	tektonClaims   bool   // the run's PVCs have Tekton's names
-	imageVolumeErr error  // the rejection of a pod with an image volume
+	config             Config // a snapshot of the settings, used for the whole reconcile
+	queuePosition      string // the run's queue position if it joins a concurrency group
+	previousNode       string // the node that the run's coscheduling group used last
+	usesTektonPVCNames bool   // Tekton created the run's PVCs, so they follow Tekton's naming scheme
+	imageVolumeErr     error  // the error with which the API server rejected a pod that had an image volume
 }
 
 // inCreateBackoff reports whether the run is waiting to retry a rejected pod creation.
@@ -34,36 +34,36 @@ func (o *observation) inCreateBackoff(now time.Time) bool {
 	return o.NotBefore.After(now) && o.Run.Status.TaskSpec != nil && !o.Run.IsCancelled()
 }
 
-// observe reads the run's state and adds what earlier reconciles recorded.
+// observe reads the run and its related objects, and adds the state that runStore holds for it.
 func (r *Reconciler) observe(ctx context.Context, key types.NamespacedName) (*observation, error) {
-	o, err := r.readState(ctx, key)
+	o, err := r.readClusterState(ctx, key)
 	if err == nil {
-		r.runStates.sync(key, o)
+		r.runStates.syncObservation(key, o)
 	}
 	return o, err
 }
 
-// readState returns nil if the run does not exist. It reads from the caches, unless the outcome of
-// an earlier write is unknown.
-func (r *Reconciler) readState(ctx context.Context, key types.NamespacedName) (*observation, error) {
-	bypassCache := r.parts.Gate.InDoubt(key)
+// readClusterState reads the run and its related objects, or returns nil if the run does not exist.
+// It uses the caches, unless the outcome of an earlier write is unknown.
+func (r *Reconciler) readClusterState(ctx context.Context, key types.NamespacedName) (*observation, error) {
+	bypassCache := r.deps.Gate.InDoubt(key)
 	o := &observation{config: r.currentConfig()}
-	mode, mayFallBack := r.modeSelector.mode(o.config.Mode, key.Namespace, time.Now())
+	mode, mayFallBack := r.modeSelector.selectMode(o.config.Mode, key.Namespace, time.Now())
 	o.ImageVolume, o.MayFallBack, o.Images = mode == ModeImageVolume, mayFallBack, map[string]pod.ImageLookup{}
 	if err := r.observeRun(ctx, key, bypassCache, o); err != nil || o.Run == nil {
 		return nil, err
 	}
-	if !o.config.manages(o.Run) {
+	if !o.config.managesRun(o.Run) {
 		return o, nil // make no API calls for another controller's run
 	}
 	if err := r.observePod(ctx, bypassCache, o); err != nil {
 		return nil, err
 	}
-	if state := r.runStates.get(key); o.Pod == nil && !o.Run.IsDone() && state.rejectedAttempt == currentAttempt(o.Run) {
-		o.NotBefore = state.retryAt
+	if state := r.runStates.getActiveState(key); o.Pod == nil && !o.Run.IsDone() && state.rejectedAttempt == currentAttempt(o.Run) {
+		o.NotBefore = state.retryCreateAt
 	}
 	if !bypassCache && o.inCreateBackoff(time.Now()) {
-		return o, nil // the pod was rejected, so there is nothing more to read
+		return o, nil // the run is waiting to retry a rejected pod, so skip the remaining reads
 	}
 	if !bypassCache && isMissingPod(o) {
 		if err := r.rereadRun(ctx, key, o); err != nil || o.Run == nil {
@@ -71,28 +71,28 @@ func (r *Reconciler) readState(ctx context.Context, key types.NamespacedName) (*
 		}
 	}
 	if bypassCache {
-		r.parts.Gate.Clear(key)
+		r.deps.Gate.Clear(key)
 	}
-	return o, r.observeInputs(ctx, key, o)
+	return o, r.observePodInputs(ctx, key, o)
 }
 
-// observeInputs collects what a run needs to start and to create a pod.
-func (r *Reconciler) observeInputs(ctx context.Context, key types.NamespacedName, o *observation) error {
-	if err := r.observeGroupSlot(ctx, o); err != nil || o.GroupWait != nil {
+// observePodInputs reads the concurrency slot, definitions, LimitRanges and Secrets that a pod needs.
+func (r *Reconciler) observePodInputs(ctx context.Context, key types.NamespacedName, o *observation) error {
+	if err := r.observeConcurrencySlot(ctx, o); err != nil || o.GroupWait != nil {
 		return err
 	}
-	if err := (definitionLoader{&r.parts}).observeTask(ctx, o); err != nil {
+	if err := (definitionLoader{&r.deps}).observeTask(ctx, o); err != nil {
 		return err
 	}
 	if o.Pod != nil || o.Run.IsDone() {
 		return nil
 	}
-	if err := r.observeTektonClaims(ctx, o); err != nil {
+	if err := r.detectTektonPVCs(ctx, o); err != nil {
 		return err
 	}
 	r.observePreviousNode(o)
 	var err error
-	if o.LimitRanges, err = r.parts.Caches.LimitRanges(key.Namespace); err != nil {
+	if o.LimitRanges, err = r.deps.Caches.LimitRanges(key.Namespace); err != nil {
 		return fmt.Errorf("read LimitRanges: %w", err)
 	}
 	return r.secretReader().observeCredentials(ctx, o)
@@ -103,8 +103,8 @@ func isMissingPod(o *observation) bool {
 	return o.Pod == nil && o.Run.Status.TaskSpec != nil && !o.Run.IsDone() && o.Run.DeletionTimestamp == nil
 }
 
-// rereadRun reads a run without a pod from the API server. After a restart the cache may predate
-// the previous process's writes, and a new pod would then run the steps twice.
+// rereadRun reads the run from the API server before its missing pod is recreated. After a
+// controller restart the cached run may be stale, and a new pod could run the steps twice.
 func (r *Reconciler) rereadRun(ctx context.Context, key types.NamespacedName, o *observation) error {
 	if err := r.observeRun(ctx, key, true, o); err != nil || o.Run == nil {
 		return err
@@ -113,12 +113,12 @@ func (r *Reconciler) rereadRun(ctx context.Context, key types.NamespacedName, o 
 }
 
 func (r *Reconciler) observeRun(ctx context.Context, key types.NamespacedName, fromServer bool, o *observation) (err error) {
-	o.Run, o.DecodeErr, err = r.runs.Read(ctx, key, fromServer)
+	o.Run, o.DecodeErr, err = r.runClient.Read(ctx, key, fromServer)
 	return err
 }
 
-func (r *Reconciler) readHead(key types.NamespacedName) (crds.TaskRun, bool, error) {
-	head, ok, err := r.parts.Caches.Head(key)
+func (r *Reconciler) readPartialRun(key types.NamespacedName) (crds.TaskRun, bool, error) {
+	head, ok, err := r.deps.Caches.Head(key)
 	return crds.TaskRun{
 		ObjectMeta: head.ObjectMeta,
 		Spec:       crds.TaskRunSpec{ManagedBy: head.Spec.ManagedBy},
@@ -130,7 +130,7 @@ func (r *Reconciler) observePod(ctx context.Context, bypassCache bool, o *observ
 	key := types.NamespacedName{Namespace: o.Run.Namespace, Name: layout.PodName(o.Run)}
 	o.PodFromServer = false
 	if !bypassCache {
-		pod, ok, err := r.parts.Caches.Pod(key)
+		pod, ok, err := r.deps.Caches.Pod(key)
 		if err != nil {
 			return fmt.Errorf("read pod: %w", err)
 		}
@@ -138,17 +138,18 @@ func (r *Reconciler) observePod(ctx context.Context, bypassCache bool, o *observ
 			o.Pod = &pod
 			return nil
 		}
-		// The cache holds only labelled pods, so a started pod that is missing may still exist.
+		// Trust a cache miss unless the steps are running. A running pod that lost its label is not
+		// cached, so it is read from the API server below.
 		if !ok && (!status.StepsStarted(o.Run.Status.Steps) || o.Run.IsDone()) {
 			return nil
 		}
-		// A cached pod without containers is really an object of another kind, which a protobuf
-		// list cannot reveal. A completed pod gets no more events to correct it, so read the real
-		// pod.
+		// A cached pod without containers is corrupt: a protobuf list held an object of another
+		// kind. Read the pod from the API server, because no watch event may come to correct the
+		// cache.
 	}
 	if bypassCache {
-		// If the API server no longer has the pod, only the cache shows whether it started.
-		if pod, ok, err := r.parts.Caches.Pod(key); ok && err == nil {
+		// Record whether the cached pod started, in case the API server has already deleted it.
+		if pod, ok, err := r.deps.Caches.Pod(key); ok && err == nil {
 			r.PodGone(&pod, true)
 		}
 	}
@@ -157,7 +158,7 @@ func (r *Reconciler) observePod(ctx context.Context, bypassCache bool, o *observ
 
 // readPod reads the pod from the API server, and makes the next reconcile wait for the pod cache.
 func (r *Reconciler) readPod(ctx context.Context, run types.NamespacedName, o *observation) error {
-	pod, err := r.parts.Client.GetPod(ctx, types.NamespacedName{Namespace: run.Namespace, Name: layout.PodName(o.Run)})
+	pod, err := r.deps.Client.GetPod(ctx, types.NamespacedName{Namespace: run.Namespace, Name: layout.PodName(o.Run)})
 	o.PodFromServer = err == nil || apierrors.IsNotFound(err)
 	if apierrors.IsNotFound(err) {
 		return nil
@@ -168,31 +169,31 @@ func (r *Reconciler) readPod(ctx context.Context, run types.NamespacedName, o *o
 	o.Pod = pod
 	o.PodUncached = pod.Labels[layout.LabelTaskRun] == ""
 	if !o.PodUncached {
-		r.parts.Gate.Wrote(run, r.parts.Caches.Pods, pod.ResourceVersion)
+		r.deps.Gate.Wrote(run, r.deps.Caches.Pods, pod.ResourceVersion)
 	}
 	return nil
 }
 
-// observeGroupSlot requests a slot for a run in a concurrency group, or reads its queue position.
-func (r *Reconciler) observeGroupSlot(ctx context.Context, o *observation) error {
+// observeConcurrencySlot requests a slot for a run in a concurrency group, or reads its queue position.
+func (r *Reconciler) observeConcurrencySlot(ctx context.Context, o *observation) error {
 	run := o.Run
 	canStart := run.Status.TaskSpec == nil && o.Pod == nil && run.Spec.Status == "" && run.DeletionTimestamp == nil && !run.IsDone() && o.DecodeErr == nil
 	switch {
-	case !canStart, r.parts.Groups == nil:
+	case !canStart, r.deps.Groups == nil:
 	case concurrency.Joined(run):
-		wait, err := r.parts.Groups.Admit(ctx, run)
+		wait, err := r.deps.Groups.Admit(ctx, run)
 		o.GroupWait = (*plan.GroupWait)(wait)
 		return err
 	default:
-		o.queuePosition = r.parts.Groups.Arrival(run, run.Status.Annotations)
+		o.queuePosition = r.deps.Groups.Arrival(run, run.Status.Annotations)
 	}
 	return nil
 }
 
-// observeTektonClaims checks whether Tekton created the run's PVCs, which the next pod must mount.
-func (r *Reconciler) observeTektonClaims(ctx context.Context, o *observation) (err error) {
+// detectTektonPVCs checks whether Tekton created the run's PVCs. If so, new pods mount those.
+func (r *Reconciler) detectTektonPVCs(ctx context.Context, o *observation) (err error) {
 	if claims := taskspec.Claims(o.Run, o.config.workspaceConfig(o.Run, true)); len(claims) > 0 {
-		o.tektonClaims, err = r.parts.Client.HasClaim(ctx, types.NamespacedName{Namespace: o.Run.Namespace, Name: claims[0].Name})
+		o.usesTektonPVCNames, err = r.deps.Client.HasClaim(ctx, types.NamespacedName{Namespace: o.Run.Namespace, Name: claims[0].Name})
 	}
 	return err
 }

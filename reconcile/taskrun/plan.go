@@ -12,7 +12,7 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// makePlan calls the planner. It supplies the pure functions of packages that also hold clients.
+// makePlan calls the planner, after computing the inputs that need packages it must not import.
 func makePlan(o observation, now time.Time, c Config) plan.Plan {
 	o.Derived = plan.Derived{
 		PodBlocked:         o.Pod != nil && coschedule.Blocked(o.Pod, status.UnschedulableMessage(o.Pod)),
@@ -23,10 +23,10 @@ func makePlan(o observation, now time.Time, c Config) plan.Plan {
 			return concurrency.Join(crds.KindTaskRun, run, o.queuePosition, vars, now)
 		},
 	}
-	if !c.manages(o.Run) {
+	if !c.managesRun(o.Run) {
 		o.OtherManager = managerOf(o.Run)
 	}
-	p := plan.New(o.Observation, now, c.planConfig(c.workspaceConfig(o.Run, o.tektonClaims)))
+	p := plan.New(o.Observation, now, c.planConfig(c.workspaceConfig(o.Run, o.usesTektonPVCNames)))
 	applyCoscheduling(p, o.Run, o.previousNode)
 	return p
 }

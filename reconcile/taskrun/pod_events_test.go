@@ -49,8 +49,8 @@ func TestRunUpdatesDoNotRereadPodEvents(t *testing.T) {
 		c.settle(nil)
 		c.kubelet(ended(0))
 		c.settle(nil)
-		if got, want := verbs(c.server.Calls[begun:]), "patch taskrun/status, patch taskrun/status"; got != want || c.rec.runStates.get(c.key()).events != (plan.EventCheck{}) {
-			t.Errorf("then it costs %s, and not %s, and remembered are %v", got, want, c.rec.runStates.get(c.key()))
+		if got, want := verbs(c.server.Calls[begun:]), "patch taskrun/status, patch taskrun/status"; got != want || c.rec.runStates.getActiveState(c.key()).lastEventCheck != (plan.EventCheck{}) {
+			t.Errorf("then it costs %s, and not %s, and remembered are %v", got, want, c.rec.runStates.getActiveState(c.key()))
 		}
 	})
 }
@@ -123,12 +123,12 @@ func TestEventCheckIsFreedWithItsRun(t *testing.T) {
 		c.scheduled()
 		time.Sleep(8 * time.Second)
 		c.settle(nil)
-		if c.rec.runStates.get(c.key()).events == (plan.EventCheck{}) {
-			t.Fatalf("remembered are %v", c.rec.runStates.get(c.key()))
+		if c.rec.runStates.getActiveState(c.key()).lastEventCheck == (plan.EventCheck{}) {
+			t.Fatalf("remembered are %v", c.rec.runStates.getActiveState(c.key()))
 		}
 		c.rec.RunEnded(c.key())
-		if c.rec.runStates.get(c.key()).events != (plan.EventCheck{}) {
-			t.Errorf("remembered are %v", c.rec.runStates.get(c.key()))
+		if c.rec.runStates.getActiveState(c.key()).lastEventCheck != (plan.EventCheck{}) {
+			t.Errorf("remembered are %v", c.rec.runStates.getActiveState(c.key()))
 		}
 	})
 }

@@ -109,7 +109,7 @@ func TestFailedLookupNamesTheMissingPullSecret(t *testing.T) {
 	s := newShop(t)
 	s.password = "secret"
 	c := newCluster(t, "metadata: {name: run}\nspec: {podTemplate: {imagePullSecrets: [{name: typo}]}, taskSpec: {steps: [{name: a, image: '"+s.host()+"/private'}]}}")
-	c.rec.parts.Images = must(NewRegistry(RegistryConfig{}))
+	c.rec.deps.Images = must(NewRegistry(RegistryConfig{}))
 	c.reconcile()
 	if got := c.server.run.Succeeded(); got.Reason != "PodCreationFailed" || !strings.HasSuffix(got.Message, "pull Secret not found: "+c.server.run.Namespace+"/typo") {
 		t.Errorf("got %+v", got)

@@ -83,7 +83,7 @@ func TestStepsWaitForSidecars(t *testing.T) {
 
 func TestClientWithoutReadyMarkerGetsNativeSidecars(t *testing.T) {
 	c := newCluster(t, withProbedSidecar)
-	c.rec.parts.Client = struct{ Client }{c.server}
+	c.rec.deps.Client = struct{ Client }{c.server}
 	c.settle(nil)
 	if pod := c.pod(); pod.Annotations[layout.AnnotationReady] == "" || len(pod.Spec.InitContainers) != 1 || pod.Spec.InitContainers[0].StartupProbe == nil {
 		t.Errorf("want a ready pod whose native sidecar has a startup probe, got %+v", pod)

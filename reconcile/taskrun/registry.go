@@ -24,29 +24,30 @@ const maxCachedImages = 1024
 
 // RegistryConfig configures image lookups. The zero value queries each image's own registry.
 type RegistryConfig struct {
-	// Mirror is the optional http(s)://host:port URL of a registry that serves all lookups instead.
+	// Mirror is an optional registry URL, http(s)://host:port. If set, all lookups go to it.
 	Mirror string
 	// Transport makes the requests. Default: http.DefaultTransport.
 	Transport http.RoundTripper
 }
 
-// Registry implements Images. It caches image configurations by digest, but still requests the
-// manifest on each lookup so that the registry checks the run's pull secrets. An image named by
-// digest needs no further request with the same credentials. A mirror gets no pull secrets.
+// Registry implements Images by querying container registries. It caches image configurations by
+// digest. Each lookup still requests the manifest, so that the registry checks the run's pull
+// secrets. That request is skipped if the same credentials have already fetched an image that is
+// named by digest. A mirror gets no pull secrets.
 type Registry struct {
-	mirror    *name.Registry
-	transport http.RoundTripper
-	pending   slowLookups
+	mirror      *name.Registry
+	transport   http.RoundTripper
+	slowLookups slowLookups
 
-	mu     sync.Mutex
-	images map[v1.Hash]Image // entries are immutable
+	mu         sync.Mutex
+	imageCache map[v1.Hash]Image // cached image configurations, which are never modified
 }
 
 var _ Images = (*Registry)(nil)
 
 // NewRegistry returns a Registry, or an error if the mirror URL is invalid.
 func NewRegistry(config RegistryConfig) (*Registry, error) {
-	r := &Registry{images: map[v1.Hash]Image{}, transport: cmp.Or(config.Transport, http.DefaultTransport)}
+	r := &Registry{imageCache: map[v1.Hash]Image{}, transport: cmp.Or(config.Transport, http.DefaultTransport)}
 	if config.Mirror == "" {
 		return r, nil
 	}
@@ -90,15 +91,15 @@ func (r *Registry) Entrypoint(ctx context.Context, image string, secrets []corev
 	if cached, ok := r.cachedImage(accessKey); ok {
 		return cached, nil
 	}
-	return r.pending.wait(ctx, accessKey.Hex, func(ctx context.Context) (Image, error) { return r.lookUp(ctx, ref, logins, accessKey) })
+	return r.slowLookups.startOrAwait(ctx, accessKey.Hex, func(ctx context.Context) (Image, error) { return r.lookUpImage(ctx, ref, logins, accessKey) })
 }
 
-func (r *Registry) lookUp(ctx context.Context, ref name.Reference, logins []authn.AuthConfig, accessKey v1.Hash) (Image, error) {
-	found, digest, err := r.fetch(ctx, r.mirrorReference(ref), logins)
+func (r *Registry) lookUpImage(ctx context.Context, ref name.Reference, logins []authn.AuthConfig, accessKey v1.Hash) (Image, error) {
+	found, digest, err := r.fetchImageConfig(ctx, r.mirrorReference(ref), logins)
 	if err != nil {
-		return Image{}, classifyError(err)
+		return Image{}, classifyLookupError(err)
 	}
-	// The node's registry may not have the digest that a mirror returned.
+	// Use the digest only without a mirror. The node's registry may lack the mirror's digest.
 	if r.mirror == nil {
 		found.Pinned = ref.Context().Digest(digest.String()).String()
 	}
@@ -119,7 +120,7 @@ func (r *Registry) mirrorReference(ref name.Reference) name.Reference {
 	return repository.Tag(ref.Identifier())
 }
 
-func (r *Registry) fetch(ctx context.Context, ref name.Reference, logins []authn.AuthConfig) (Image, v1.Hash, error) {
+func (r *Registry) fetchImageConfig(ctx context.Context, ref name.Reference, logins []authn.AuthConfig) (Image, v1.Hash, error) {
 	descriptor, err := registry.Get(ctx, r.transport, ref, logins)
 	if err != nil {
 		return Image{}, v1.Hash{}, fmt.Errorf("get manifest: %w", err)
@@ -143,25 +144,25 @@ func (r *Registry) fetch(ctx context.Context, ref name.Reference, logins []authn
 func (r *Registry) cachedImage(digest v1.Hash) (Image, bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	image, ok := r.images[digest]
+	image, ok := r.imageCache[digest]
 	return image, ok
 }
 
-// cacheImage evicts an arbitrary entry when the cache is full; a miss costs only one request.
+// cacheImage stores an image's configuration. If the cache is full, it evicts an arbitrary entry.
 func (r *Registry) cacheImage(digest v1.Hash, image Image) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if len(r.images) >= maxCachedImages {
-		for other := range r.images {
-			delete(r.images, other)
+	if len(r.imageCache) >= maxCachedImages {
+		for other := range r.imageCache {
+			delete(r.imageCache, other)
 			break
 		}
 	}
-	r.images[digest] = image
+	r.imageCache[digest] = image
 }
 
-// classifyError wraps the permanent errors of a lookup in ErrNoImage.
-func classifyError(err error) error {
+// classifyLookupError wraps a permanent error in ErrNoImage, and returns other errors unchanged.
+func classifyLookupError(err error) error {
 	if _, unusable := errors.AsType[*egress.Error](err); unusable {
 		return fmt.Errorf("%w: %w", ErrNoImage, err)
 	}

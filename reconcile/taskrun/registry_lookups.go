@@ -10,29 +10,30 @@ import (
 )
 
 const (
-	// maxLookupWait is how long a reconcile waits for one image. It also bounds the lookups
-	// in flight, to lookupTimeout/maxLookupWait for each worker.
+	// maxLookupWait is how long a reconcile waits for one image lookup. A worker therefore has at
+	// most lookupTimeout/maxLookupWait lookups in flight.
 	maxLookupWait = 5 * time.Second
 	lookupTimeout = time.Minute
-	// lookupRetention lets a run collect the results of several slow lookups.
+	// lookupRetention is how long the result of a slow lookup is kept for the run's next
+	// reconciles.
 	lookupRetention = 5 * time.Minute
 )
 
 var errLookupPending = fmt.Errorf("the registry has not answered within %s; still waiting", maxLookupWait)
 
-// lookupOwnerKey is the context key of the UID of the TaskRun that needs an image.
-type lookupOwnerKey struct{}
+// runUIDContextKey is the context key of the UID of the TaskRun that needs an image.
+type runUIDContextKey struct{}
 
-// slowLookups lets a lookup continue after its reconcile has stopped waiting, and keeps
-// the result for the same run. Another run repeats the lookup, because a tag may have moved.
+// slowLookups tracks image lookups that continue in the background after a reconcile stops waiting.
+// A result is kept only for the run that requested it, because image tags can change.
 type slowLookups struct {
 	mu      sync.Mutex
 	lookups map[lookupKey]*slowLookup
 }
 
 type lookupKey struct {
-	run       types.UID
-	accessKey string // hash of the image and the credentials
+	runUID                  types.UID
+	imageAndCredentialsHash string // hash of the image and the credentials
 }
 
 type slowLookup struct {
@@ -42,9 +43,10 @@ type slowLookup struct {
 	done chan struct{}
 }
 
-// wait starts find, or resumes waiting for it. It returns errLookupPending after maxLookupWait.
-func (s *slowLookups) wait(ctx context.Context, accessKey string, find func(context.Context) (Image, error)) (Image, error) {
-	run, _ := ctx.Value(lookupOwnerKey{}).(types.UID)
+// startOrAwait runs find in the background, unless the run has already started this lookup, and
+// waits for the result. It returns errLookupPending after maxLookupWait.
+func (s *slowLookups) startOrAwait(ctx context.Context, accessKey string, find func(context.Context) (Image, error)) (Image, error) {
+	run, _ := ctx.Value(runUIDContextKey{}).(types.UID)
 	key := lookupKey{run, accessKey}
 	s.mu.Lock()
 	l, resumed := s.lookups[key]
@@ -55,14 +57,14 @@ func (s *slowLookups) wait(ctx context.Context, accessKey string, find func(cont
 	select {
 	case <-l.done:
 		if l.err != nil {
-			s.forget(key, l)
+			s.forgetLookup(key, l)
 		}
 		return l.image, l.err
 	case <-ctx.Done():
 		return Image{}, ctx.Err()
 	case <-time.After(maxLookupWait):
 		if !resumed {
-			s.retain(key, l)
+			s.retainLookup(key, l)
 		}
 		return Image{}, errLookupPending
 	}
@@ -84,17 +86,17 @@ func startLookup(ctx context.Context, find func(context.Context) (Image, error))
 	return l
 }
 
-func (s *slowLookups) retain(key lookupKey, l *slowLookup) {
+func (s *slowLookups) retainLookup(key lookupKey, l *slowLookup) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.lookups == nil {
 		s.lookups = map[lookupKey]*slowLookup{}
 	}
 	s.lookups[key] = l
-	time.AfterFunc(lookupRetention, func() { s.forget(key, l) })
+	time.AfterFunc(lookupRetention, func() { s.forgetLookup(key, l) })
 }
 
-func (s *slowLookups) forget(key lookupKey, l *slowLookup) {
+func (s *slowLookups) forgetLookup(key lookupKey, l *slowLookup) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.lookups[key] == l {

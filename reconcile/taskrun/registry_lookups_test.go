@@ -49,7 +49,7 @@ func TestSlowLookupContinuesBetweenReconciles(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, start := must(NewRegistry(RegistryConfig{Transport: slowRegistry{s, time.Second}})), time.Now()
 		lookUp := func(run types.UID) (Image, error) {
-			return r.Entrypoint(context.WithValue(t.Context(), lookupOwnerKey{}, run), "registry.test/app:1", nil)
+			return r.Entrypoint(context.WithValue(t.Context(), runUIDContextKey{}, run), "registry.test/app:1", nil)
 		}
 		if _, err := lookUp("first"); !errors.Is(err, errLookupPending) || time.Since(start) != maxLookupWait {
 			t.Fatalf("got %v after %s, want a pending lookup", err, time.Since(start))
@@ -64,10 +64,10 @@ func TestSlowLookupContinuesBetweenReconciles(t *testing.T) {
 			t.Errorf("another run got %v, want the registry's new answer", err)
 		}
 		time.Sleep(lookupRetention)
-		r.pending.mu.Lock()
-		defer r.pending.mu.Unlock()
-		if len(r.pending.lookups) > 0 {
-			t.Errorf("%d lookups are kept when idle", len(r.pending.lookups))
+		r.slowLookups.mu.Lock()
+		defer r.slowLookups.mu.Unlock()
+		if len(r.slowLookups.lookups) > 0 {
+			t.Errorf("%d lookups are kept when idle", len(r.slowLookups.lookups))
 		}
 	})
 }

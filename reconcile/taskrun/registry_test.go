@@ -146,8 +146,8 @@ func TestRegistryEvictsWhenCacheIsFull(t *testing.T) {
 	for i := range 2 * maxCachedImages {
 		r.cacheImage(v1.Hash{Hex: fmt.Sprint(i)}, Image{})
 	}
-	if len(r.images) > maxCachedImages {
-		t.Errorf("%d images, at most %d", len(r.images), maxCachedImages)
+	if len(r.imageCache) > maxCachedImages {
+		t.Errorf("%d images, at most %d", len(r.imageCache), maxCachedImages)
 	}
 }
 

@@ -118,8 +118,8 @@ func TestRunUpdatesDoNotRetryRejectedPod(t *testing.T) {
 		}
 		c.server.refuse = nil
 		c.settle(nil)
-		if c.pod() == nil || !c.rec.runStates.get(c.key()).retryAt.IsZero() {
-			t.Errorf("the pod is %v, and remembered are %v", c.pod(), c.rec.runStates.get(c.key()))
+		if c.pod() == nil || !c.rec.runStates.getActiveState(c.key()).retryCreateAt.IsZero() {
+			t.Errorf("the pod is %v, and remembered are %v", c.pod(), c.rec.runStates.getActiveState(c.key()))
 		}
 	})
 }

@@ -18,40 +18,43 @@ import (
 )
 
 const (
-	// credentialsTTL is how long a run without a pod reuses its credentials.
+	// credentialsTTL is how long the Secret lookups for a run are cached until its pod exists.
 	credentialsTTL = time.Minute
-	// maxOrphans bounds the records of runs that are not in the cache, to about 2 MB.
-	maxOrphans         = 4096
+	// maxUncachedRuns limits the records of runs that are not in the cache. They take about 2 MB.
+	maxUncachedRuns    = 4096
 	maxStartedAttempts = 8
 )
 
-// runStore holds one record per cached TaskRun between reconciles. It is safe for concurrent use.
+// runStore keeps in-memory state for each TaskRun between reconciles. It is safe for concurrent
+// use.
 //
-// The pod cache can be ahead of the run cache, so the record of an uncached run is kept as an
-// orphan if its pod has started. The oldest orphan is evicted first.
+// The pod cache can be ahead of the run cache, so the store also remembers the started pods of runs
+// that are not cached. It evicts the oldest of those records first.
 type runStore struct {
-	mu      sync.Mutex
-	records map[types.NamespacedName]runRecord
-	orphans []types.NamespacedName // in eviction order; some may no longer be orphans
+	mu           sync.Mutex
+	records      map[types.NamespacedName]runRecord
+	uncachedRuns []types.NamespacedName // oldest first, for eviction; some of these runs may have been cached since
 }
 
-// A runRecord is small for a completed run, because a cluster may hold 50,000 completed runs.
+// A runRecord is the in-memory state of one run. It is kept small for a completed run, because a
+// cluster may hold 50,000 of them.
 type runRecord struct {
-	active  *activeRun // nil after the run completes
-	settled settledRun
+	active   *activeRun // nil after the run completes
+	finished finishedRun
 }
 
-// activeRun holds the state of a running TaskRun that is in neither its status nor the caches.
+// activeRun holds the memory-only state of a TaskRun that has not completed.
 type activeRun struct {
-	isOrphan bool
-	// startedAttempts prevents steps from running twice if a pod is deleted before the status shows
-	// its start. Events of earlier attempts, and of earlier runs with this name, can arrive late.
+	isUncached bool
+	// startedAttempts lists the attempts whose pod was seen running. It keeps steps from running
+	// twice if a pod is deleted before the run's status shows the start. It is a list because pod
+	// events for earlier attempts, or for earlier runs with this name, can arrive late.
 	startedAttempts []attemptID
-	// After a pod is rejected, watch events do not trigger another create before retryAt.
+	// rejectedAttempt is the attempt whose pod was rejected. Creation is retried at retryCreateAt.
 	rejectedAttempt attemptID
-	retryAt         time.Time
+	retryCreateAt   time.Time
 	secrets         cachedSecrets
-	events          plan.EventCheck
+	lastEventCheck  plan.EventCheck
 }
 
 func (a *activeRun) markStarted(attempt attemptID) {
@@ -60,24 +63,24 @@ func (a *activeRun) markStarted(attempt attemptID) {
 	}
 }
 
-// settledRun marks a version of a completed run that needs no more work.
-type settledRun struct {
+// finishedRun identifies the resource version at which a completed run needed no more work.
+type finishedRun struct {
 	resourceVersion string
-	missingPod      string    // the run's pod, if it was not in the cache
-	foreignPod      types.UID // another owner's pod that had that name
+	missingPodName  string    // the name of the run's pod, if that pod was not in the cache
+	foreignPodUID   types.UID // the UID of another owner's pod that had the same name as the run's pod
 }
 
 type attemptID struct {
-	run types.UID
-	pod string
+	runUID  types.UID
+	podName string
 }
 
 func currentAttempt(run *crds.TaskRun) attemptID { return attemptID{run.UID, layout.PodName(run)} }
 
-// cachedSecrets describes the purpose of each Secret. It never holds a Secret's data.
+// cachedSecrets caches how steps use a ServiceAccount's Secrets. It holds no Secret data.
 type cachedSecrets struct {
 	attempt     attemptID
-	names       []string
+	secretNames []string
 	credentials []pod.Credential
 	expires     time.Time
 }
@@ -93,8 +96,7 @@ func (m *runStore) putLocked(key types.NamespacedName, r runRecord) {
 	}
 }
 
-// get returns a copy of a run's state.
-func (m *runStore) get(key types.NamespacedName) (state activeRun) {
+func (m *runStore) getActiveState(key types.NamespacedName) (state activeRun) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if active := m.records[key].active; active != nil {
@@ -103,7 +105,7 @@ func (m *runStore) get(key types.NamespacedName) (state activeRun) {
 	return state
 }
 
-func (m *runStore) update(key types.NamespacedName, change func(*activeRun)) {
+func (m *runStore) updateActiveState(key types.NamespacedName, change func(*activeRun)) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	r := m.records[key]
@@ -114,114 +116,114 @@ func (m *runStore) update(key types.NamespacedName, change func(*activeRun)) {
 	change(r.active)
 }
 
-// freeActiveState frees the state that only a running TaskRun needs. It keeps the started attempts
-// of other runs with the same name, because the run may have been recreated already.
+// freeActiveState frees the state that only a running TaskRun needs. If the run has already been
+// recreated with another UID, the new run's started attempts are kept.
 func (m *runStore) freeActiveState(key types.NamespacedName, uid types.UID) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if active := m.records[key].active; active != nil {
-		active.startedAttempts = slices.DeleteFunc(active.startedAttempts, func(a attemptID) bool { return a.run == uid })
-		m.orphanLocked(key)
+		active.startedAttempts = slices.DeleteFunc(active.startedAttempts, func(a attemptID) bool { return a.runUID == uid })
+		m.keepOnlyStartedAttemptsLocked(key)
 	}
 }
 
-// markUncached deletes a run's record, or keeps it as an orphan.
+// markUncached deletes the record of a run that is not cached, except for its started attempts.
 func (m *runStore) markUncached(key types.NamespacedName) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.putLocked(key, runRecord{active: m.records[key].active})
-	m.orphanLocked(key)
+	m.keepOnlyStartedAttemptsLocked(key)
 }
 
-// orphanLocked frees a run's active state, except for its started attempts.
-func (m *runStore) orphanLocked(key types.NamespacedName) {
+func (m *runStore) keepOnlyStartedAttemptsLocked(key types.NamespacedName) {
 	active := m.records[key].active
 	if active == nil || len(active.startedAttempts) == 0 {
-		m.putLocked(key, runRecord{settled: m.records[key].settled})
+		m.putLocked(key, runRecord{finished: m.records[key].finished})
 		return
 	}
-	if active.isOrphan {
+	if active.isUncached {
 		return
 	}
-	*active = activeRun{isOrphan: true, startedAttempts: active.startedAttempts}
-	m.orphans = append(slices.DeleteFunc(m.orphans, func(k types.NamespacedName) bool { return k == key }), key)
-	if len(m.orphans) > maxOrphans {
-		if oldest := m.records[m.orphans[0]].active; oldest != nil && oldest.isOrphan {
-			delete(m.records, m.orphans[0])
+	*active = activeRun{isUncached: true, startedAttempts: active.startedAttempts}
+	m.uncachedRuns = append(slices.DeleteFunc(m.uncachedRuns, func(k types.NamespacedName) bool { return k == key }), key)
+	if len(m.uncachedRuns) > maxUncachedRuns {
+		if oldest := m.records[m.uncachedRuns[0]].active; oldest != nil && oldest.isUncached {
+			delete(m.records, m.uncachedRuns[0])
 		}
-		m.orphans = slices.Delete(m.orphans, 0, 1)
+		m.uncachedRuns = slices.Delete(m.uncachedRuns, 0, 1)
 	}
 }
 
-// sync copies state in both directions between the record and o, which is nil for a missing run.
-func (m *runStore) sync(key types.NamespacedName, o *observation) {
+// syncObservation records whether the observed pod has started, and copies the recorded pod start
+// and pod events into o. A nil o means that the run does not exist.
+func (m *runStore) syncObservation(key types.NamespacedName, o *observation) {
 	switch {
 	case o == nil:
 		m.markUncached(key)
 	case o.Run.IsDone():
 		m.freeActiveState(key, o.Run.UID)
 	default:
-		m.update(key, func(a *activeRun) {
-			a.isOrphan = false
+		m.updateActiveState(key, func(a *activeRun) {
+			a.isUncached = false
 			attempt := currentAttempt(o.Run)
 			if o.Pod != nil {
-				a.retryAt, a.secrets = time.Time{}, cachedSecrets{}
-				if runUIDOf(o.Pod) == attempt.run && status.PodStarted(o.Pod) {
+				a.retryCreateAt, a.secrets = time.Time{}, cachedSecrets{}
+				if runUIDOf(o.Pod) == attempt.runUID && status.PodStarted(o.Pod) {
 					a.markStarted(attempt)
-					a.events = plan.EventCheck{}
+					a.lastEventCheck = plan.EventCheck{}
 				}
-				o.Events = a.events
+				o.Events = a.lastEventCheck
 			}
 			o.StartObserved = slices.Contains(a.startedAttempts, attempt)
 		})
 	}
 }
 
-func (m *runStore) recordRejection(key types.NamespacedName, o *observation, result reconcile.Result) {
+func (m *runStore) recordCreateBackoff(key types.NamespacedName, o *observation, result reconcile.Result) {
 	if o.CreateErr != nil && result.RequeueAfter > 0 {
-		m.update(key, func(a *activeRun) {
-			a.rejectedAttempt, a.retryAt = currentAttempt(o.Run), time.Now().Add(result.RequeueAfter)
+		m.updateActiveState(key, func(a *activeRun) {
+			a.rejectedAttempt, a.retryCreateAt = currentAttempt(o.Run), time.Now().Add(result.RequeueAfter)
 		})
 	}
 }
 
-// credentials returns the attempt's credentials if these Secrets were read recently.
-func (m *runStore) credentials(run *crds.TaskRun, names []string, now time.Time) ([]pod.Credential, bool) {
-	cached := m.get(runKey(run)).secrets
-	if cached.attempt != currentAttempt(run) || !slices.Equal(cached.names, names) || !now.Before(cached.expires) {
+// cachedCredentials returns the credentials from a recent read of these Secrets for this attempt.
+func (m *runStore) cachedCredentials(run *crds.TaskRun, names []string, now time.Time) ([]pod.Credential, bool) {
+	cached := m.getActiveState(runKey(run)).secrets
+	if cached.attempt != currentAttempt(run) || !slices.Equal(cached.secretNames, names) || !now.Before(cached.expires) {
 		return nil, false
 	}
 	return slices.Clone(cached.credentials), true
 }
 
 func (m *runStore) cacheCredentials(run *crds.TaskRun, names []string, credentials []pod.Credential, now time.Time) {
-	m.update(runKey(run), func(a *activeRun) {
+	m.updateActiveState(runKey(run), func(a *activeRun) {
 		a.secrets = cachedSecrets{currentAttempt(run), names, slices.Clone(credentials), now.Add(credentialsTTL)}
 	})
 }
 
-func (m *runStore) markSettled(key types.NamespacedName, o *observation) {
+func (m *runStore) markFinished(key types.NamespacedName, o *observation) {
 	missing, foreign := o.missingPod()
 	m.freeActiveState(key, o.Run.UID)
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.putLocked(key, runRecord{m.records[key].active, settledRun{o.Run.ResourceVersion, missing, foreign}})
+	m.putLocked(key, runRecord{m.records[key].active, finishedRun{o.Run.ResourceVersion, missing, foreign}})
 }
 
-// settledAt reports whether the run needed no more work at this resource version.
-func (m *runStore) settledAt(key types.NamespacedName, resourceVersion string) (settledRun, bool) {
+// finishedAtVersion reports whether the run needed no more work at this resource version.
+func (m *runStore) finishedAtVersion(key types.NamespacedName, resourceVersion string) (finishedRun, bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	r := m.records[key]
-	ok := resourceVersion != "" && r.settled.resourceVersion == resourceVersion
+	ok := resourceVersion != "" && r.finished.resourceVersion == resourceVersion
 	if !ok {
 		m.putLocked(key, runRecord{active: r.active})
 	}
-	return r.settled, ok
+	return r.finished, ok
 }
 
-// PodGone records the last state of a deleted pod. Call it before enqueueing the run, and on a
-// standby too. known reports whether the pod's run is cached. It is safe for concurrent use.
+// PodGone records whether a deleted pod had started. Call it before enqueueing the run, even on a
+// standby replica. known is true if the pod's run is cached. It is safe for concurrent use.
 func (r *Reconciler) PodGone(pod *corev1.Pod, known bool) {
 	key := types.NamespacedName{Namespace: pod.Namespace, Name: pod.Labels[layout.LabelTaskRun]}
 	if controller := metav1.GetControllerOf(pod); controller != nil && controller.Kind == crds.KindTaskRun {
@@ -230,22 +232,22 @@ func (r *Reconciler) PodGone(pod *corev1.Pod, known bool) {
 	if key.Name == "" || runUIDOf(pod) == "" || !status.PodStarted(pod) {
 		return
 	}
-	r.runStates.update(key, func(a *activeRun) { a.markStarted(attemptID{runUIDOf(pod), pod.Name}) })
+	r.runStates.updateActiveState(key, func(a *activeRun) { a.markStarted(attemptID{runUIDOf(pod), pod.Name}) })
 	if !known {
 		r.runStates.markUncached(key)
 	}
 }
 
-// Forget frees the state of a completed or deleted run. Call it on a standby too. It is safe for
-// concurrent use.
+// Forget frees the in-memory state of a completed or deleted run. Standby replicas must call it
+// too. It is safe for concurrent use.
 func (r *Reconciler) Forget(key types.NamespacedName, uid types.UID) {
 	r.runStates.freeActiveState(key, uid)
 }
 
-// RunEnded is [Reconciler.Forget] for every run with this name. Prefer Forget, which is also
-// correct when the run has been recreated.
+// RunEnded frees the in-memory state of every run with this name. Prefer [Reconciler.Forget], which
+// leaves the state of a recreated run intact.
 func (r *Reconciler) RunEnded(key types.NamespacedName) {
-	r.runStates.update(key, func(a *activeRun) { a.startedAttempts = nil })
+	r.runStates.updateActiveState(key, func(a *activeRun) { a.startedAttempts = nil })
 	r.runStates.freeActiveState(key, "")
 }
 
@@ -273,8 +275,8 @@ func (o *observation) isFinalPlan(p plan.Plan) bool {
 	return !o.OwnsPod() || o.Pod.Status.Phase == corev1.PodSucceeded || o.Pod.Status.Phase == corev1.PodFailed
 }
 
-// missingPod returns the name of the run's pod if that pod is deleted or not cached yet. foreignUID
-// identifies another owner's pod with the same name.
+// missingPod returns the name of the run's pod if that pod is deleted or not cached yet. If another
+// owner's pod has that name, foreignUID is its UID.
 func (o *observation) missingPod() (name string, foreignUID types.UID) {
 	if o.OwnsPod() {
 		return "", ""
@@ -285,16 +287,17 @@ func (o *observation) missingPod() (name string, foreignUID types.UID) {
 	return layout.PodName(o.Run), foreignUID
 }
 
-// isSettled reports whether this version of a run needs no work. A run that settled without its pod
-// is reconciled again if the pod reaches the cache, because the pod may need stopping.
-func (r *Reconciler) isSettled(key types.NamespacedName, run types.UID, resourceVersion string) bool {
-	settled, ok := r.runStates.settledAt(key, resourceVersion)
+// needsNoMoreWork reports whether this version of a completed run can be skipped. It returns false
+// if the run's pod has reached the cache since the last reconcile, because the pod may need
+// stopping.
+func (r *Reconciler) needsNoMoreWork(key types.NamespacedName, run types.UID, resourceVersion string) bool {
+	settled, ok := r.runStates.finishedAtVersion(key, resourceVersion)
 	if ok {
-		r.runStates.freeActiveState(key, run) // PodGone may have added state since the run settled
+		r.runStates.freeActiveState(key, run) // PodGone may have added state since the run's last reconcile
 	}
-	if !ok || settled.missingPod == "" {
+	if !ok || settled.missingPodName == "" {
 		return ok
 	}
-	uid, _, cached := r.parts.Caches.KnownPod(types.NamespacedName{Namespace: key.Namespace, Name: settled.missingPod})
-	return !cached || uid == settled.foreignPod
+	uid, _, cached := r.deps.Caches.KnownPod(types.NamespacedName{Namespace: key.Namespace, Name: settled.missingPodName})
+	return !cached || uid == settled.foreignPodUID
 }

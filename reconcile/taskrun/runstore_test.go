@@ -33,7 +33,7 @@ func TestStandbyRecordsStartedAttempts(t *testing.T) {
 	var r Reconciler
 	r.PodGone(pod, true)
 	o := &observation{Observation: plan.Observation{Run: run}}
-	if r.runStates.sync(key, o); !o.StartObserved {
+	if r.runStates.syncObservation(key, o); !o.StartObserved {
 		t.Error("the pod had begun, and nobody remembers")
 	}
 	r.RunEnded(key)
@@ -63,19 +63,19 @@ func TestStartOfUncachedRunIsRecorded(t *testing.T) {
 	_, _, gone := begun("gone")
 	r.PodGone(gone, false)
 	r.PodGone(latePod, false)
-	r.runStates.sync(late, nil) // a reconcile that finds no run does not forget it either
+	r.runStates.syncObservation(late, nil) // a reconcile that finds no run does not forget it either
 	o := &observation{Observation: plan.Observation{Run: lateRun}}
-	if r.runStates.sync(late, o); !o.StartObserved {
+	if r.runStates.syncObservation(late, o); !o.StartObserved {
 		t.Error("the pod had begun, and nobody remembers")
 	}
-	for i := range maxOrphans {
+	for i := range maxUncachedRuns {
 		_, _, pod := begun(fmt.Sprint(i))
 		r.PodGone(pod, false)
 	}
-	if n := len(r.runStates.records); n > maxOrphans+1 {
+	if n := len(r.runStates.records); n > maxUncachedRuns+1 {
 		t.Errorf("%d runs are remembered that nobody knows", n)
 	}
-	if r.runStates.sync(late, o); !o.StartObserved {
+	if r.runStates.syncObservation(late, o); !o.StartObserved {
 		t.Error("a run that is known by now made room for others")
 	}
 	if _, seen := r.runStates.records[types.NamespacedName{Namespace: "ci", Name: "gone"}]; seen {
@@ -96,16 +96,16 @@ func TestRenewedOrphanIsEvictedLast(t *testing.T) {
 	key := types.NamespacedName{Namespace: "ci", Name: "again"}
 	r.PodGone(pod("again"), false)
 	r.PodGone(pod("0"), false)
-	r.runStates.sync(key, &observation{Observation: plan.Observation{Run: &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "again", UID: "uid-again"}}}})
+	r.runStates.syncObservation(key, &observation{Observation: plan.Observation{Run: &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "again", UID: "uid-again"}}}})
 	r.PodGone(pod("again"), false)
-	for i := range maxOrphans { // the first one is noted, and makes room for the last one
+	for i := range maxUncachedRuns { // the first one is noted, and makes room for the last one
 		r.PodGone(pod(fmt.Sprint(i)), false)
 	}
-	if _, seen := r.runStates.records[key]; !seen || len(r.runStates.records) != maxOrphans {
+	if _, seen := r.runStates.records[key]; !seen || len(r.runStates.records) != maxUncachedRuns {
 		t.Errorf("it stays: %t, and %d are remembered", seen, len(r.runStates.records))
 	}
 	r.PodGone(pod("one more"), false)
-	if _, seen := r.runStates.records[key]; seen || len(r.runStates.records) != maxOrphans {
+	if _, seen := r.runStates.records[key]; seen || len(r.runStates.records) != maxUncachedRuns {
 		t.Errorf("it is still there: %t, and %d are remembered", seen, len(r.runStates.records))
 	}
 }
@@ -134,7 +134,7 @@ func TestStartSeenOnlyInCacheIsRecorded(t *testing.T) {
 	if err := r.observePod(t.Context(), true, o); err != nil || o.Pod != nil {
 		t.Fatalf("observed %v: %v", o.Pod, err)
 	}
-	if r.runStates.sync(key, o); !o.StartObserved {
+	if r.runStates.syncObservation(key, o); !o.StartObserved {
 		t.Error("the pod that had begun would be made again")
 	}
 }
@@ -153,10 +153,12 @@ func TestLateEventsDoNotEraseAStartedAttempt(t *testing.T) {
 	old.Status.Conditions = crds.Conditions{{Type: crds.ConditionSucceeded, Status: corev1.ConditionTrue}}
 	key := runKey(run)
 	for name, event := range map[string]func(*Reconciler){
-		"old run deleted":    func(r *Reconciler) { r.Forget(key, old.UID) },
-		"old run reconciled": func(r *Reconciler) { r.runStates.sync(key, &observation{Observation: plan.Observation{Run: old}}) },
+		"old run deleted": func(r *Reconciler) { r.Forget(key, old.UID) },
+		"old run reconciled": func(r *Reconciler) {
+			r.runStates.syncObservation(key, &observation{Observation: plan.Observation{Run: old}})
+		},
 		"old run settled": func(r *Reconciler) {
-			r.runStates.markSettled(key, &observation{Observation: plan.Observation{Run: old}})
+			r.runStates.markFinished(key, &observation{Observation: plan.Observation{Run: old}})
 		},
 		"old run's pod deleted":   func(r *Reconciler) { r.PodGone(startedPod("build-pod", "old"), false) },
 		"earlier attempt deleted": func(r *Reconciler) { r.PodGone(startedPod("build-pod", "new"), true) },
@@ -165,7 +167,7 @@ func TestLateEventsDoNotEraseAStartedAttempt(t *testing.T) {
 		r.PodGone(startedPod("build-pod-retry1", "new"), false)
 		event(&r)
 		o := &observation{Observation: plan.Observation{Run: run}}
-		if r.runStates.sync(key, o); !o.StartObserved {
+		if r.runStates.syncObservation(key, o); !o.StartObserved {
 			t.Errorf("%s: the started attempt would run again", name)
 		}
 	}
@@ -180,7 +182,7 @@ func (podless) GetPod(_ context.Context, key types.NamespacedName) (*corev1.Pod,
 
 func isActive(r runRecord) bool { return r.active != nil }
 
-func isSettled(r runRecord) bool { return r.settled != settledRun{} }
+func isSettled(r runRecord) bool { return r.finished != finishedRun{} }
 
 func (m *runStore) count(match func(runRecord) bool) (n int) {
 	for _, r := range m.records {
@@ -210,11 +212,11 @@ func TestStartIsRecordedForPodWithoutOwner(t *testing.T) {
 		}
 		var seen, gone Reconciler
 		key := types.NamespacedName{Namespace: run.Namespace, Name: run.Name}
-		seen.runStates.sync(key, &observation{Observation: plan.Observation{Run: run, Pod: pod}})
+		seen.runStates.syncObservation(key, &observation{Observation: plan.Observation{Run: run, Pod: pod}})
 		gone.PodGone(pod, true)
 		for how, r := range map[string]*Reconciler{"was looked at": &seen, "was told to be gone": &gone} {
 			o := &observation{Observation: plan.Observation{Run: run}}
-			if r.runStates.sync(key, o); !o.StartObserved {
+			if r.runStates.syncObservation(key, o); !o.StartObserved {
 				t.Errorf("%s: the pod %s, and nobody remembers that it had begun", what, how)
 			}
 		}

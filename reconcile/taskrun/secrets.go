@@ -17,19 +17,19 @@ import (
 
 // A secretReader reads the Secrets that a run's pod and image lookups need.
 type secretReader struct {
-	parts       *Parts
+	deps        *Parts
 	runStates   *runStore
 	recordEvent func(run *crds.TaskRun, eventType, reason, message string)
 }
 
 func (r *Reconciler) secretReader() secretReader {
-	return secretReader{&r.parts, &r.runStates, r.runs.Event}
+	return secretReader{&r.deps, &r.runStates, r.runClient.Event}
 }
 
 // observeCredentials finds the git and registry credentials of the pod's ServiceAccount. It makes
 // one API call per listed Secret; since Kubernetes 1.24 most ServiceAccounts list none.
 func (s secretReader) observeCredentials(ctx context.Context, o *observation) error {
-	if o.config.DisableCredentials || o.Run.DeletionTimestamp != nil || !o.config.manages(o.Run) {
+	if o.config.DisableCredentials || o.Run.DeletionTimestamp != nil || !o.config.managesRun(o.Run) {
 		return nil
 	}
 	account, err := s.serviceAccount(ctx, o)
@@ -41,11 +41,11 @@ func (s secretReader) observeCredentials(ctx context.Context, o *observation) er
 		return nil
 	}
 	var cached bool
-	if o.Credentials, cached = s.runStates.credentials(o.Run, names, time.Now()); cached {
+	if o.Credentials, cached = s.runStates.cachedCredentials(o.Run, names, time.Now()); cached {
 		return nil
 	}
 	for _, name := range names {
-		secret, err := s.parts.Client.GetSecret(ctx, types.NamespacedName{Namespace: o.Run.Namespace, Name: name})
+		secret, err := s.deps.Client.GetSecret(ctx, types.NamespacedName{Namespace: o.Run.Namespace, Name: name})
 		switch {
 		case apierrors.IsNotFound(err):
 			s.recordEvent(o.Run, corev1.EventTypeWarning, "FailedToRetrieveSecret", fmt.Sprintf("ServiceAccount %q lists Secret %q, which does not exist: create it, or remove the entry", account.Name, name))
@@ -81,7 +81,7 @@ func (s secretReader) pullSecrets(ctx context.Context, o *observation) (secrets 
 		if name.Name == "" { // the kubelet also skips an empty name
 			continue
 		}
-		secret, err := s.parts.Client.GetSecret(ctx, types.NamespacedName{Namespace: o.Run.Namespace, Name: name.Name})
+		secret, err := s.deps.Client.GetSecret(ctx, types.NamespacedName{Namespace: o.Run.Namespace, Name: name.Name})
 		switch {
 		case apierrors.IsNotFound(err):
 			missing = append(missing, o.Run.Namespace+"/"+name.Name)
@@ -97,7 +97,7 @@ func (s secretReader) pullSecrets(ctx context.Context, o *observation) (secrets 
 // serviceAccount returns the pod's ServiceAccount, or nil if it does not exist yet.
 func (s secretReader) serviceAccount(ctx context.Context, o *observation) (*corev1.ServiceAccount, error) {
 	name := cmp.Or(o.Run.Spec.ServiceAccountName, o.config.DefaultServiceAccount, "default")
-	account, _, err := call.Find(ctx, types.NamespacedName{Namespace: o.Run.Namespace, Name: name}, s.parts.Caches.ServiceAccount, s.parts.Client.GetServiceAccount)
+	account, _, err := call.Find(ctx, types.NamespacedName{Namespace: o.Run.Namespace, Name: name}, s.deps.Caches.ServiceAccount, s.deps.Client.GetServiceAccount)
 	if err != nil {
 		return nil, fmt.Errorf("get ServiceAccount: %w", err)
 	}

@@ -19,7 +19,7 @@ import (
 // there twice, or have no name: the first is one secret, the second is none.
 func TestDuplicateAndUnnamedSecretsAreTolerated(t *testing.T) {
 	c := newCluster(t, "metadata: {name: run}\nspec: {serviceAccountName: builder, taskSpec: {steps: [{name: a, image: x, script: x}, {name: b, image: unknown}]}}")
-	c.rec.parts.Images = storyConfig{Images: map[string]storyImage{"unknown": {Entrypoint: []string{"run"}}}}
+	c.rec.deps.Images = storyConfig{Images: map[string]storyImage{"unknown": {Entrypoint: []string{"run"}}}}
 	c.server.accounts = map[string]*corev1.ServiceAccount{"builder": {
 		Secrets:          []corev1.ObjectReference{{Name: "git"}, {}, {Name: "git"}},
 		ImagePullSecrets: []corev1.LocalObjectReference{{}},
@@ -101,7 +101,7 @@ func TestForbiddenSecretFailsTheRunAfterTheGrace(t *testing.T) {
 // Likewise the secret with which what an image runs is looked up.
 func TestForbiddenPullSecretIsReported(t *testing.T) {
 	c := newCluster(t, "metadata: {name: run}\nspec: {podTemplate: {imagePullSecrets: [{name: pull}]}, taskSpec: {steps: [{name: a, image: private}]}}")
-	c.rec.parts.Images = storyConfig{Images: map[string]storyImage{"private": {Entrypoint: []string{"run"}}}}
+	c.rec.deps.Images = storyConfig{Images: map[string]storyImage{"private": {Entrypoint: []string{"run"}}}}
 	c.server.secrets = map[string]*corev1.Secret{"pull": {ObjectMeta: metav1.ObjectMeta{Name: "pull"}}}
 	c.server.forbidSecrets = true
 	result := c.reconcile()
@@ -143,8 +143,8 @@ func TestWaitingRunReadsSecretsOncePerMinute(t *testing.T) {
 		if pod := c.pod(); pod == nil || !strings.Contains(fmt.Sprint(pod.Spec.Containers[0].Args), "-basic-git git=https://x") {
 			t.Errorf("the pod has not what was read before: %v", pod)
 		}
-		if len(c.rec.runStates.get(c.key()).secrets.names) != 0 {
-			t.Errorf("of a run that does not wait any more %v is remembered", c.rec.runStates.get(c.key()).secrets.names)
+		if len(c.rec.runStates.getActiveState(c.key()).secrets.secretNames) != 0 {
+			t.Errorf("of a run that does not wait any more %v is remembered", c.rec.runStates.getActiveState(c.key()).secrets.secretNames)
 		}
 	})
 }

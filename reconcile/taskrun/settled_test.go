@@ -86,7 +86,7 @@ func TestPodThatReachesCacheLateIsStopped(t *testing.T) {
 		if n := c.asked("stop pod"); n != 1 {
 			t.Errorf("the pod was stopped %d times when it had come", n)
 		}
-		if name := c.rec.runStates.records[c.key()].settled.missingPod; c.rec.runStates.count(isSettled) != 1 || name != "" {
+		if name := c.rec.runStates.records[c.key()].finished.missingPodName; c.rec.runStates.count(isSettled) != 1 || name != "" {
 			t.Errorf("%d runs are settled, without %q", c.rec.runStates.count(isSettled), name)
 		}
 	})
@@ -138,7 +138,7 @@ func TestCompletedRunRereadsPodBeforeDeletion(t *testing.T) {
 					c.server.run.Status.Conditions.Set(status.Failed(reason, "x"), time.Now())
 					c.server.store(c.server.run)
 					c.restart()
-					c.rec.parts.Settings = func(to *Config) { to.KeepPodOnCancel = true }
+					c.rec.deps.Settings = func(to *Config) { to.KeepPodOnCancel = true }
 					c.server.freeze()
 					c.kubelet(running())
 					if damaged {
@@ -158,7 +158,7 @@ func TestCompletedRunRereadsPodBeforeDeletion(t *testing.T) {
 func TestPodThatStartsDuringDeletionIsKept(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, oneStep)
-		c.rec.parts.Settings = func(to *Config) { to.KeepPodOnCancel = true }
+		c.rec.deps.Settings = func(to *Config) { to.KeepPodOnCancel = true }
 		c.settle(nil)
 		c.server.user([]byte(`{"spec":{"status":"TaskRunCancelled"}}`))
 		c.server.Faults[len(c.server.Calls)+2] = fakeapi.Delayed // after the pod and the run were asked for

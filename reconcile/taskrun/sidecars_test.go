@@ -11,7 +11,7 @@ import (
 func sidecarCluster(t *testing.T, image storyImage, fields string) *cluster {
 	t.Helper()
 	c := configuredCluster(t, Config{}, "taskSpec: {steps: [{name: a, image: x, script: x}], sidecars: [{name: db, image: db, "+fields+"}]}")
-	c.rec.parts.Images = storyConfig{Images: map[string]storyImage{"db": image}}
+	c.rec.deps.Images = storyConfig{Images: map[string]storyImage{"db": image}}
 	c.settle(nil)
 	return c
 }

@@ -19,7 +19,7 @@ import (
 	"millrace/reconcile/taskrun/internal/plan"
 )
 
-// PodSelector selects the pods of TaskRuns. A pod cache may be restricted to it.
+// PodSelector is the label selector for TaskRun pods. The pod cache needs no other pods.
 const PodSelector = layout.LabelTaskRun
 
 // Caches give a reconcile access to cached objects. The functions return a private copy, false for
@@ -31,7 +31,7 @@ type Caches struct {
 	Known func(types.NamespacedName) (uid types.UID, resourceVersion string, ok bool)
 	Task  func(types.NamespacedName) (crds.Task, bool, error)
 	Pod   func(types.NamespacedName) (corev1.Pod, bool, error)
-	// KnownPod is like Known, for pods.
+	// KnownPod returns the UID and resource version of a pod without decoding it.
 	KnownPod func(types.NamespacedName) (uid types.UID, resourceVersion string, ok bool)
 
 	StepAction     func(types.NamespacedName) (crds.StepAction, bool, error)
@@ -40,12 +40,12 @@ type Caches struct {
 	// PreviousNode returns the node that a coscheduling group used last, or "". It may be nil.
 	PreviousNode func(namespace, group string) string
 
-	// TaskRuns and Pods let the gate wait until these caches contain a write.
+	// TaskRuns and Pods are the caches that must reflect a run's writes before its next reconcile.
 	TaskRuns reconcile.Cache
 	Pods     reconcile.Cache
 }
 
-// Head holds the fields that are still read from a TaskRun that cannot be fully decoded.
+// Head holds the fields that are needed to mark a TaskRun as failed if it cannot be fully decoded.
 type Head struct {
 	metav1.ObjectMeta `json:"metadata"`
 
@@ -59,7 +59,7 @@ type Head struct {
 
 // Trace holds optional hooks. The reconciling worker calls them synchronously.
 type Trace struct {
-	// Started is called after an attempt's start is stored. It is not repeated after a restart.
+	// Started is called once an attempt's start time is stored, but not again after a restart.
 	Started func(key types.NamespacedName)
 	// Done is called after this process has stored a run's completion.
 	Done func(Done)
@@ -79,7 +79,7 @@ type Done struct {
 	Reason   string
 	Duration time.Duration // from start to completion
 
-	PipelineRun string // name of the parent; empty for a standalone run
+	PipelineRun string // name of the parent PipelineRun; empty for a standalone run
 }
 
 // Parts are the dependencies of a Reconciler. Recorder, Trace and Settings are optional.
@@ -101,62 +101,62 @@ type Parts struct {
 // Reconciler executes TaskRuns.
 type Reconciler struct {
 	config       Config
-	parts        Parts
-	runs         shell.Runs[crds.TaskRun, *crds.TaskRun]
+	deps         Parts
+	runClient    shell.Runs[crds.TaskRun, *crds.TaskRun]
 	runStates    runStore
 	modeSelector modeSelector
 }
 
 // New returns a Reconciler. It starts no goroutines.
 func New(config Config, parts Parts) *Reconciler {
-	r := &Reconciler{config: config, parts: parts}
+	r := &Reconciler{config: config, deps: parts}
 	tracker := &shell.Tracker{Gate: parts.Gate, Cache: parts.Caches.TaskRuns, Known: parts.Caches.Known}
-	r.runs = shell.Runs[crds.TaskRun, *crds.TaskRun]{
-		Tracker: tracker, Kind: crds.KindTaskRun, Cached: parts.Caches.TaskRun, Head: r.readHead,
+	r.runClient = shell.Runs[crds.TaskRun, *crds.TaskRun]{
+		Tracker: tracker, Kind: crds.KindTaskRun, Cached: parts.Caches.TaskRun, Head: r.readPartialRun,
 		Recorder: parts.Recorder, Started: parts.Trace.Started, Completed: r.traceCompletion,
 	}
-	if parts.Client != nil { // a Reconciler that only receives events needs no client
-		r.runs.Get, r.runs.Patch = parts.Client.GetTaskRun, parts.Client.PatchTaskRun
+	if parts.Client != nil { // Client is nil for a Reconciler that is used only for PodGone and Forget
+		r.runClient.Get, r.runClient.Patch = parts.Client.GetTaskRun, parts.Client.PatchTaskRun
 	}
 	return r
 }
 
-// maxPlans limits the plans in one reconcile. It allows for image lookups, the responses to two
-// creations, a read of the pod, and the final status.
-const maxPlans = 6
+// maxPlansPerReconcile limits how often one reconcile plans. Six plans cover the image lookups, the
+// responses to two create requests, a read of the pod, and the final status write.
+const maxPlansPerReconcile = 6
 
 // Reconcile advances one run as far as possible. It is safe for concurrent use with different keys.
 // An error means that an API call failed and the key should be retried; an invalid run is reported
 // in the run's condition instead.
 func (r *Reconciler) Reconcile(ctx context.Context, key types.NamespacedName) (result reconcile.Result, err error) {
-	uid, version, _ := r.parts.Caches.Known(key)
-	if r.isSettled(key, uid, version) {
+	uid, version, _ := r.deps.Caches.Known(key)
+	if r.needsNoMoreWork(key, uid, version) {
 		return result, nil
 	}
-	if wait := r.runs.DeferIfDeleted(key, uid); wait > 0 {
+	if wait := r.runClient.DeferIfDeleted(key, uid); wait > 0 {
 		return reconcile.Result{RequeueAfter: wait}, nil
 	}
 	o, err := r.observe(ctx, key)
 	if o == nil || err != nil {
-		return r.runs.NotObserved(key, uid), err
+		return r.runClient.NotObserved(key, uid), err
 	}
-	defer func() { r.runStates.recordRejection(key, o, result) }()
-	for range maxPlans {
-		p := r.plan(ctx, key, o)
-		if replan, result, err := r.act(ctx, key, o, p); !replan || err != nil {
+	defer func() { r.runStates.recordCreateBackoff(key, o, result) }()
+	for range maxPlansPerReconcile {
+		p := r.planAndTrace(ctx, key, o)
+		if replan, result, err := r.executePlan(ctx, key, o, p); !replan || err != nil {
 			return result, err
 		}
 	}
 	return reconcile.Result{Requeue: true}, nil
 }
 
-// act performs a plan's actions in order, then its lookups, and stops at the first failure.
-// It returns replan if a response changed the observation.
-func (r *Reconciler) act(ctx context.Context, key types.NamespacedName, o *observation, p plan.Plan) (replan bool, result reconcile.Result, err error) {
+// executePlan performs a plan's actions in order and then its read, and stops at the first failure.
+// replan is true if a response changed the observation, so that the caller must plan again.
+func (r *Reconciler) executePlan(ctx context.Context, key types.NamespacedName, o *observation, p plan.Plan) (replan bool, result reconcile.Result, err error) {
 	uid := o.Run.UID
 	for _, action := range p.Actions {
-		if replan, err = r.execute(ctx, key, o, action); err != nil {
-			result, err = r.runs.WriteFailed(key, uid, actionVerb(action), err)
+		if replan, err = r.executeAction(ctx, key, o, action); err != nil {
+			result, err = r.runClient.WriteFailed(key, uid, describeAction(action), err)
 			return false, result, err
 		}
 		if replan {
@@ -164,23 +164,22 @@ func (r *Reconciler) act(ctx context.Context, key types.NamespacedName, o *obser
 		}
 	}
 	if plan.NeedsRead(p) {
-		return r.readMissingInput(ctx, key, o, p)
+		return r.performPlannedRead(ctx, key, o, p)
 	}
 	return false, reconcile.Result{RequeueAfter: p.Requeue}, nil
 }
 
-// plan calls the pure planner and reports the plan to the log and the trace hooks.
-func (r *Reconciler) plan(ctx context.Context, key types.NamespacedName, o *observation) plan.Plan {
+func (r *Reconciler) planAndTrace(ctx context.Context, key types.NamespacedName, o *observation) plan.Plan {
 	p := makePlan(*o, time.Now(), o.config)
 	if o.isFinalPlan(p) {
-		r.runStates.markSettled(key, o)
+		r.runStates.markFinished(key, o)
 	}
 	klog.FromContext(ctx).V(4).Info("Planned", "plan", p)
-	if r.parts.Trace.Planned != nil {
-		r.parts.Trace.Planned(key, exportPlan(p))
+	if r.deps.Trace.Planned != nil {
+		r.deps.Trace.Planned(key, exportPlan(p))
 	}
-	if len(p.Actions) == 0 && !plan.NeedsRead(p) && r.parts.Trace.Noop != nil {
-		r.parts.Trace.Noop(key)
+	if len(p.Actions) == 0 && !plan.NeedsRead(p) && r.deps.Trace.Noop != nil {
+		r.deps.Trace.Noop(key)
 	}
 	return p
 }

@@ -7,21 +7,21 @@ import "fmt"
 // and the API server 3 MiB.
 const MaxReplaced = 4 << 20
 
-// A Budget tracks the unused part of MaxReplaced. All Sets of one run share a Budget.
-type Budget struct{ remaining int }
+// A Budget tracks how many more bytes may be substituted for a run. All Sets of the run share it.
+type Budget struct{ remainingBytes int }
 
 // NewBudget returns a Budget of MaxReplaced bytes.
-func NewBudget() *Budget { return &Budget{remaining: MaxReplaced} }
+func NewBudget() *Budget { return &Budget{remainingBytes: MaxReplaced} }
 
 // Afford deducts bytes from the budget and reports whether they fit.
 func (b *Budget) Afford(bytes int) bool {
-	b.remaining -= bytes
-	return b.remaining >= 0
+	b.remainingBytes -= bytes
+	return b.remainingBytes >= 0
 }
 
 // Overspent returns an error if the budget has been exceeded.
 func (b *Budget) Overspent() error {
-	if b.remaining >= 0 {
+	if b.remainingBytes >= 0 {
 		return nil
 	}
 	return fmt.Errorf("substituted values are too large, more than %d MiB in total: shorten them, or use them in fewer places", MaxReplaced>>20)

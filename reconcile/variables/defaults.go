@@ -9,22 +9,22 @@ import (
 	"millrace/crds/reference"
 )
 
-// MaxDepth is the longest chain of defaults that refer to each other.
+// MaxDepth limits the length of a chain of param defaults in which each refers to the next.
 const MaxDepth = 1000
 
-// Resolve is Values with references to params replaced in the defaults, in
-// dependency order. Given values are not expanded, other references stay as they
-// are, and the marks of Literal are kept. A cycle is an error that names its params.
+// Resolve returns the param values, like [Values], and also expands param references in the
+// defaults. It does not expand given values or other references, and keeps the markers of
+// [Literal]. A cycle among the defaults is an error that names the params involved.
 func Resolve(specs crds.ParamSpecs, given crds.Params, budget *Budget) (map[string]crds.ParamValue, error) {
 	names := make([]string, len(specs))
 	for i, spec := range specs {
 		names[i] = spec.Name
 	}
-	return newResolver(specs, given, budget).resolveAll(names)
+	return newDefaultsResolver(specs, given, budget).expandDefaults(names)
 }
 
-// ResolveUsed is Resolve for only the params that the strings in body refer to,
-// directly or through defaults. Other defaults are returned unexpanded.
+// ResolveUsed is like Resolve, but expands only the defaults of the params that body refers to,
+// directly or indirectly. Other defaults are returned unexpanded.
 func ResolveUsed(body any, specs crds.ParamSpecs, given crds.Params, budget *Budget) (map[string]crds.ParamValue, error) {
 	var texts []string
 	if _, err := rewriteStrings(body, func(_, s string) string {
@@ -33,33 +33,33 @@ func ResolveUsed(body any, specs crds.ParamSpecs, given crds.Params, budget *Bud
 	}); err != nil {
 		return nil, err
 	}
-	r := newResolver(specs, given, budget)
-	return r.resolveAll(r.dependencies(crds.NewArray(texts...)))
+	r := newDefaultsResolver(specs, given, budget)
+	return r.expandDefaults(r.dependencies(crds.NewArray(texts...)))
 }
 
-type resolver struct {
-	set           Set // the resolved params that a default has referred to
-	values, given map[string]crds.ParamValue
-	resolved      map[string]bool
+type defaultsResolver struct {
+	expandedParams      Set // the expanded values of the params that defaults have referred to so far
+	values, givenValues map[string]crds.ParamValue
+	resolved            map[string]bool
 }
 
-func newResolver(specs crds.ParamSpecs, given crds.Params, budget *Budget) resolver {
-	r := resolver{set: New().Marked(), values: Values(specs, given), given: Values(nil, given), resolved: map[string]bool{}}
-	r.set.Budget = budget
+func newDefaultsResolver(specs crds.ParamSpecs, given crds.Params, budget *Budget) defaultsResolver {
+	r := defaultsResolver{expandedParams: New().Marked(), values: Values(specs, given), givenValues: Values(nil, given), resolved: map[string]bool{}}
+	r.expandedParams.Budget = budget
 	return r
 }
 
-func (r resolver) resolveAll(names []string) (map[string]crds.ParamValue, error) {
+func (r defaultsResolver) expandDefaults(names []string) (map[string]crds.ParamValue, error) {
 	for _, name := range names {
-		if err := r.resolve(name, nil); err != nil {
+		if err := r.expandDefault(name, nil); err != nil {
 			return nil, err
 		}
 	}
-	return r.values, r.set.Overspent()
+	return r.values, r.expandedParams.Overspent()
 }
 
-// resolve expands the default of one param. chain holds the params waiting for it.
-func (r resolver) resolve(name string, chain []string) error {
+// expandDefault expands one param's default. chain is the stack of params being expanded.
+func (r defaultsResolver) expandDefault(name string, chain []string) error {
 	if r.resolved[name] {
 		return nil
 	}
@@ -69,27 +69,27 @@ func (r resolver) resolve(name string, chain []string) error {
 	if len(chain) > MaxDepth {
 		return fmt.Errorf("the default of param %q depends on a chain of more than %d other defaults; shorten the chain", chain[0], MaxDepth)
 	}
-	value := r.defaultPart(name)
+	value := r.valueFromDefault(name)
 	dependencies := r.dependencies(value)
 	chain = append(chain, name)
 	for _, dependency := range dependencies {
-		if err := r.resolve(dependency, chain); err != nil {
+		if err := r.expandDefault(dependency, chain); err != nil {
 			return err
 		}
-		if !r.set.Known("params['" + dependency + "']") {
-			r.set.SetParams(map[string]crds.ParamValue{dependency: r.values[dependency]})
+		if !r.expandedParams.Known("params['" + dependency + "']") {
+			r.expandedParams.SetParams(map[string]crds.ParamValue{dependency: r.values[dependency]})
 		}
 	}
 	if len(dependencies) > 0 {
-		r.values[name] = overlay(r.values[name], r.set.Param(value))
+		r.values[name] = mergeParamValue(r.values[name], r.expandedParams.Param(value))
 	}
 	r.resolved[name] = true
 	return nil
 }
 
-// defaultPart returns the part of a param's value that comes from its default.
-func (r resolver) defaultPart(name string) crds.ParamValue {
-	given, ok := r.given[name]
+// valueFromDefault returns the part of a param's value that comes from its default.
+func (r defaultsResolver) valueFromDefault(name string) crds.ParamValue {
+	given, ok := r.givenValues[name]
 	if !ok {
 		return r.values[name]
 	}
@@ -102,8 +102,8 @@ func (r resolver) defaultPart(name string) crds.ParamValue {
 	return crds.NewObject(keys)
 }
 
-// dependencies returns the known params that a value refers to, sorted.
-func (r resolver) dependencies(value crds.ParamValue) []string {
+// dependencies returns the sorted names of the known params that a value refers to.
+func (r defaultsResolver) dependencies(value crds.ParamValue) []string {
 	var names []string
 	reference.EachOf(value, func(name string) {
 		v, ok := reference.Of("params", strings.TrimPrefix(name, "inputs."))

@@ -7,12 +7,12 @@ import (
 	"millrace/crds/reference"
 )
 
-// These prefixes mark deferred references, which stay in the stored spec: the entrypoint
-// substitutes step results, and pod construction substitutes the retry count.
+// These prefixes identify deferred references, which stay in the stored spec and are substituted
+// later: step results by the entrypoint, and the retry count when the pod is built.
 //
-// A param value can look like a deferred reference but must not become one. So n dollar signs are
-// encoded as 2n-1 before a real reference, and as 2n before a look-alike. In args and env, the
-// kubelet decodes the look-alikes by reducing $$ to $.
+// Text in a param value can look like a deferred reference, but must not be substituted. To tell
+// them apart, n dollar signs are encoded as 2n-1 before a real reference, and as 2n before other
+// text. In args and env, the kubelet decodes that text by reducing $$ to $.
 const (
 	LaterResult  = "(steps."
 	LaterAttempt = "(context.task.retry-count)"
@@ -26,10 +26,10 @@ type Piece struct {
 	Ref  string
 }
 
-// A Draft is a string builder that distinguishes deferred references from look-alikes.
+// A Draft is a string builder that records which $(...) in its text are real deferred references.
 type Draft struct {
 	strings.Builder
-	refOffsets []int // ascending offsets of each reference's "("
+	refOffsets []int // the offset of the "(" of each deferred reference, in ascending order
 }
 
 func (d *Draft) isReferenceAt(offset int) bool {
@@ -37,19 +37,20 @@ func (d *Draft) isReferenceAt(offset int) bool {
 	return found
 }
 
-// Refer writes a deferred reference.
+// Refer appends $(name) to the Draft, and records it as a reference to substitute later.
 func (d *Draft) Refer(name string) {
 	d.WriteByte('$')
 	d.refOffsets = append(d.refOffsets, d.Len())
 	d.WriteString("(" + name + ")")
 }
 
-// Settle returns the string, with the dollar signs before the given prefixes encoded.
+// Settle returns the built string. It encodes the dollar signs before the given prefixes, so that
+// [Split] can tell real references from text that only looks like one.
 func (d *Draft) Settle(prefixes []string) string {
 	text := d.String()
 	var out strings.Builder
 	from := 0
-	forEachDeferred(text, prefixes, func(offset, dollars int) {
+	forEachDeferredPrefix(text, prefixes, func(offset, dollars int) {
 		out.WriteString(text[from:offset])
 		extra := dollars
 		if d.isReferenceAt(offset) {
@@ -65,8 +66,8 @@ func (d *Draft) Settle(prefixes []string) string {
 	return out.String()
 }
 
-// forEachDeferred visits every "(" that follows a "$" and starts one of the prefixes.
-func forEachDeferred(text string, prefixes []string, visit func(offset, dollars int)) {
+// forEachDeferredPrefix visits every "(" that follows a "$" and starts one of the prefixes.
+func forEachDeferredPrefix(text string, prefixes []string, visit func(offset, dollars int)) {
 	for offset := 0; len(prefixes) > 0; offset++ {
 		next := strings.IndexByte(text[offset:], '(')
 		if next < 0 {
@@ -87,22 +88,22 @@ func hasDeferredPrefix(text, prefix string) bool {
 	return strings.HasPrefix(text, prefix)
 }
 
-// Split decodes the output of [Draft.Settle] and restores the original dollar signs.
+// Split splits the output of [Draft.Settle] into deferred references and decoded literal text.
 func Split(text string, prefixes []string) []Piece {
-	return splitDeferred(text, prefixes, func(dollars int) int { return dollars / 2 })
+	return splitAtDeferredReferences(text, prefixes, func(dollars int) int { return dollars / 2 })
 }
 
 // SplitForKubelet is like Split, but leaves the dollar signs for the kubelet to decode.
 func SplitForKubelet(text string, prefixes []string) []Piece {
-	return splitDeferred(text, prefixes, func(dollars int) int { return dollars })
+	return splitAtDeferredReferences(text, prefixes, func(dollars int) int { return dollars })
 }
 
-func splitDeferred(text string, prefixes []string, dollarsToKeep func(dollars int) int) []Piece {
+func splitAtDeferredReferences(text string, prefixes []string, dollarsToKeep func(dollars int) int) []Piece {
 	var pieces []Piece
 	var literal strings.Builder
 	from := 0
-	forEachDeferred(text, prefixes, func(offset, dollars int) {
-		if offset-dollars < from { // inside a reference
+	forEachDeferredPrefix(text, prefixes, func(offset, dollars int) {
+		if offset-dollars < from { // skip a match inside the previous reference
 			return
 		}
 		literal.WriteString(text[from : offset-dollars])
@@ -133,7 +134,7 @@ func RefersLater(text string) bool {
 	return slices.ContainsFunc(SplitForKubelet(text, []string{LaterResult}), func(p Piece) bool { return p.Ref != "" })
 }
 
-// AttemptNumber is a Replacer for the deferred $(context.task.retry-count).
+// AttemptNumber is a Replacer that substitutes its own value for $(context.task.retry-count).
 type AttemptNumber string
 
 // Text substitutes the retry count in s.
@@ -157,5 +158,5 @@ func (n AttemptNumber) Elements(s string) []string { return []string{n.Text(s)} 
 // In returns n, because the retry count is the same in every field.
 func (n AttemptNumber) In(string) Replacer { return n }
 
-// Overspent returns nil, because the number is shorter than its reference.
+// Overspent always returns nil, because substituting the retry count never makes a string longer.
 func (n AttemptNumber) Overspent() error { return nil }

@@ -15,7 +15,7 @@ func (v Set) Expression(s string) (string, error) {
 	for more := true; more; {
 		var before, name string
 		before, name, s, more = reference.Next(s)
-		out.WriteString(v.output(before))
+		out.WriteString(v.stripMarkersUnlessKept(before))
 		place = place.After(Plain(before))
 		if !more {
 			break
@@ -34,19 +34,19 @@ func (v Set) writeCELValue(out *Draft, name string, place expression.Place) erro
 	case v.AttemptLater && "("+name+")" == LaterAttempt:
 		out.Refer(name)
 		return nil
-	case reference.IsStepResult(name) && !isMarked(name):
+	case reference.IsStepResult(name) && !hasLiteralMarker(name):
 		out.Refer(name)
 		return nil
 	case !known:
-		v.recordFault(name)
-		out.WriteString("$(" + v.output(name) + ")")
+		v.recordInvalidReference(name)
+		out.WriteString("$(" + v.stripMarkersUnlessKept(name) + ")")
 		return nil
 	}
 	literal, err := place.Literal(Plain(value))
 	if err != nil {
 		return fmt.Errorf("when.cel: $(%s) %w", name, err)
 	}
-	if v.keepMarks && isMarked(value) {
+	if v.keepLiteralMarkers && hasLiteralMarker(value) {
 		literal = Literal(literal)
 	}
 	if v.Budget.Afford(len(literal)) {

@@ -6,51 +6,51 @@ import (
 	"millrace/crds"
 )
 
-// marker breaks a reference: "$" + marker + "(x)" is not one, and a name that
-// contains the marker matches no variable. It consists of two Unicode
-// noncharacters and exists only in memory; Seal removes it before a write.
+// literalMarker is inserted into text to prevent substitution: "$" + literalMarker + "(x)" is not a
+// reference, and a name that contains it matches no variable. It consists of two Unicode
+// noncharacters and exists only in memory. Seal removes it before a write.
 const (
-	markerStart = "\uFDD0"
-	marker      = markerStart + "\uFDD1"
+	literalMarkerStart = "\uFDD0"
+	literalMarker      = literalMarkerStart + "\uFDD1"
 )
 
-// Literal marks a string that a step produced. No substitution expands any part
-// of it, whatever it is concatenated with.
+// Literal protects a string, such as a step's result, from substitution by inserting markers. No
+// part of the string is expanded, whatever it is concatenated with.
 func Literal(s string) string {
-	s = strings.ReplaceAll(s, markerStart, markerStart+marker) // a marker in the input survives Plain
-	s = marker + strings.ReplaceAll(s, "$(", "$"+marker+"(")
+	s = strings.ReplaceAll(s, literalMarkerStart, literalMarkerStart+literalMarker) // escape marker characters in the input, so that Plain restores them
+	s = literalMarker + strings.ReplaceAll(s, "$(", "$"+literalMarker+"(")
 	if strings.HasSuffix(s, "$") {
-		s += marker
+		s += literalMarker
 	}
 	return s
 }
 
-// Plain removes the marks that Literal added.
-func Plain(s string) string { return strings.ReplaceAll(s, marker, "") }
+// Plain removes the markers that [Literal] inserted to prevent substitution.
+func Plain(s string) string { return strings.ReplaceAll(s, literalMarker, "") }
 
 // LiteralValue applies Literal to every string of a value.
-func LiteralValue(value crds.ParamValue) crds.ParamValue { return mapValue(value, Literal) }
+func LiteralValue(value crds.ParamValue) crds.ParamValue { return mapParamStrings(value, Literal) }
 
 // PlainValue applies Plain to every string of a value.
-func PlainValue(value crds.ParamValue) crds.ParamValue { return mapValue(value, Plain) }
+func PlainValue(value crds.ParamValue) crds.ParamValue { return mapParamStrings(value, Plain) }
 
-// Marked returns a Set whose output keeps the marks of Literal. Use it for output
-// that is substituted again or passed to Seal. Any other Set removes the marks.
+// Marked returns a Set whose output keeps the markers that [Literal] inserted. Use it for output
+// that is substituted again or passed to Seal. Any other Set removes the markers.
 func (v Set) Marked() Set {
-	v.keepMarks = true
+	v.keepLiteralMarkers = true
 	return v
 }
 
-func (v Set) output(s string) string {
-	if v.keepMarks {
+func (v Set) stripMarkersUnlessKept(s string) string {
+	if v.keepLiteralMarkers {
 		return s
 	}
 	return Plain(s)
 }
 
-func isMarked(s string) bool { return strings.Contains(s, marker) }
+func hasLiteralMarker(s string) bool { return strings.Contains(s, literalMarker) }
 
-func mapValue(value crds.ParamValue, f func(string) string) crds.ParamValue {
+func mapParamStrings(value crds.ParamValue, f func(string) string) crds.ParamValue {
 	switch value.Type {
 	case crds.ParamTypeArray:
 		elements := make([]string, len(value.ArrayVal))

@@ -27,7 +27,7 @@ func specWithParam(value string) crds.TaskRunSpec {
 
 // A result reaches a child's step unchanged, while the author's variable next to it is expanded.
 func FuzzLiteral(f *testing.F) {
-	for _, result := range []string{"", "path", "$(path)", "$", "(path)", "$(", "$$(path)", "$" + marker + "(path)", markerStart} {
+	for _, result := range []string{"", "path", "$(path)", "$", "(path)", "$(", "$$(path)", "$" + literalMarker + "(path)", literalMarkerStart} {
 		f.Add(result)
 	}
 	f.Fuzz(func(t *testing.T, result string) {
@@ -67,7 +67,7 @@ func TestUnsealFailsClosed(t *testing.T) {
 }
 
 func TestSealLimit(t *testing.T) {
-	if _, err := Seal(&metav1.ObjectMeta{}, specWithParam(Literal(strings.Repeat("$(", maxLiteralsBytes)))); err == nil {
+	if _, err := Seal(&metav1.ObjectMeta{}, specWithParam(Literal(strings.Repeat("$(", maxLiteralsAnnotationBytes)))); err == nil {
 		t.Error("an oversized annotation was accepted")
 	}
 }

@@ -22,12 +22,12 @@ func Values(specs crds.ParamSpecs, given crds.Params) map[string]crds.ParamValue
 		}
 	}
 	for _, param := range given {
-		values[param.Name] = overlay(values[param.Name], param.Value)
+		values[param.Name] = mergeParamValue(values[param.Name], param.Value)
 	}
 	return values
 }
 
-func overlay(base, override crds.ParamValue) crds.ParamValue {
+func mergeParamValue(base, override crds.ParamValue) crds.ParamValue {
 	if base.Type != crds.ParamTypeObject || override.Type != crds.ParamTypeObject {
 		return override
 	}
@@ -57,10 +57,11 @@ func Check(specs crds.ParamSpecs, given crds.Params) error {
 	if len(wrongType) > 0 {
 		return fmt.Errorf("param types don't match the user-specified type: %s", wrongType)
 	}
-	return checkKeys(specs, given)
+	return checkObjectKeys(specs, given)
 }
 
-// matchesType accepts a whole reference, such as $(tasks.x.results.y[*]), for any type.
+// matchesType reports whether value has the wanted type. A string that is a single reference, such
+// as $(tasks.x.results.y[*]), matches any type.
 func matchesType(want crds.ParamType, value crds.ParamValue) bool {
 	got := value.Type
 	if got == "" {
@@ -73,7 +74,7 @@ func matchesType(want crds.ParamType, value crds.ParamValue) bool {
 	return got == crds.ParamTypeString && reference
 }
 
-func checkKeys(specs crds.ParamSpecs, given crds.Params) error {
+func checkObjectKeys(specs crds.ParamSpecs, given crds.Params) error {
 	values := Values(specs, given)
 	missing := map[string][]string{}
 	for _, spec := range specs {
@@ -93,13 +94,13 @@ func checkKeys(specs crds.ParamSpecs, given crds.Params) error {
 	return nil
 }
 
-// SetParams registers each value under every syntax that Tekton accepts.
+// SetParams adds each param to v under all of its spellings, such as params.x and params['x'].
 func (v Set) SetParams(values map[string]crds.ParamValue) {
 	for name, value := range values {
 		for _, spelling := range reference.Spellings("params", name) {
 			v.SetParam(spelling, value)
 		}
-		v.SetParam("inputs.params."+name, value) // predates v1beta1, but the Tekton catalog still uses it
+		v.SetParam("inputs.params."+name, value) // this syntax predates v1beta1, but the Tekton catalog still uses it
 	}
 }
 

@@ -2,9 +2,9 @@ package variables
 
 import "millrace/crds"
 
-// Passes replaces a task's variables in Tekton's order: params first, then all
-// others. A param's value may therefore contain a context or path variable, and a
-// param may be part of another variable's name. Literal text survives both passes.
+// Passes substitutes a task's variables in two passes, as Tekton does: params first, then all
+// others. A param's value may therefore contain a context or path variable, and a param may be part
+// of another variable's name. Neither pass expands [Literal] text.
 type Passes struct {
 	Params, Others Set
 }
@@ -12,7 +12,7 @@ type Passes struct {
 // Text replaces the references of a string.
 func (p Passes) Text(s string) string { return p.Others.Text(p.Params.Marked().Text(s)) }
 
-// Elements replaces the references of one element of a list, spreading an array.
+// Elements substitutes one list element. A reference to a whole array yields several elements.
 func (p Passes) Elements(s string) []string {
 	elements := p.Params.Marked().Elements(s)
 	for i := range elements {
@@ -30,7 +30,7 @@ func (p Passes) Expression(s string) (string, error) {
 	return p.Others.forField("when").Expression(s)
 }
 
-// In returns the Replacer for a field.
+// In returns the Replacer to use inside the named JSON field.
 func (p Passes) In(field string) Replacer {
 	p.Others = p.Others.forField(field)
 	return p

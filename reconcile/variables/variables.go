@@ -29,29 +29,29 @@ import (
 // rescanned, so the value "$(params.token)" does not expand to the token.
 type Set struct {
 	Strings map[string]string
-	Arrays  map[string][]string          // keyed by the reference without "[*]"
-	Objects map[string]map[string]string // keyed like Arrays; only a param value can be a whole object
+	Arrays  map[string][]string          // array values, keyed by the reference without "[*]"
+	Objects map[string]map[string]string // object values, keyed by the reference without "[*]"; substituted whole only into a param value
 	Results map[string]string            // maps a param to the step result passed to it, such as steps.a.results.b
 	Faults  *Faults                      // collects invalid references; may be nil
-	Budget  *Budget                      // never nil
+	Budget  *Budget                      // limits the substituted bytes; never nil
 
-	Encoded      bool // the values were encoded by Draft.Settle
-	AttemptLater bool // defers the retry count, for a run with retries
-	TakesResults bool // the current field accepts step results
-	OfSteps      bool // the input contains steps, so some fields accept step results
+	Encoded      bool // the values come from Draft.Settle, so they may contain deferred references
+	AttemptLater bool // leave $(context.task.retry-count) unsubstituted until each attempt's pod is built
+	TakesResults bool // the field being substituted may refer to step results
+	OfSteps      bool // steps are being substituted, so command, args, env and when may refer to step results
 	Artifacts    bool // steps may refer to the artifacts of earlier steps
 
-	keepMarks bool // see Marked
-	inScript  bool // the current field is a step's script
+	keepLiteralMarkers bool // the output keeps the markers that Literal inserted
+	inScript           bool // the field being substituted is a step's script
 }
 
 // Faults lists invalid references in order of appearance, without duplicates.
 type Faults struct {
-	Unknown   []string // undeclared params, results or context variables
-	Outside   []string // array indexes that are out of range
-	Isolated  []string // arrays that are not a whole element of command or args
-	Misplaced []string // step results in a field that is read before any step runs
-	Unserved  []string // artifact references while artifacts are disabled
+	Unknown   []string // references to undeclared params, results or context variables
+	Outside   []string // references with an array index that is out of range
+	Isolated  []string // array references that are not a whole element of command or args
+	Misplaced []string // references to step results in a field that is needed before any step runs
+	Unserved  []string // references to artifacts, if artifacts are disabled
 }
 
 // New returns an empty Set with a new Budget.
@@ -74,7 +74,7 @@ func (v Set) With(values map[string]string) Set {
 	return v
 }
 
-// Later returns the prefixes of the references that are deferred in the current field.
+// Later returns the prefixes of the references that stay unsubstituted in the current field.
 func (v Set) Later() []string {
 	var prefixes []string
 	if v.TakesResults {
@@ -95,7 +95,7 @@ func (v Set) Text(s string) string {
 	for more := true; more; {
 		var before, name string
 		before, name, s, more = reference.Next(s)
-		out.WriteString(v.output(before))
+		out.WriteString(v.stripMarkersUnlessKept(before))
 		if more {
 			v.writeReference(&out, name)
 		}
@@ -103,37 +103,37 @@ func (v Set) Text(s string) string {
 	return out.Settle(v.Later())
 }
 
-// writeReference writes a reference's value, or its text if it is deferred or unknown.
+// writeReference writes a reference's value. A deferred or unknown reference is written unchanged.
 func (v Set) writeReference(out *Draft, name string) {
 	value, known := v.lookup(name)
-	result, isResult := v.stepResult(name)
+	result, isResult := v.referencedStepResult(name)
 	switch {
 	case v.AttemptLater && "("+name+")" == LaterAttempt:
 		out.Refer(name)
 	case known:
 		v.writeValue(out, value)
-	case v.Artifacts && reference.IsStepArtifact(name) && !isMarked(name):
+	case v.Artifacts && reference.IsStepArtifact(name) && !hasLiteralMarker(name):
 		out.Refer(name)
-	case isResult && !isMarked(name):
+	case isResult && !hasLiteralMarker(name):
 		v.deferStepResult(out, result)
 	default:
-		v.recordFault(name)
-		out.WriteString("$(" + v.output(name) + ")")
+		v.recordInvalidReference(name)
+		out.WriteString("$(" + v.stripMarkersUnlessKept(name) + ")")
 	}
 }
 
-// writeValue writes a value and keeps the deferred references that an earlier pass encoded in it.
-// It writes nothing once the budget is exceeded, because the run will fail.
+// writeValue writes a variable's value to out, and preserves any deferred references in it. It
+// writes nothing once the size budget is exceeded, because the run will fail.
 func (v Set) writeValue(out *Draft, value string) {
 	if !v.Budget.Afford(len(value)) {
 		return
 	}
 	if !v.Encoded {
-		out.WriteString(v.output(value))
+		out.WriteString(v.stripMarkersUnlessKept(value))
 		return
 	}
 	for _, p := range Split(value, []string{LaterResult, LaterAttempt}) {
-		out.WriteString(v.output(p.Text))
+		out.WriteString(v.stripMarkersUnlessKept(p.Text))
 		switch {
 		case p.Ref == "":
 		case "("+p.Ref+")" == LaterAttempt:
@@ -144,16 +144,17 @@ func (v Set) writeValue(out *Draft, value string) {
 	}
 }
 
-// deferStepResult writes a deferred reference, and records a fault if it is misplaced.
+// deferStepResult writes a step result reference for the entrypoint to substitute. It records the
+// reference as invalid if the current field does not accept step results.
 func (v Set) deferStepResult(out *Draft, name string) {
 	if !v.TakesResults && v.Faults != nil {
-		v.Faults.Misplaced = appendFault(v.Faults.Misplaced, "$("+name+")")
+		v.Faults.Misplaced = appendUniqueReference(v.Faults.Misplaced, "$("+name+")")
 	}
 	out.Refer(name)
 }
 
-// stepResult returns the step result that name refers to, directly or through a param.
-func (v Set) stepResult(name string) (string, bool) {
+// referencedStepResult returns the step result that name refers to, directly or through a param.
+func (v Set) referencedStepResult(name string) (string, bool) {
 	if reference.IsStepResult(name) {
 		return name, true
 	}
@@ -165,14 +166,14 @@ func (v Set) stepResult(name string) (string, bool) {
 	return "", false
 }
 
-// Elements substitutes one element of command or args, expanding a whole array reference.
+// Elements substitutes one list element. A reference to a whole array yields several elements.
 func (v Set) Elements(s string) []string {
 	name, whole := reference.Whole(s)
 	array, ok := v.Arrays[strings.TrimSuffix(name, "[*]")]
 	if !whole || !ok {
 		return []string{v.Text(s)}
 	}
-	if !v.Budget.Afford(16 * len(array)) { // empty strings use memory too
+	if !v.Budget.Afford(16 * len(array)) { // charge 16 bytes per element, because even an empty string uses memory
 		return nil
 	}
 	elements := make([]string, len(array))
@@ -184,7 +185,7 @@ func (v Set) Elements(s string) []string {
 	return elements
 }
 
-// Param substitutes a param value. A whole array or object reference changes its type.
+// Param substitutes a param value. A string that refers to a whole array or object becomes one.
 func (v Set) Param(value crds.ParamValue) crds.ParamValue {
 	switch value.Type {
 	case crds.ParamTypeArray:
@@ -215,7 +216,7 @@ func (v Set) expandString(text string) crds.ParamValue {
 		return v.expandObject(object)
 	}
 	if _, isString := v.Strings[name]; whole && isString {
-		return crds.NewString(v.Text("$(" + name + ")")) // x[*] of a string param yields the string
+		return crds.NewString(v.Text("$(" + name + ")")) // $(x[*]) of a string param yields the string itself
 	}
 	return crds.NewString(v.Text(text))
 }
@@ -246,15 +247,15 @@ func (v Set) lookup(name string) (string, bool) {
 	if value, ok := v.Strings[name]; ok {
 		return value, true
 	}
-	array, index, ok := v.parseIndexed(name)
+	array, index, ok := v.parseArrayIndex(name)
 	if !ok || index < 0 || index >= len(array) {
 		return "", false
 	}
 	return array[index], true
 }
 
-// parseIndexed parses name[i]. ok is true if name is a known array and i is an integer.
-func (v Set) parseIndexed(name string) (array []string, index int, ok bool) {
+// parseArrayIndex parses name[i]. ok is true if name is a known array and i is an integer.
+func (v Set) parseArrayIndex(name string) (array []string, index int, ok bool) {
 	open := strings.LastIndexByte(name, '[')
 	if open < 0 || !strings.HasSuffix(name, "]") {
 		return nil, 0, false
@@ -266,35 +267,34 @@ func (v Set) parseIndexed(name string) (array []string, index int, ok bool) {
 	return array, index, err == nil
 }
 
-// recordFault adds an unresolved reference to the matching list in Faults.
-func (v Set) recordFault(name string) {
-	if v.Faults == nil || isMarked(name) {
+// recordInvalidReference adds a reference that has no value to the matching list in Faults.
+func (v Set) recordInvalidReference(name string) {
+	if v.Faults == nil || hasLiteralMarker(name) {
 		return
 	}
 	written := "$(" + name + ")"
-	_, _, indexed := v.parseIndexed(name)
+	_, _, indexed := v.parseArrayIndex(name)
 	_, array := v.Arrays[strings.TrimSuffix(name, "[*]")]
 	switch {
 	case indexed:
-		v.Faults.Outside = appendFault(v.Faults.Outside, written)
+		v.Faults.Outside = appendUniqueReference(v.Faults.Outside, written)
 	case array:
-		v.Faults.Isolated = appendFault(v.Faults.Isolated, written)
+		v.Faults.Isolated = appendUniqueReference(v.Faults.Isolated, written)
 	case mustBeDeclared(name):
-		v.Faults.Unknown = appendFault(v.Faults.Unknown, written)
+		v.Faults.Unknown = appendUniqueReference(v.Faults.Unknown, written)
 	case reference.IsArtifact(name) && !v.Artifacts:
-		v.Faults.Unserved = appendFault(v.Faults.Unserved, written)
+		v.Faults.Unserved = appendUniqueReference(v.Faults.Unserved, written)
 	}
 }
 
-// mustBeDeclared reports whether Tekton rejects name when it is unknown. Other unknown references
-// may be meant for a shell or the kubelet.
+// mustBeDeclared reports whether an undeclared reference with this name is an error in Tekton.
+// Other unknown references are allowed, because they may be meant for a shell or the kubelet.
 func mustBeDeclared(name string) bool {
 	scopes := []string{"params.", "params[", "inputs.params.", "results.", "results[", "context.taskRun.", "context.task."}
 	return slices.ContainsFunc(scopes, func(scope string) bool { return strings.HasPrefix(name, scope) })
 }
 
-// appendFault appends a reference unless it is a duplicate or the list is full.
-func appendFault(list []string, reference string) []string {
+func appendUniqueReference(list []string, reference string) []string {
 	if len(list) >= 500 {
 		return list
 	}
@@ -315,7 +315,7 @@ type Replacer interface {
 // Overspent returns an error once the substituted values exceed MaxReplaced.
 func (v Set) Overspent() error { return v.Budget.Overspent() }
 
-// In returns the Replacer for a field, which determines whether step results are allowed.
+// In returns the Replacer to use inside the named field. Only some fields allow step results.
 func (v Set) In(field string) Replacer { return v.forField(field) }
 
 func (v Set) forField(field string) Set {
@@ -333,7 +333,7 @@ func (v Set) forField(field string) Set {
 // expression.
 func Apply[T any](r Replacer, value T) (T, error) {
 	var zero T
-	tree, err := toTree(value)
+	tree, err := toJSONTree(value)
 	if err != nil {
 		return zero, err
 	}
@@ -341,7 +341,7 @@ func Apply[T any](r Replacer, value T) (T, error) {
 	if err := r.Overspent(); err != nil {
 		return zero, err
 	}
-	return fromTree[T](tree)
+	return fromJSONTree[T](tree)
 }
 
 func substituteTree(r Replacer, tree any) any {
@@ -354,7 +354,7 @@ func substituteTree(r Replacer, tree any) any {
 		}
 		return node
 	case map[string]any:
-		// Sort the keys so that the order of faults is deterministic.
+		// Sort the keys so that invalid references are reported in a deterministic order.
 		for _, key := range slices.Sorted(maps.Keys(node)) {
 			list, isList := node[key].([]any)
 			if isList && (key == "command" || key == "args" || key == "values") {
@@ -363,7 +363,7 @@ func substituteTree(r Replacer, tree any) any {
 			}
 			node[key] = substituteTree(r.In(key), node[key])
 			if labels, ok := node[key].(map[string]any); ok && (key == "nodeSelector" || key == "matchLabels") {
-				node[key] = replaceKeys(r, labels)
+				node[key] = substituteLabelKeys(r, labels)
 			}
 		}
 		return node
@@ -372,13 +372,13 @@ func substituteTree(r Replacer, tree any) any {
 	}
 }
 
-// replaceKeys replaces references in label keys. A key that would carry a Literal
-// mark stays as it is, because Seal records marks in values only.
-func replaceKeys(r Replacer, labels map[string]any) map[string]any {
+// substituteLabelKeys substitutes references in label keys. It leaves a key unchanged if the result
+// would contain [Literal] text, because Seal can protect such text only in values.
+func substituteLabelKeys(r Replacer, labels map[string]any) map[string]any {
 	out := make(map[string]any, len(labels))
 	for _, key := range slices.Sorted(maps.Keys(labels)) {
 		replaced := r.Text(key)
-		if isMarked(replaced) {
+		if hasLiteralMarker(replaced) {
 			replaced = key
 		}
 		out[replaced] = labels[key]

@@ -10,15 +10,15 @@ import (
 	"millrace/crds"
 )
 
-// UserError adds Tekton's prefix, which tools use to tell a mistake in a run from a platform fault.
+// UserError prefixes a message with "[User error]", so tools can tell it from a platform error.
 func UserError(message string) string { return "[User error] " + message }
 
-// MetadataPatch describes a metadata patch in a plan.
+// MetadataPatch returns the line that a printed plan shows for a metadata patch.
 func MetadataPatch(labels, annotations map[string]string) string {
 	return fmt.Sprintf("patch metadata: labels %v, annotations %v", slices.Sorted(maps.Keys(labels)), slices.Sorted(maps.Keys(annotations)))
 }
 
-// StatusPatch describes a status patch in a plan.
+// StatusPatch returns the line that a printed plan shows for a status patch.
 func StatusPatch(conditions crds.Conditions) string {
 	c, _ := conditions.Get(crds.ConditionSucceeded)
 	return strings.TrimSpace(fmt.Sprintf("patch status: Succeeded %s %s: %s", c.Status, c.Reason, c.Message))

@@ -1,5 +1,5 @@
-// Package pure implements the helpers for names and times that packages reconcile and call
-// export. Planners import it directly, because those packages depend on a queue and a client.
+// Package pure holds helpers for names and times that do no I/O. Packages reconcile and call
+// re-export them. The planners import this package instead, to avoid depending on API clients.
 package pure
 
 import (
@@ -14,7 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// MaxName is the length limit of a label value, and so of a name that is used as one.
+// MaxName is the maximum length of a label value. It also limits names that are used in labels.
 const MaxName = 63
 
 // MaxSkew is how far the API server's clock may be ahead before StartTime ignores it.
@@ -42,7 +42,8 @@ func checksum(text string) string {
 	return hex.EncodeToString(digest[:])
 }
 
-// StartTime returns now in whole seconds, or created if that is later by at most MaxSkew.
+// StartTime returns a run's start time: now, truncated to seconds. If the run's creation time is
+// later than that by at most MaxSkew, StartTime returns the creation time.
 func StartTime(now time.Time, created metav1.Time) *metav1.Time {
 	start := metav1.NewTime(now.Truncate(time.Second))
 	if start.Time.Before(created.Time) && created.Sub(start.Time) <= MaxSkew {
@@ -60,7 +61,7 @@ func CompletionTime(now time.Time, started metav1.Time) *metav1.Time {
 	return &end
 }
 
-// Pause returns the delay before a retry: the time already waited, between 1 and 30 seconds.
+// Pause returns the delay before a retry. It equals waited, clamped to between 1 and 30 seconds.
 func Pause(waited time.Duration) time.Duration {
 	return min(max(waited.Round(time.Second), time.Second), 30*time.Second)
 }

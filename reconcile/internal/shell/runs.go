@@ -29,7 +29,8 @@ type Runs[T any, R Run[T]] struct {
 	*Tracker
 
 	Kind string
-	// Cached decodes a whole run from the cache. Head decodes only enough to fail the run.
+	// Cached reads a whole run from the cache. Head reads only the fields that are needed to mark
+	// an undecodable run as failed.
 	Cached, Head func(types.NamespacedName) (T, bool, error)
 	Get          func(context.Context, types.NamespacedName) (R, error)
 	Patch        func(context.Context, types.NamespacedName, []byte) (resourceVersion string, err error)
@@ -40,8 +41,8 @@ type Runs[T any, R Run[T]] struct {
 	Started  func(types.NamespacedName)
 }
 
-// Read returns a run from the cache, or with fromServer from the API server. The run is
-// nil if it does not exist. If it cannot be decoded, Read returns its head and the reason.
+// Read returns a run from the cache, or from the API server if fromServer is set. The run is nil if
+// it does not exist. For an undecodable run, Read returns the result of Head and the decode error.
 func (s *Runs[T, R]) Read(ctx context.Context, key types.NamespacedName, fromServer bool) (run R, unreadable, err error) {
 	if !fromServer {
 		cached, ok, err := s.Cached(key)
@@ -49,7 +50,7 @@ func (s *Runs[T, R]) Read(ctx context.Context, key types.NamespacedName, fromSer
 		case !ok:
 			return nil, nil, nil
 		case err != nil:
-			return s.head(key, err)
+			return s.readUndecodable(key, err)
 		}
 		return &cached, nil, nil
 	}
@@ -58,19 +59,19 @@ func (s *Runs[T, R]) Read(ctx context.Context, key types.NamespacedName, fromSer
 	case apierrors.IsNotFound(err):
 		s.Gate.Clear(key)
 		uid, _, _ := s.Known(key)
-		s.absent.Note(key, uid, time.Now())
+		s.deletedRuns.Note(key, uid, time.Now())
 		return nil, nil, nil
 	case undecodable:
-		return s.head(key, err)
+		return s.readUndecodable(key, err)
 	case err != nil:
 		return nil, nil, fmt.Errorf("get %s: %w", s.Kind, err)
 	}
-	s.absent.Found(key)
+	s.deletedRuns.Found(key)
 	s.Gate.Wrote(key, s.Cache, run.GetResourceVersion()) // the next reconcile waits for the cache to catch up
 	return run, nil, nil
 }
 
-func (s *Runs[T, R]) head(key types.NamespacedName, reason error) (run R, unreadable, err error) {
+func (s *Runs[T, R]) readUndecodable(key types.NamespacedName, reason error) (run R, unreadable, err error) {
 	head, ok, err := s.Head(key)
 	if err != nil {
 		return nil, nil, fmt.Errorf("read %s: %w", s.Kind, errors.Join(reason, err))
@@ -81,7 +82,7 @@ func (s *Runs[T, R]) head(key types.NamespacedName, reason error) (run R, unread
 	return &head, reason, nil
 }
 
-// PatchMetadata adds labels and annotations, on the API server and in run.
+// PatchMetadata adds labels and annotations on the API server, and updates run to match.
 func (s *Runs[T, R]) PatchMetadata(ctx context.Context, key types.NamespacedName, run R, labels, annotations map[string]string) error {
 	patch, err := call.MetadataPatch(labels, annotations, run.GetResourceVersion())
 	if err != nil {
@@ -98,11 +99,11 @@ func (s *Runs[T, R]) PatchMetadata(ctx context.Context, key types.NamespacedName
 	return nil
 }
 
-// StatusWritten records a successful status write, and emits its event and hooks.
+// StatusWritten records a successful status write, emits Kubernetes events and calls the hooks.
 func (s *Runs[T, R]) StatusWritten(key types.NamespacedName, before, after R, conditionsBefore crds.Conditions) {
 	s.Gate.Wrote(key, s.Cache, after.GetResourceVersion())
 	if old, had := conditionsBefore.Get(crds.ConditionSucceeded); !had || old != after.Succeeded() {
-		if !had && after.IsDone() { // tools that wait for Started also see a run that fails at once
+		if !had && after.IsDone() { // emit Started even for a run that fails immediately, because tools wait for that event
 			s.Event(after, corev1.EventTypeNormal, "Started", "")
 		}
 		eventType, reason, message := call.Event(had, after.Succeeded())

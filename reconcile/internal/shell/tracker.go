@@ -11,19 +11,19 @@ import (
 	"millrace/reconcile/call"
 )
 
-// A Tracker knows when the cache of runs is behind the API server.
+// A Tracker records which cached runs are stale or already deleted on the API server.
 type Tracker struct {
 	Gate  call.Gate
 	Cache reconcile.Cache
 	Known func(types.NamespacedName) (uid types.UID, resourceVersion string, ok bool)
 
-	absent call.Absent
+	deletedRuns call.Absent
 }
 
 // DeferIfDeleted returns how long to skip a run that is still cached although the API server
 // reported it as deleted. After that time, it makes the reconcile bypass the cache.
 func (t *Tracker) DeferIfDeleted(key types.NamespacedName, uid types.UID) time.Duration {
-	wait, recheck := t.absent.Look(key, uid, time.Now())
+	wait, recheck := t.deletedRuns.Look(key, uid, time.Now())
 	if recheck {
 		t.Gate.Doubt(key)
 	}
@@ -33,11 +33,11 @@ func (t *Tracker) DeferIfDeleted(key types.NamespacedName, uid types.UID) time.D
 // NotObserved returns the result of a reconcile that could not read its run. A run that is
 // deleted but still cached is checked again later.
 func (t *Tracker) NotObserved(key types.NamespacedName, uid types.UID) reconcile.Result {
-	wait, _ := t.absent.Look(key, uid, time.Now())
+	wait, _ := t.deletedRuns.Look(key, uid, time.Now())
 	return reconcile.Result{RequeueAfter: wait}
 }
 
 // WriteFailed returns the result of a reconcile whose write failed. verb names the write.
 func (t *Tracker) WriteFailed(key types.NamespacedName, uid types.UID, verb string, err error) (reconcile.Result, error) {
-	return call.Stopped(t.Gate, &t.absent, key, uid, verb, err)
+	return call.Stopped(t.Gate, &t.deletedRuns, key, uid, verb, err)
 }

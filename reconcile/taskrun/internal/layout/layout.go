@@ -27,23 +27,24 @@ const (
 	ReadyValue       = "READY"
 )
 
-// Container and volume names, which are Tekton's.
+// Container and volume names. They match Tekton's.
 const (
-	StepPrefix    = "step-"
-	SidecarPrefix = "sidecar-"
-	CollectorName = SidecarPrefix + "tekton-log-results" // prints results to its log, and exits after the steps
-	VolumePrefix  = "tekton-internal-"
-	BinVolume     = VolumePrefix + "bin" // holds the entrypoint
+	StepPrefix         = "step-"
+	SidecarPrefix      = "sidecar-"
+	ResultsSidecarName = SidecarPrefix + "tekton-log-results" // the results sidecar, which prints results to its log and exits after the steps
+	VolumePrefix       = "tekton-internal-"
+	BinVolume          = VolumePrefix + "bin" // the volume that holds the entrypoint binary
 )
 
-// Parts of the entrypoint's command line that package status reads back from a pod.
+// Parts of the entrypoint's command line. Package status looks for them in a pod's spec.
 const (
 	Entrypoint       = crds.PathBin + "/entrypoint"
 	SuperviseCommand = "sidecar"
 	MaxSizeFlag      = "-max_size"
 )
 
-// ArtifactsFile is the suffix of both artifact paths, and their key in the collector's log.
+// ArtifactsFile is the relative path of the file in which a step or task reports its artifacts. The
+// results sidecar logs the artifacts under this name.
 const ArtifactsFile = "artifacts/provenance.json"
 
 // StopDeadline is the value of activeDeadlineSeconds that stops a pod immediately.
@@ -61,7 +62,8 @@ func PodName(run *crds.TaskRun) string {
 	return pure.ChildName(run.Name, suffix)
 }
 
-// ActiveDeadline returns activeDeadlineSeconds, a backstop for when the controller is down.
+// ActiveDeadline returns the pod's activeDeadlineSeconds: 1.5 times the run's timeout. It stops the
+// pod if the controller is down when the run times out.
 func ActiveDeadline(timeout time.Duration) int64 {
 	if timeout == 0 {
 		return math.MaxInt32
@@ -98,8 +100,8 @@ func SidecarContainer(sidecar crds.Sidecar, i int) string {
 	return truncateName(SidecarPrefix, sidecar.Name)
 }
 
-// truncateName always keeps the whole prefix, which identifies the kind of container. A name of
-// only dashes leaves just the prefix, which validation rejects.
+// truncateName returns prefix+name, with name shortened to fit a container name. If that leaves
+// only the prefix, validation rejects the name.
 func truncateName(prefix, name string) string {
 	if limit := pure.MaxName - len(prefix); len(name) > limit {
 		name = strings.TrimRight(name[:limit], "-")
@@ -111,12 +113,12 @@ func truncateName(prefix, name string) string {
 type StepResult struct {
 	Container string
 	Name      string
-	Selector  string // "", "[*]", "[0]" or "[key]"
+	Selector  string // selects part of the result: "", "[*]", "[0]" or "[key]"
 }
 
 func (r StepResult) String() string { return r.Container + "/" + r.Name + r.Selector }
 
-// FindStepResult parses steps.<step>.results.<result>[selector], for a result that a step declares.
+// FindStepResult parses steps.<step>.results.<result>[selector]. The step must declare the result.
 func FindStepResult(steps []crds.Step, reference string) (StepResult, bool) {
 	step, rest, _ := strings.Cut(strings.TrimPrefix(reference, "steps."), ".results.")
 	for i := range steps {

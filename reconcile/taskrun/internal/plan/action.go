@@ -28,13 +28,13 @@ type CreatePod struct{ Pod *corev1.Pod }
 // CreateClaim creates the PVC of a workspace.
 type CreateClaim struct{ Claim *corev1.PersistentVolumeClaim }
 
-// FindClaim checks that a PVC that was created for the run still exists.
+// FindClaim checks that one of the run's PVCs still exists.
 type FindClaim struct{ Name string }
 
 // CreateRequest creates a ResolutionRequest.
 type CreateRequest struct{ Request *crds.ResolutionRequest }
 
-// DeletePod deletes the pod if it still has this UID and, if Version is set, this resource version.
+// DeletePod deletes a pod. UID and the optional resource Version are preconditions.
 type DeletePod struct {
 	Name    string
 	UID     types.UID
@@ -53,7 +53,7 @@ type MarkPodReady struct {
 	UID  types.UID
 }
 
-// FallBack makes new pods copy the entrypoint with an init container for a limited time.
+// FallBack switches new pods from the image volume to an init container, for a limited time.
 type FallBack struct{ Because string }
 
 func (a PatchMetadata) String() string { return describe.MetadataPatch(a.Labels, a.Annotations) }
@@ -75,7 +75,7 @@ func (a DeletePod) String() string { return fmt.Sprintf("delete pod %s, uid %s",
 func (a StopPod) String() string   { return fmt.Sprintf("stop pod %s, uid %s", a.Name, a.UID) }
 func (a FallBack) String() string  { return "fall back to the init container: " + a.Because }
 
-// UnblockPod checks a pod that cannot join the node of its coscheduled peers, and may recreate it.
+// UnblockPod may recreate a pod that cannot be scheduled on its coscheduling group's node.
 type UnblockPod struct{ Recreate DeletePod }
 
 func (a UnblockPod) String() string { return "check the peers of pod " + a.Recreate.Name }

@@ -16,28 +16,28 @@ import (
 	"millrace/reconcile/taskrun/internal/workspace"
 )
 
-// annotationClaimsState in the status records that an earlier attempt may have written to the run's
-// PVCs. Step states are not enough, because a pod can be deleted before they are stored.
+// annotationClaimsState is a status annotation that is set once an attempt may have written to the
+// run's PVCs. Step states cannot show this, because a pod may be deleted before they are stored.
 const (
 	annotationClaimsState = "millrace.dev/workspace-claims"
 	claimsInUse           = "in-use"
 )
 
-// createdClaims returns the names of the PVCs that the run or its PipelineRun created.
-func createdClaims(run *crds.TaskRun, c workspace.Config) []string {
-	names := pipelineClaims(run)
+// createdClaimNames returns the names of the PVCs that the run or its PipelineRun created.
+func createdClaimNames(run *crds.TaskRun, c workspace.Config) []string {
+	names := parentPipelineClaims(run)
 	for _, claim := range taskspec.Claims(run, c) {
 		names = append(names, claim.Name)
 	}
 	return names
 }
 
-func pipelineClaims(run *crds.TaskRun) []string {
+func parentPipelineClaims(run *crds.TaskRun) []string {
 	return strings.FieldsFunc(run.Annotations[annotationPipelineClaims], func(r rune) bool { return r == ',' })
 }
 
-// markClaimsUsed returns the status annotations for a run whose attempt has started.
-func markClaimsUsed(run *crds.TaskRun, c workspace.Config) map[string]string {
+// withClaimsInUse returns the run's status annotations, updated to record that its PVCs were used.
+func withClaimsInUse(run *crds.TaskRun, c workspace.Config) map[string]string {
 	if len(taskspec.Claims(run, c)) == 0 {
 		return run.Status.Annotations
 	}
@@ -59,7 +59,7 @@ func ensureClaims(run *crds.TaskRun, claims []*corev1.PersistentVolumeClaim) []A
 	return actions
 }
 
-// mountedClaims keeps the PVCs that the pod mounts; a nested pipeline lists others too.
+// mountedClaims returns the claims that the pod mounts. A nested pipeline passes unused ones too.
 func mountedClaims(pod *corev1.Pod, claims []string) []string {
 	return slices.DeleteFunc(claims, func(name string) bool {
 		return !slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool {
@@ -70,21 +70,22 @@ func mountedClaims(pod *corev1.Pod, claims []string) []string {
 
 const claimCheckInterval = 15 * time.Second
 
-// awaitClaims adds checks for a pending pod's PVCs, and fails the attempt if one was deleted. The
-// scheduler's message is not proof, because the scheduler may not have seen a new PVC yet.
-func (pl planner) awaitClaims(runStatus crds.TaskRunStatus, p Plan) Plan {
+// checkPendingPodClaims adds actions that check whether a pending pod's PVCs exist, and fails the
+// attempt if one is gone. The scheduler's message is not enough, because its cache may be stale.
+func (pl planner) checkPendingPodClaims(runStatus crds.TaskRunStatus, p Plan) Plan {
 	if pl.LostClaim != "" {
-		return pl.abandonPod(runStatus, claimLostError(pl.Run, pl.LostClaim))
+		return pl.failUnstartablePod(runStatus, claimLostError(pl.Run, pl.LostClaim))
 	}
-	for _, name := range possiblyLostClaims(pl.Pod, pl.clock, mountedClaims(pl.Pod, createdClaims(pl.Run, pl.config.Task.Workspaces))) {
+	for _, name := range possiblyLostClaims(pl.Pod, pl.clock, mountedClaims(pl.Pod, createdClaimNames(pl.Run, pl.config.Task.Workspaces))) {
 		p.Actions = append(p.Actions, FindClaim{name})
 		p.Requeue = pure.Soonest(p.Requeue, claimCheckInterval)
 	}
 	return p
 }
 
-// possiblyLostClaims returns the PVCs that the scheduler names. The scheduler may not report the
-// deletion of an unbound PVC for minutes, so all PVCs are checked once the pod is overdue.
+// possiblyLostClaims returns the PVCs that the scheduler's message mentions. If the pod is
+// unscheduled for too long, it returns all PVCs, because the scheduler can miss a deletion for
+// minutes.
 func possiblyLostClaims(pod *corev1.Pod, clock runClock, claims []string) []string {
 	message := status.UnschedulableMessage(pod)
 	awaitsVolume := pod.Spec.NodeName == "" && (message == "" || strings.Contains(message, "unbound immediate PersistentVolumeClaims"))
@@ -98,7 +99,7 @@ func possiblyLostClaims(pod *corev1.Pod, clock runClock, claims []string) []stri
 
 func claimLostError(run *crds.TaskRun, claim string) *failure.Error {
 	owner := "this run"
-	if slices.Contains(pipelineClaims(run), claim) {
+	if slices.Contains(parentPipelineClaims(run), claim) {
 		owner = "the parent PipelineRun"
 	}
 	return failure.Newf(crds.TaskRunReasonClaimLost, "the PersistentVolumeClaim %q, created for a workspace of %s, has been deleted and its data is lost; start a new run", claim, owner)

@@ -13,16 +13,16 @@ import (
 	"millrace/reconcile/taskrun/internal/status"
 )
 
-// runClock computes a run's start time, deadline and delays at one instant.
+// runClock computes a run's start time, deadline and delays for a fixed current time.
 type runClock struct {
-	run          *crds.TaskRun
-	now          time.Time
-	timeout      time.Duration // of one attempt; zero for none
-	explainAfter time.Duration
+	run                 *crds.TaskRun
+	now                 time.Time
+	timeout             time.Duration // the timeout of one attempt; zero means no timeout
+	explainPendingAfter time.Duration
 }
 
 func newRunClock(run *crds.TaskRun, now time.Time, c Config) runClock {
-	return runClock{run: run, now: now, timeout: attemptTimeout(run, c), explainAfter: c.ExplainPendingAfter}
+	return runClock{run: run, now: now, timeout: attemptTimeout(run, c), explainPendingAfter: c.ExplainPendingAfter}
 }
 
 func attemptTimeout(run *crds.TaskRun, c Config) time.Duration {
@@ -36,8 +36,8 @@ func (c runClock) startTime() *metav1.Time {
 	return pure.StartTime(c.now, c.run.CreationTimestamp)
 }
 
-// podCreationTime returns the pod's creation time, clamped between the run's last transition or
-// previous attempt and now. Otherwise a slow API server clock could time out the run.
+// podCreationTime returns the pod's creation time, corrected for clock skew so that the run does
+// not time out early. It is never in the future, nor before the run's last transition or attempt.
 func (c runClock) podCreationTime(pod *corev1.Pod) *metav1.Time {
 	created := pod.CreationTimestamp
 	if condition, ok := c.run.Status.Conditions.Get(crds.ConditionSucceeded); ok && created.Before(&condition.LastTransitionTime) {
@@ -54,12 +54,13 @@ func (c runClock) podCreationTime(pod *corev1.Pod) *metav1.Time {
 	return &created
 }
 
-// timedOut is false for a pod that completed in time, even if the controller sees it late.
+// timedOut reports whether the attempt has exceeded its timeout. A pod that completed in time has
+// not timed out, even if the controller sees its completion late.
 func (c runClock) timedOut(pod *corev1.Pod) bool {
 	if c.timeout == 0 {
 		return false
 	}
-	// A run that waited for quota may have no start time yet.
+	// Check the pod's own deadline first, because a run that waited for quota has no start time.
 	if podOwnership(pod, c.run) == ownedByRun && exceededPodDeadline(pod, c.timeout) {
 		return true
 	}
@@ -73,12 +74,13 @@ func (c runClock) timedOut(pod *corev1.Pod) bool {
 	if podOwnership(pod, c.run) != ownedByRun || !status.IsComplete(pod) {
 		return true
 	}
-	// A timeout deletes the pod before it writes the status. If that write failed, the controller
-	// caused this pod failure, even if the node's clock puts it before the deadline.
+	// After the deadline, a failed pod that is being deleted counts as timed out. An earlier
+	// reconcile may have deleted it for the timeout and then failed to write the status.
 	if pod.DeletionTimestamp != nil && status.PodFailed(pod) {
 		return true
 	}
-	// Pod times are in whole seconds, so a pod that the timeout stopped may finish at the deadline.
+	// Finishing exactly at the deadline counts as a timeout, because pod times are in whole
+	// seconds.
 	finished := status.FinishedAt(pod)
 	return finished.IsZero() || !finished.Before(deadline)
 }
@@ -104,22 +106,22 @@ func (c runClock) retryDelay() time.Duration {
 	if condition := c.run.Succeeded(); !condition.LastTransitionTime.IsZero() {
 		since = condition.LastTransitionTime.Time
 	}
-	if start := c.run.Status.StartTime; start != nil && start.After(since) { // a retry starts a new backoff
+	if start := c.run.Status.StartTime; start != nil && start.After(since) { // each attempt restarts the backoff
 		since = start.Time
 	}
 	return pure.Pause(c.now.Sub(since))
 }
 
-func (c runClock) inRejectionGrace(runStatus crds.TaskRunStatus) bool {
-	return runStatus.StartTime != nil && c.now.Sub(runStatus.StartTime.Time) < rejectionGrace
+func (c runClock) inRejectionGracePeriod(runStatus crds.TaskRunStatus) bool {
+	return runStatus.StartTime != nil && c.now.Sub(runStatus.StartTime.Time) < rejectionGracePeriod
 }
 
 // explainPendingAt returns when the run starts to report why its pod is pending. The delay saves
-// status writes for pods that start quickly. A creation time in the future indicates clock skew.
+// status writes for pods that start quickly. It ignores a pod creation time that is in the future.
 func (c runClock) explainPendingAt(pod *corev1.Pod) time.Time {
 	created := pod.CreationTimestamp.Time
 	if started := c.run.Status.StartTime; started != nil && created.After(c.now) {
 		created = started.Time
 	}
-	return created.Add(c.explainAfter)
+	return created.Add(c.explainPendingAfter)
 }

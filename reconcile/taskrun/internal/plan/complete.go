@@ -13,15 +13,15 @@ import (
 	"millrace/reconcile/taskrun/internal/status"
 )
 
-// fail fails an attempt that cannot run. As in Tekton, that counts against spec.retries.
-func (pl planner) fail(failed *failure.Error) Plan {
+// failAttempt fails an attempt that cannot run. As in Tekton, this uses up one of spec.retries.
+func (pl planner) failAttempt(failed *failure.Error) Plan {
 	return pl.completeAttempt(pl.Run.Status, status.Failed(failed.Reason, failed.Message), nil)
 }
 
-// failAfter is like fail, but performs the preceding actions first and starts from runStatus.
-func (pl planner) failAfter(preceding []Action, runStatus crds.TaskRunStatus, failed *failure.Error) Plan {
+// failAfterActions performs the preceding actions, and then fails the attempt with runStatus.
+func (pl planner) failAfterActions(preceding []Action, runStatus crds.TaskRunStatus, failed *failure.Error) Plan {
 	if pl.Run.Status.TaskSpec == nil && encodedSize(runStatus.TaskSpec) > maxSpecCopyBytes {
-		runStatus.TaskSpec = nil // keeps the status small enough to store
+		runStatus.TaskSpec = nil // omit a large task, so that the status is small enough to store
 	}
 	p := pl.completeAttempt(runStatus, status.Failed(failed.Reason, failed.Message), nil)
 	p.Actions = slices.Concat(preceding, p.Actions)
@@ -40,8 +40,8 @@ func (pl planner) completeRun(runStatus crds.TaskRunStatus, condition crds.Condi
 	return pl.patchStatus("the run ends: "+condition.Reason, pl.completedStatus(runStatus, condition))
 }
 
-// mayHaveUncachedPod reports whether only the cache shows that the attempt has no pod. The attempt
-// must not complete yet, or its pod could keep running beside the next attempt's pod.
+// mayHaveUncachedPod reports whether the attempt's pod is missing from the cache but may exist. If
+// so, the attempt must not complete yet, or its pod could run beside the next attempt's pod.
 func (pl planner) mayHaveUncachedPod() bool {
 	return pl.Pod == nil && !pl.PodFromServer && pl.Run.Status.TaskSpec != nil
 }
@@ -56,21 +56,23 @@ func (pl planner) completedStatus(runStatus crds.TaskRunStatus, condition crds.C
 		runStatus.StartTime = pl.clock.startTime()
 	}
 	runStatus.CompletionTime = pure.CompletionTime(pl.clock.now, *runStatus.StartTime)
-	// As in Tekton, steps keep their state after a config error: it names the missing object.
+	// Mark unfinished steps as terminated. As in Tekton, skip this after a config error, because
+	// the step's waiting state names the missing object.
 	if condition.Status == corev1.ConditionFalse && condition.Reason != string(crds.TaskRunReasonCreateContainerConfigError) {
 		runStatus.Steps = status.TerminateSteps(runStatus.Steps, condition.Reason, *runStatus.CompletionTime)
 	}
 	return runStatus
 }
 
-// completeAttempt retries or completes the run. The optional stop action normally follows the
-// status write, because a crash after a deletion would recreate the pod. It comes first for a retry
-// and for an uncached pod, because no later reconcile would see that pod.
+// completeAttempt retries or completes the run. stop is an optional action that stops or deletes
+// the pod. It normally follows the status write, so that a crash in between does not recreate the
+// pod. For a retry or an uncached pod it comes first, because no later reconcile would see that
+// pod.
 func (pl planner) completeAttempt(runStatus crds.TaskRunStatus, condition crds.Condition, stop Action) Plan {
 	retried := condition.Status == corev1.ConditionFalse && pl.Run.IsRetriable()
 	var p Plan
 	if retried {
-		p = pl.retry(runStatus, condition)
+		p = pl.retryAttempt(runStatus, condition)
 	} else {
 		p = pl.completeRun(runStatus, condition)
 	}
@@ -84,12 +86,12 @@ func (pl planner) completeAttempt(runStatus crds.TaskRunStatus, condition crds.C
 	return p
 }
 
-// maxSpecCopyBytes limits the copies of the task in the status. An object holds at most 1.5 MiB.
+// maxSpecCopyBytes limits the size of the task copies in the status, to fit etcd's 1.5 MiB limit.
 const maxSpecCopyBytes = 512 << 10
 
-// retry moves the attempt's status to retriesStatus and resets the status for the next attempt. It
+// retryAttempt moves the attempt's status to retriesStatus and resets the status for the next attempt. It
 // omits a large task from retriesStatus, because all attempts run the same task.
-func (pl planner) retry(runStatus crds.TaskRunStatus, condition crds.Condition) Plan {
+func (pl planner) retryAttempt(runStatus crds.TaskRunStatus, condition crds.Condition) Plan {
 	if pl.mayHaveUncachedPod() {
 		return confirmPodAbsent(condition)
 	}
@@ -101,11 +103,11 @@ func (pl planner) retry(runStatus crds.TaskRunStatus, condition crds.Condition) 
 	failedAttempt.ObservedGeneration = pl.Run.Generation
 	runStatus.RetriesStatus = append(slices.Clip(runStatus.RetriesStatus), failedAttempt)
 	if status.StepsStarted(failedAttempt.Steps) || pl.attemptStarted() {
-		runStatus.Annotations = markClaimsUsed(pl.Run, pl.config.Task.Workspaces)
+		runStatus.Annotations = withClaimsInUse(pl.Run, pl.config.Task.Workspaces)
 	}
 	runStatus.StartTime, runStatus.CompletionTime, runStatus.PodName = nil, nil, ""
 	if pl.Run.Status.TaskSpec == nil && pl.Pod == nil {
-		runStatus.TaskSpec = nil // a stored spec would skip the validation that failed
+		runStatus.TaskSpec = nil // do not store the task, or the next attempt would skip the validation that just failed
 	}
 	runStatus.Steps, runStatus.Sidecars, runStatus.Results, runStatus.Artifacts = onlyProvenance(runStatus.Steps), nil, nil, nil
 	p := pl.patchStatus("the attempt failed and another follows: "+condition.Reason, pl.withCondition(runStatus, status.InProgress(crds.TaskRunReasonToBeRetried, condition.Message)))
@@ -116,7 +118,7 @@ func (pl planner) retry(runStatus crds.TaskRunStatus, condition crds.Condition) 
 func encodedSize(spec *crds.TaskSpec) int {
 	raw, err := json.Marshal(spec)
 	if err != nil {
-		panic(err) // the spec was decoded from JSON
+		panic(err) // unreachable: the spec was decoded from JSON, so it can be encoded
 	}
 	return len(raw)
 }

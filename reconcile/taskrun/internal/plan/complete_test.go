@@ -19,7 +19,7 @@ func TestRetryArchivesAttemptStatus(t *testing.T) {
 		run.Status.TaskSpec = run.Spec.TaskSpec
 		run.Status.Provenance = &crds.Provenance{FeatureFlags: map[string]any{"a": true}}
 		run.Status.RetriesStatus = []crds.TaskRunStatus{{PodName: "first"}}
-		p := newPlanner(Observation{Run: run, PodFromServer: true}, time.Time{}).retry(run.Status, status.Failed(crds.TaskRunReasonStepFailed, "x"))
+		p := newPlanner(Observation{Run: run, PodFromServer: true}, time.Time{}).retryAttempt(run.Status, status.Failed(crds.TaskRunReasonStepFailed, "x"))
 		runStatus := p.Actions[0].(PatchStatus).Status
 		if n := len(runStatus.RetriesStatus); n != 2 || runStatus.TaskSpec == nil || runStatus.Provenance == nil {
 			t.Fatalf("%d attempts, task %v, provenance %v", n, runStatus.TaskSpec, runStatus.Provenance)

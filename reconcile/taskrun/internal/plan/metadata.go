@@ -19,32 +19,32 @@ func inheritedMetadata(run *crds.TaskRun, task *crds.Task, c pod.Config) *PatchM
 		labels[crds.LabelTask] = task.Name
 	}
 	if _, inherited := labels[layout.LabelManagedBy]; inherited {
-		labels[layout.LabelManagedBy] = c.ManagedByLabel // Helm may manage the Task, but not its runs
+		labels[layout.LabelManagedBy] = c.ManagedByLabel // do not inherit managed-by: a tool such as Helm manages the Task, but not its runs
 	}
 	if len(labels) == 0 && len(annotations) == 0 {
 		return nil
 	}
-	// Admission or the parent run normally sets the release, which saves a write.
+	// Add the release annotation only along with other changes, so that it costs no extra write.
 	if release := c.Release; release != "" && run.Annotations[crds.AnnotationRelease] != release {
 		annotations[crds.AnnotationRelease] = release
 	}
 	return &PatchMetadata{Labels: labels, Annotations: annotations}
 }
 
-// failWithMetadata fails a run whose Task was found. The run still inherits the
-// Task's metadata, so that label selectors find it, and shows the Task as written.
-func (pl planner) failWithMetadata(failed *failure.Error) Plan {
+// failWithTaskMetadata fails a run whose Task was found. The run still inherits the Task's labels
+// and annotations, so that label selectors find it. Its status shows the unsubstituted Task.
+func (pl planner) failWithTaskMetadata(failed *failure.Error) Plan {
 	runStatus := pl.Run.Status
 	runStatus.TaskSpec = taskspec.Written(pl.Run, pl.Task)
 	var preceding []Action
 	if metadata := inheritedMetadata(pl.Run, pl.Task, pl.config.Pod); metadata != nil {
 		preceding = append(preceding, *metadata)
 	}
-	return pl.failAfter(preceding, runStatus, failed)
+	return pl.failAfterActions(preceding, runStatus, failed)
 }
 
-// provenance returns the controller's settings and, for a Task from a resolver, the Task's source.
-func provenance(o *Observation, c Config) *crds.Provenance {
+// runProvenance returns status.provenance: the controller's settings, and a resolved Task's source.
+func runProvenance(o *Observation, c Config) *crds.Provenance {
 	ref := o.Run.Spec.TaskRef
 	if ref == nil || ref.Resolver == "" || o.Task == nil || c.OmitRefSource {
 		return c.Provenance
@@ -52,7 +52,7 @@ func provenance(o *Observation, c Config) *crds.Provenance {
 	return resolution.Provenance(c.Provenance, o.TaskLookup.Source, crds.KindTask, o.Task, o.Task.Spec)
 }
 
-// onlyProvenance strips the step states down to the provenance, which a retry keeps.
+// onlyProvenance returns the step states with only their names and provenance, for a retry.
 func onlyProvenance(states []crds.StepState) []crds.StepState {
 	var trimmed []crds.StepState
 	for _, state := range states {

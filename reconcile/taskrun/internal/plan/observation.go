@@ -17,58 +17,58 @@ import (
 
 // An Observation is the state that one reconcile has read.
 type Observation struct {
-	Run       *crds.TaskRun // only metadata and conditions if DecodeErr is set
+	Run       *crds.TaskRun // if DecodeErr is set, Run holds only its metadata and conditions
 	DecodeErr error
 	GroupWait *GroupWait // set while the run has no slot in its concurrency group
 
-	// These fields are read only until the run has status.taskSpec.
+	// These fields are filled in only while the run has no status.taskSpec.
 	Task        *crds.Task // nil for an embedded task
 	TaskLookup  resolution.Outcome
 	StepActions taskspec.Actions
 
-	// These fields are read only while the attempt has no pod.
+	// These fields are filled in only while the attempt has no pod.
 	LimitRanges []corev1.LimitRange
 	Credentials []pod.Credential
-	SecretErr   error     // the controller may not read the ServiceAccount's Secrets
-	NotBefore   time.Time // earliest retry of a rejected pod creation
+	SecretErr   error     // set if the controller lacks RBAC permission to read the ServiceAccount's Secrets
+	NotBefore   time.Time // the earliest time to retry a rejected pod creation
 
-	Pod           *corev1.Pod // the pod with the attempt's pod name, whichever owner it has
-	PodFromServer bool        // Pod, or its absence, was read from the API server
-	PodUncached   bool        // Pod lost its label, so it produces no watch events
+	Pod           *corev1.Pod // the pod that has the attempt's pod name; it may belong to another owner
+	PodFromServer bool        // Pod was read from the API server; a nil Pod then means that it does not exist
+	PodUncached   bool        // Pod lacks the TaskRun label, so it is not cached and produces no watch events
 	StartObserved bool        // this process saw the attempt's first step start
-	ImageVolume   bool        // a new pod mounts the entrypoint's image
-	MayFallBack   bool        // a pod whose image volume fails may be replaced
+	ImageVolume   bool        // a new pod should get the entrypoint binary from an image volume
+	MayFallBack   bool        // if the image volume fails, the pod may be recreated with an init container
 
 	// These fields hold the responses to the actions and reads of earlier plans.
 	Images        map[string]pod.ImageLookup
-	CreateErr     error  // rejection of a pod, PVC or ResolutionRequest
-	StoreErr      error  // permanent rejection of a write to the run
+	CreateErr     error  // the error with which the API server rejected a new pod, PVC or ResolutionRequest
+	StoreErr      error  // set if the API server rejected an update of the run as invalid or too large
 	LostClaim     string // a PVC that FindClaim did not find
-	ResultsLog    []byte // the collector's log; nil until it is read
-	ResultsLogErr error  // permanent failure to read that log
+	ResultsLog    []byte // the log of the results sidecar; nil until it is read
+	ResultsLogErr error  // a permanent error from reading the log of the results sidecar
 	Events        EventCheck
 
 	Derived
 }
 
-// Derived holds what the caller computes with packages that planning must not import.
+// Derived holds planner inputs that the caller computes, because they need packages with clients.
 type Derived struct {
-	OtherManager string // the controller that manages the run; empty for this controller
-	PodBlocked   bool   // Pod cannot join the node of its coscheduled peers
+	OtherManager string // the run's spec.managedBy if another controller manages it; otherwise empty
+	PodBlocked   bool   // Pod cannot be scheduled on the node of its coscheduling group
 
-	CreateErrRetriable bool // time or an administrator may resolve CreateErr
+	CreateErrRetriable bool // the request that failed with CreateErr may succeed later, for example once quota is free
 	WebhookUnavailable bool // CreateErr came from an unreachable admission webhook
 
-	// ArrivalAnnotations keep the run's place in its concurrency group while a resolver runs.
+	// ArrivalAnnotations record the run's position in its concurrency queue during resolution.
 	ArrivalAnnotations map[string]string
-	// JoinGroup returns the metadata that adds a run to its concurrency group, or nil maps.
+	// JoinGroup returns the labels and annotations that add a run to its concurrency group, if any.
 	JoinGroup func(run *crds.TaskRun, vars func() variables.Set) (labels, annotations map[string]string, err error)
 }
 
 // GroupWait explains why a run has no slot in its concurrency group.
 type GroupWait struct {
-	Message string        // for the condition; empty if a slot may be free
-	Retry   time.Duration // zero if the group will enqueue the run
+	Message string        // the message for the run's condition; empty if a slot may be free
+	Retry   time.Duration // delay until the next reconcile; zero if the concurrency group will enqueue the run
 }
 
 // Config holds the settings for planning, with the defaults applied.
@@ -76,7 +76,7 @@ type Config struct {
 	Task                taskspec.Config
 	Pod                 pod.Config
 	GracePeriods        status.GracePeriods
-	DefaultTimeout      time.Duration // zero for none
+	DefaultTimeout      time.Duration // zero means no timeout
 	ExplainPendingAfter time.Duration
 	KeepPodOnCancel     bool
 	Provenance          *crds.Provenance
@@ -95,12 +95,12 @@ type ownership int
 const (
 	noPod ownership = iota
 	ownedByRun
-	awaitingDeletion // another owner's pod that will soon release the name
+	awaitingDeletion // the pod belongs to another owner and will soon be deleted
 	ownedByOther
 )
 
-// podOwnership compares UIDs, because a name does not identify an owner. The pod of a deleted run
-// with the same name counts as awaitingDeletion, because the garbage collector will remove it.
+// podOwnership classifies the pod by its controller's UID. The pod of an earlier run with the same
+// name counts as awaitingDeletion, because the garbage collector will remove it.
 func podOwnership(pod *corev1.Pod, run *crds.TaskRun) ownership {
 	if pod == nil {
 		return noPod
@@ -118,36 +118,36 @@ func podOwnership(pod *corev1.Pod, run *crds.TaskRun) ownership {
 	}
 }
 
-// firstEventCheckDelay is the time between the first two reads of a silent pod's events. It
-// doubles after each read, because the API server scans the namespace's events in etcd.
+// firstEventCheckDelay is the initial interval between reads of a pending pod's events. The
+// interval doubles after each read, because a read scans all of the namespace's events in etcd.
 const firstEventCheckDelay = 15 * time.Second
 
 // An EventCheck records the last read of a pod's events.
 type EventCheck struct {
-	pod     types.UID
-	readAt  time.Time
-	warning string // the last warning; empty if there is none
-	delay   time.Duration
+	podUID       types.UID
+	readAt       time.Time
+	warning      string // the pod's latest warning event; empty if there is none
+	recheckDelay time.Duration
 }
 
-// Next records a new read, and doubles the delay if the pod is the same.
+// Next returns the record of a new read. For the same pod, it doubles the delay between reads.
 func (e EventCheck) Next(pod types.UID, now time.Time, warning string) EventCheck {
-	if e.pod != pod {
+	if e.podUID != pod {
 		return EventCheck{pod, now, warning, firstEventCheckDelay}
 	}
-	return EventCheck{pod, now, warning, max(firstEventCheckDelay, 2*e.delay)}
+	return EventCheck{pod, now, warning, max(firstEventCheckDelay, 2*e.recheckDelay)}
 }
 
 func (e EventCheck) isFresh(pod types.UID, now time.Time) bool {
-	return e.pod == pod && e.remaining(now) > 0
+	return e.podUID == pod && e.untilNextCheck(now) > 0
 }
 
-func (e EventCheck) remaining(now time.Time) time.Duration {
-	return e.readAt.Add(e.delay).Sub(now)
+func (e EventCheck) untilNextCheck(now time.Time) time.Duration {
+	return e.readAt.Add(e.recheckDelay).Sub(now)
 }
 
 func (e EventCheck) warningFor(pod types.UID) string {
-	if e.pod != pod {
+	if e.podUID != pod {
 		return ""
 	}
 	return e.warning

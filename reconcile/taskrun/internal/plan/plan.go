@@ -13,15 +13,15 @@ import (
 	"millrace/reconcile/taskrun/internal/status"
 )
 
-// A Plan lists the actions of one reconcile, followed by a read and a new plan, or by a requeue.
+// A Plan lists the actions of one reconcile, and the read or requeue that follows them.
 type Plan struct {
 	Why     string // explanation for logs and traces
 	Actions []Action
 	Lookups []string      // images to look up
-	ReadLog bool          // read the collector's log
+	ReadLog bool          // read the log of the results sidecar
 	Inquire bool          // read the pod's events
 	FindPod bool          // read the pod from the API server
-	Requeue time.Duration // delay until the next reconcile; 0 waits for a watch event
+	Requeue time.Duration // delay until the next reconcile; 0 means wait for a watch event
 }
 
 // String formats the plan with one line for the reason and one for each step.
@@ -62,7 +62,7 @@ func New(o Observation, now time.Time, c Config) Plan {
 	case o.OtherManager != "":
 		return Plan{Why: fmt.Sprintf("the run is managed by %q", o.OtherManager)}
 	case run.IsDone():
-		return pl.cleanUp()
+		return pl.cleanUpCompletedRun()
 	case o.DecodeErr != nil:
 		return pl.failWithoutRetry(failure.Invalid("the TaskRun cannot be read; correct and recreate it: %v", o.DecodeErr))
 	case o.StoreErr != nil && o.attemptStarted():
@@ -79,13 +79,13 @@ func New(o Observation, now time.Time, c Config) Plan {
 		pending := status.InProgress(crds.TaskRunReasonSpecPending, fmt.Sprintf("TaskRun %q is pending", run.Name))
 		return pl.patchStatus("spec.status keeps the run from starting", pl.withCondition(run.Status, pending))
 	case o.GroupWait != nil:
-		return pl.awaitGroupSlot()
+		return pl.awaitConcurrencySlot()
 	default:
-		return pl.planForPod()
+		return pl.planByPodOwnership()
 	}
 }
 
-// A planner holds the arguments of one call to New.
+// A planner computes one Plan from the arguments of New.
 type planner struct {
 	Observation
 
@@ -93,23 +93,25 @@ type planner struct {
 	config Config
 }
 
-func (pl planner) planForPod() Plan {
+func (pl planner) planByPodOwnership() Plan {
 	switch podOwnership(pl.Pod, pl.Run) {
 	case noPod:
 		return pl.planWithoutPod()
 	case ownedByRun:
-		return pl.trackPod()
+		return pl.updateStatusFromPod()
 	case awaitingDeletion:
-		return pl.awaitPodName()
+		return pl.awaitForeignPodDeletion()
 	default:
-		// The pod may be this run's without its owner reference, and a retry would run beside it.
+		// Do not retry. The pod may be this run's with its owner reference removed, and a retry
+		// would run the steps a second time.
 		return pl.failWithoutRetry(failure.Newf(crds.TaskRunReasonPodCreationFailed,
 			"failed to create task run pod %q: there is a pod %q that does not belong to this run; delete it or choose another name for the run", pl.Run.Name, pl.Pod.Name))
 	}
 }
 
-// awaitPodName waits for another owner's pod to be deleted, which a finalizer may block for ever.
-func (pl planner) awaitPodName() Plan {
+// awaitForeignPodDeletion waits until another owner's pod with the same name is deleted. It reports
+// a long wait in the run's status, because a finalizer may block the deletion forever.
+func (pl planner) awaitForeignPodDeletion() Plan {
 	waited := pl.clock.now.Sub(pl.Run.CreationTimestamp.Time)
 	p := Plan{Why: fmt.Sprintf("pod %s belongs to an earlier owner and awaits deletion", pl.Pod.Name)}
 	if waited >= pl.config.ExplainPendingAfter {
@@ -123,7 +125,7 @@ func (pl planner) awaitPodName() Plan {
 func (pl planner) withCondition(runStatus crds.TaskRunStatus, condition crds.Condition) crds.TaskRunStatus {
 	runStatus.Conditions = slices.Clone(runStatus.Conditions)
 	runStatus.Conditions.Set(condition, pl.clock.now)
-	if verified := pl.TaskLookup.Condition; verified != nil { // added second, because tkn reads only the first condition
+	if verified := pl.TaskLookup.Condition; verified != nil { // add the verification condition after Succeeded, because tkn reads only the first
 		runStatus.Conditions.Set(*verified, pl.clock.now)
 	}
 	return runStatus
@@ -131,7 +133,7 @@ func (pl planner) withCondition(runStatus crds.TaskRunStatus, condition crds.Con
 
 // patchStatus returns a plan that writes the status if it has changed.
 func (pl planner) patchStatus(why string, runStatus crds.TaskRunStatus) Plan {
-	runStatus.ObservedGeneration = pl.Run.Status.ObservedGeneration // a new generation alone does not justify a write
+	runStatus.ObservedGeneration = pl.Run.Status.ObservedGeneration // do not write the status only to update observedGeneration
 	if pure.Same(pl.Run.Status, runStatus) {
 		return Plan{Why: why}
 	}
@@ -139,8 +141,8 @@ func (pl planner) patchStatus(why string, runStatus crds.TaskRunStatus) Plan {
 	return Plan{Why: why, Actions: []Action{PatchStatus{runStatus}}}
 }
 
-// withPolling shortens the delay for an uncached pod, which produces no watch events.
-func (pl planner) withPolling(wait time.Duration) time.Duration {
+// withUncachedPodPolling limits the requeue delay to 10 s for an uncached pod, which gets no watch events.
+func (pl planner) withUncachedPodPolling(wait time.Duration) time.Duration {
 	if pl.PodUncached {
 		return pure.Soonest(wait, 10*time.Second)
 	}

@@ -17,8 +17,8 @@ import (
 	"millrace/reconcile/taskrun/internal/status"
 )
 
-// rejectionGrace is how long after an attempt's start a possibly transient rejection is retried.
-const rejectionGrace = 5 * time.Second
+// rejectionGracePeriod is how long a new attempt retries a pod rejection that may be transient.
+const rejectionGracePeriod = 5 * time.Second
 
 // A ClaimError is the API server's rejection of a workspace's PVC.
 type ClaimError struct {
@@ -31,7 +31,8 @@ func (e *ClaimError) Error() string {
 }
 func (e *ClaimError) Unwrap() error { return e.Err }
 
-// handlePodRejection follows Tekton: wait if the pod exceeds a quota, and otherwise fail.
+// handlePodRejection handles a rejected pod or PVC. As in Tekton, the run waits if the pod exceeds
+// a quota. Other rejections fail the attempt, unless they may be transient.
 func (pl planner) handlePodRejection(runStatus crds.TaskRunStatus) Plan {
 	err := pl.CreateErr
 	_, isClaim := errors.AsType[*ClaimError](err)
@@ -43,35 +44,36 @@ func (pl planner) handlePodRejection(runStatus crds.TaskRunStatus) Plan {
 	case isQuotaExceeded(err) && !isClaim:
 		return pl.awaitQuota(runStatus, err)
 	case apierrors.IsUnauthorized(err): // the controller's token is invalid, which is not the run's fault
-		return pl.retryRejected("pod", runStatus, pl.clock.retryDelay())
-	case mayBeTransient(err, pl.WebhookUnavailable) && pl.clock.inRejectionGrace(runStatus):
-		return pl.retryRejected("pod", runStatus, time.Second)
+		return pl.retryRejectedCreate("pod", runStatus, pl.clock.retryDelay())
+	case rejectionMayBeTransient(err, pl.WebhookUnavailable) && pl.clock.inRejectionGracePeriod(runStatus):
+		return pl.retryRejectedCreate("pod", runStatus, time.Second)
 	case isClaim:
-		return pl.fail(failure.Newf(crds.TaskRunReasonCouldntCreateWorkspacePVC, "failed to create PVC for TaskRun %s/%s workspaces correctly: %v", pl.Run.Namespace, pl.Run.Name, err))
+		return pl.failAttempt(failure.Newf(crds.TaskRunReasonCouldntCreateWorkspacePVC, "failed to create PVC for TaskRun %s/%s workspaces correctly: %v", pl.Run.Namespace, pl.Run.Name, err))
 	case isPodSecurityViolation(err):
-		return pl.fail(&failure.Error{Reason: crds.TaskRunReasonPodAdmissionFailed, Message: err.Error()})
+		return pl.failAttempt(&failure.Error{Reason: crds.TaskRunReasonPodAdmissionFailed, Message: err.Error()})
 	default:
-		return pl.fail(failure.PodCreation(pl.Run, err))
+		return pl.failAttempt(failure.PodCreation(pl.Run, err))
 	}
 }
 
-func (pl planner) handleRequestRejection() Plan {
+func (pl planner) handleResolutionRequestRejection() Plan {
 	if pl.CreateErrRetriable {
-		return pl.retryRejected("ResolutionRequest", pl.Run.Status, pl.clock.retryDelay())
+		return pl.retryRejectedCreate("ResolutionRequest", pl.Run.Status, pl.clock.retryDelay())
 	}
-	return pl.fail(failure.Unresolved("error requesting remote resource: %v", pl.CreateErr))
+	return pl.failAttempt(failure.Unresolved("error requesting remote resource: %v", pl.CreateErr))
 }
 
-func (pl planner) retryRejected(kind string, runStatus crds.TaskRunStatus, after time.Duration) Plan {
+func (pl planner) retryRejectedCreate(kind string, runStatus crds.TaskRunStatus, after time.Duration) Plan {
 	message := fmt.Sprintf("%s creation was rejected and will be retried: %v", kind, pl.CreateErr)
 	p := pl.patchStatus("the "+kind+" is refused for now", pl.withCondition(runStatus, status.InProgress(crds.TaskRunReasonPending, message)))
 	p.Requeue = pure.Soonest(pl.clock.untilTimeout(runStatus), after)
 	return p
 }
 
-// mayBeTransient reports whether a rejection is caused by something that may appear soon: a
-// ServiceAccount, PriorityClass, RuntimeClass, quota status, RBAC permission or webhook server.
-func mayBeTransient(err error, webhookUnavailable bool) bool {
+// rejectionMayBeTransient reports whether a pod or PVC was rejected because something is missing
+// that may appear soon: a ServiceAccount, PriorityClass, RuntimeClass, quota status, RBAC
+// permission or webhook server.
+func rejectionMayBeTransient(err error, webhookUnavailable bool) bool {
 	if !apierrors.IsForbidden(err) {
 		return webhookUnavailable || apierrors.IsNotFound(err) || apierrors.IsConflict(err)
 	}
@@ -108,8 +110,8 @@ func isPodSecurityViolation(err error) bool {
 		(strings.Contains(err.Error(), "violates PodSecurity") || strings.Contains(err.Error(), "security context constraint"))
 }
 
-// MayRejectImageVolume reports whether the image volume could be why a pod was rejected.
-// A policy's message is free text, so only a pod without that volume can confirm it.
+// MayRejectImageVolume reports whether the image volume could be why a pod was rejected. Policy
+// messages are free text, so the caller must confirm by creating a pod without that volume.
 func MayRejectImageVolume(err error) bool {
 	if isQuotaExceeded(err) || apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) ||
 		strings.Contains(err.Error(), "error looking up service account") {

@@ -26,11 +26,11 @@ func (pl planner) planWithoutPod() Plan {
 	}
 	if pl.Run.Status.TaskSpec != nil {
 		if failed := taskspec.CheckStored(pl.Run); failed != nil {
-			return pl.fail(failed)
+			return pl.failAttempt(failed)
 		}
 		runStatus := pl.Run.Status
 		if !pl.Run.HasStarted() && pl.Run.Succeeded().Reason == string(crds.TaskRunReasonToBeRetried) {
-			runStatus = pl.startedStatus(runStatus) // only for a retry, not during a wait for quota
+			runStatus = pl.startedStatus(runStatus) // a retry starts its timeout now; a run that waits for quota does not
 		}
 		return pl.createPod("the run has no pod", nil, runStatus)
 	}
@@ -46,25 +46,25 @@ func (pl planner) planWithoutPod() Plan {
 		failed = failure.Unresolved("error when listing tasks for taskRun %s: %v", pl.Run.Name, pl.TaskLookup.Err)
 	}
 	if failed != nil {
-		return pl.fail(failed)
+		return pl.failAttempt(failed)
 	}
 	written := taskspec.Written(pl.Run, pl.Task)
 	if failed := pl.StepActions.Check(written); failed != nil {
-		return pl.failWithMetadata(failed)
+		return pl.failWithTaskMetadata(failed)
 	}
 	if pending := pl.StepActions.Pending(written); len(pending) > 0 {
 		return pl.awaitResolver(crds.TaskRunReasonResolvingStepActionRef, "StepActions", pending...)
 	}
 	spec, failed := taskspec.Resolve(pl.Run, pl.Task, pl.StepActions, pl.config.Task)
 	if failed != nil {
-		return pl.failWithMetadata(failed)
+		return pl.failWithTaskMetadata(failed)
 	}
-	return pl.joinOrStart(spec)
+	return pl.joinConcurrencyGroupOrStart(spec)
 }
 
-// start stores the resolved task and the start time before it creates the pod. After a crash, the
-// run therefore gets the same pod, even if the Task was edited.
-func (pl planner) start(spec *crds.TaskSpec) Plan {
+// startRun stores the resolved task and the start time before it creates the pod. After a crash,
+// the run therefore gets the same pod, even if the Task was edited.
+func (pl planner) startRun(spec *crds.TaskSpec) Plan {
 	preceding := []Action{}
 	run := *pl.Run
 	if metadata := inheritedMetadata(pl.Run, pl.Task, pl.config.Pod); metadata != nil {
@@ -73,13 +73,14 @@ func (pl planner) start(spec *crds.TaskSpec) Plan {
 		run.Annotations = pure.Merged(run.Annotations, metadata.Annotations)
 		pl.Run = &run
 	}
-	runStatus := withFrozenSpec(pl.Run, pl.config, pl.Run.Status, spec)
-	runStatus.Provenance, runStatus.Steps = provenance(&pl.Observation, pl.config), pl.StepActions.Provenance(taskspec.Written(pl.Run, pl.Task), spec)
+	runStatus := withTaskAndTimeout(pl.Run, pl.config, pl.Run.Status, spec)
+	runStatus.Provenance, runStatus.Steps = runProvenance(&pl.Observation, pl.config), pl.StepActions.Provenance(taskspec.Written(pl.Run, pl.Task), spec)
 	return pl.createPod("the run has not begun", preceding, pl.startedStatus(runStatus))
 }
 
-// withFrozenSpec records the task and the default timeout, so later edits do not affect the run.
-func withFrozenSpec(run *crds.TaskRun, c Config, runStatus crds.TaskRunStatus, spec *crds.TaskSpec) crds.TaskRunStatus {
+// withTaskAndTimeout stores the task and default timeout in the status, so edits cannot affect
+// them.
+func withTaskAndTimeout(run *crds.TaskRun, c Config, runStatus crds.TaskRunStatus, spec *crds.TaskSpec) crds.TaskRunStatus {
 	runStatus.TaskSpec = spec
 	if run.Spec.Timeout == nil {
 		runStatus.Annotations = frozen.Keep(runStatus.Annotations, c.DefaultTimeout)
@@ -103,8 +104,8 @@ func (pl planner) createPod(why string, preceding []Action, runStatus crds.TaskR
 	if wait := pl.NotBefore.Sub(pl.clock.now); wait > 0 {
 		return Plan{Why: "the pod was refused a moment ago", Requeue: pure.Soonest(pl.clock.untilTimeout(runStatus), wait)}
 	}
-	if pl.SecretErr != nil && !pl.clock.inRejectionGrace(runStatus) {
-		return pl.failAfter(preceding, runStatus, failure.PodCreation(pl.Run, pl.SecretErr))
+	if pl.SecretErr != nil && !pl.clock.inRejectionGracePeriod(runStatus) {
+		return pl.failAfterActions(preceding, runStatus, failure.PodCreation(pl.Run, pl.SecretErr))
 	}
 	if pl.SecretErr != nil {
 		return pl.retryOrFail(why, preceding, runStatus, pl.SecretErr)
@@ -118,7 +119,7 @@ func (pl planner) createPod(why string, preceding []Action, runStatus crds.TaskR
 	}
 	p := pl.patchStatus(why, runStatus)
 	p.Actions = append(preceding, p.Actions...)
-	if len(built.MissingImages) > 0 { // the status is written first, because a registry may be slow
+	if len(built.MissingImages) > 0 { // write the status before the image lookups, because a registry may be slow
 		p.Lookups = built.MissingImages
 		return p
 	}
@@ -128,14 +129,14 @@ func (pl planner) createPod(why string, preceding []Action, runStatus crds.TaskR
 	return p
 }
 
-// firstPodEventTimeout requeues the run in case its pod is created and deleted while the watch is
-// disconnected, which produces no event.
+// firstPodEventTimeout is the requeue delay after a pod is created. The requeue is needed because a
+// pod that is created and deleted while the watch is disconnected produces no event.
 const firstPodEventTimeout = 10 * time.Second
 
-// retryOrFail fails the attempt for a *failure.Error, and waits after any other error.
+// retryOrFail fails the attempt if err is a *failure.Error, and otherwise requeues the run.
 func (pl planner) retryOrFail(why string, preceding []Action, runStatus crds.TaskRunStatus, err error) Plan {
 	if failed := new(failure.Error); errors.As(err, &failed) {
-		return pl.failAfter(preceding, runStatus, failed)
+		return pl.failAfterActions(preceding, runStatus, failed)
 	}
 	p := pl.patchStatus(why, pl.withCondition(runStatus, status.InProgress(crds.TaskRunReasonPending, err.Error())))
 	p.Actions = append(preceding, p.Actions...)
@@ -143,8 +144,7 @@ func (pl planner) retryOrFail(why string, preceding []Action, runStatus crds.Tas
 	return p
 }
 
-// joinOrStart starts a valid run, unless it must first join a concurrency group.
-func (pl planner) joinOrStart(spec *crds.TaskSpec) Plan {
+func (pl planner) joinConcurrencyGroupOrStart(spec *crds.TaskSpec) Plan {
 	run, patch := *pl.Run, PatchMetadata{}
 	if inherited := inheritedMetadata(pl.Run, pl.Task, pl.config.Pod); inherited != nil {
 		patch = *inherited
@@ -155,15 +155,15 @@ func (pl planner) joinOrStart(spec *crds.TaskSpec) Plan {
 	})
 	switch {
 	case err != nil:
-		return pl.failWithMetadata(failure.Invalid("%v", err))
+		return pl.failWithTaskMetadata(failure.Invalid("%v", err))
 	case labels == nil:
-		return pl.start(spec)
+		return pl.startRun(spec)
 	}
 	patch = PatchMetadata{pure.Merged(patch.Labels, labels), pure.Merged(patch.Annotations, annotations)}
 	return Plan{Why: "the run joins its concurrency group", Actions: []Action{patch}, Requeue: time.Millisecond}
 }
 
-func (pl planner) awaitGroupSlot() Plan {
+func (pl planner) awaitConcurrencySlot() Plan {
 	p := Plan{Why: "the run waits for its concurrency group"}
 	if pl.GroupWait.Message != "" {
 		p = pl.patchStatus(p.Why, pl.withCondition(pl.Run.Status, status.InProgress(crds.ReasonQueued, pl.GroupWait.Message)))
@@ -172,10 +172,10 @@ func (pl planner) awaitGroupSlot() Plan {
 	return p
 }
 
-// awaitResolver waits for lookups and creates the ResolutionRequests that they need.
+// awaitResolver waits for pending Task or StepAction lookups, and creates their ResolutionRequests.
 func (pl planner) awaitResolver(reason crds.TaskRunReason, subject string, pending ...resolution.Outcome) Plan {
 	if pl.CreateErr != nil {
-		return pl.handleRequestRejection()
+		return pl.handleResolutionRequestRejection()
 	}
 	if limit := pl.clock.timeout; resolution.Overdue(pending, limit, pl.clock.now) {
 		return pl.stopAttempt(crds.TaskRunReasonTimedOut, fmt.Sprintf("TaskRun %q failed to finish within %q", pl.Run.Name, limit))

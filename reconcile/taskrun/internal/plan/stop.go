@@ -7,10 +7,10 @@ import (
 	"millrace/reconcile/taskrun/internal/status"
 )
 
-// stopAttempt handles cancellation and timeout; only a timeout may be retried. The pod is removed
-// first, which is safe because either cause still applies after a crash.
+// stopAttempt ends a cancelled or timed-out attempt. Only a timeout may be retried. It removes the
+// pod before it writes the status; after a crash in between, the run is still cancelled or overdue.
 func (pl planner) stopAttempt(reason crds.TaskRunReason, message string) Plan {
-	message += previousStatus(pl.Run.Succeeded())
+	message += previousStatusSuffix(pl.Run.Succeeded())
 	finish := pl.completeRun
 	if reason != crds.TaskRunReasonCancelled {
 		finish = func(runStatus crds.TaskRunStatus, condition crds.Condition) Plan {
@@ -20,19 +20,19 @@ func (pl planner) stopAttempt(reason crds.TaskRunReason, message string) Plan {
 	if !pl.OwnsPod() {
 		return finish(pl.Run.Status, status.Failed(reason, message))
 	}
-	if pl.needsStartCheck(reason) {
+	if pl.mustConfirmPodUnstarted(reason) {
 		return Plan{Why: "the pod that is to be kept has not begun, according to the cache", FindPod: true}
 	}
 	runStatus, _ := status.WithResults(pl.statusForPod(), pl.Pod, pl.ResultsLog)
 	p := finish(runStatus, status.Failed(reason, message))
 	if status.NeedsStop(pl.Pod) {
-		p.Actions = append([]Action{removePod(pl.Run, pl.Pod, pl.config.keepsPod(reason))}, p.Actions...)
+		p.Actions = append([]Action{stopOrDeletePod(pl.Run, pl.Pod, pl.config.keepsPod(reason))}, p.Actions...)
 	}
 	return p
 }
 
-// previousStatus describes what a stopped run was waiting for, in Tekton's format.
-func previousStatus(c crds.Condition) string {
+// previousStatusSuffix returns Tekton's "Previous status" text for a run that was stopped waiting.
+func previousStatusSuffix(c crds.Condition) string {
 	reason := crds.TaskRunReason(c.Reason)
 	if c.Message == "" || reason == crds.TaskRunReasonRunning || reason == crds.TaskRunReasonSpecPending {
 		return ""
@@ -40,8 +40,8 @@ func previousStatus(c crds.Condition) string {
 	return "\nPrevious status: [" + c.Reason + "] " + c.Message
 }
 
-// removePod returns the action that deletes the pod, or stops a started pod if keep is set.
-func removePod(run *crds.TaskRun, pod *corev1.Pod, keep bool) Action {
+// stopOrDeletePod returns the action that deletes the pod, or stops a started pod if keep is set.
+func stopOrDeletePod(run *crds.TaskRun, pod *corev1.Pod, keep bool) Action {
 	noMoreAttempts := run.IsCancelled() || run.IsDone()
 	switch {
 	case keep && status.PodStarted(pod):
@@ -63,20 +63,21 @@ func (c Config) keepsPod(reason crds.TaskRunReason) bool {
 	}
 }
 
-// needsStartCheck reports whether the pod would be deleted only because a possibly stale cache
-// shows that it has not started.
-func (pl planner) needsStartCheck(reason crds.TaskRunReason) bool {
+// mustConfirmPodUnstarted reports whether to read the pod from the API server before deleting it. A
+// started pod is kept for its logs, and a stale cache may wrongly show the pod as unstarted.
+func (pl planner) mustConfirmPodUnstarted(reason crds.TaskRunReason) bool {
 	return pl.config.keepsPod(reason) && status.NeedsStop(pl.Pod) && !status.PodStarted(pl.Pod) && !pl.PodFromServer
 }
 
-// deleteIfUnchanged deletes an unstarted pod with a resourceVersion precondition. If the pod has
-// started since, deleting it would lose its logs and the fact that it used the run's PVCs.
+// deleteIfUnchanged returns the action that deletes an unstarted pod, with a resourceVersion
+// precondition. If the pod has started in the meantime, deleting it would lose its logs and the
+// evidence that it used the run's PVCs.
 func deleteIfUnchanged(pod *corev1.Pod) DeletePod {
 	return DeletePod{pod.Name, pod.UID, pod.ResourceVersion}
 }
 
-// cleanUp stops a pod that outlived its completed run, and records sidecars that terminate later.
-func (pl planner) cleanUp() Plan {
+// cleanUpCompletedRun stops a pod that is still running, and updates the sidecar states.
+func (pl planner) cleanUpCompletedRun() Plan {
 	if !pl.OwnsPod() {
 		return Plan{Why: "the run is done"}
 	}
@@ -88,8 +89,8 @@ func (pl planner) cleanUp() Plan {
 		return pl.patchStatus("the run is done", runStatus)
 	}
 	reason := crds.TaskRunReason(pl.Run.Succeeded().Reason)
-	if pl.needsStartCheck(reason) {
+	if pl.mustConfirmPodUnstarted(reason) {
 		return Plan{Why: "the run is done, and its pod has not begun, according to the cache", FindPod: true}
 	}
-	return Plan{Why: "the run is done and its pod is not", Actions: []Action{removePod(pl.Run, pl.Pod, pl.config.keepsPod(reason))}}
+	return Plan{Why: "the run is done and its pod is not", Actions: []Action{stopOrDeletePod(pl.Run, pl.Pod, pl.config.keepsPod(reason))}}
 }

@@ -13,8 +13,8 @@ import (
 	"millrace/reconcile/taskrun/internal/taskspec"
 )
 
-// trackPod updates the run's status from its pod.
-func (pl planner) trackPod() Plan {
+// updateStatusFromPod updates the run's status from its pod.
+func (pl planner) updateStatusFromPod() Plan {
 	pod := pl.Pod
 	if cause := status.ImageVolumeFailure(pod, pl.Events.warningFor(pod.UID), pl.config.Pod.EntrypointImage); cause != "" && pl.MayFallBack && pod.DeletionTimestamp == nil {
 		return replaceImageVolumePod(pod, pl.PodFromServer, cause)
@@ -23,36 +23,37 @@ func (pl planner) trackPod() Plan {
 	notStarted := !status.PodStarted(pod) && !status.StepsStarted(runStatus.Steps)
 	switch {
 	case pod.DeletionTimestamp != nil && notStarted:
-		return Plan{Why: "the pod is being deleted", Requeue: pl.withPolling(pl.clock.untilTimeout(runStatus))}
+		return Plan{Why: "the pod is being deleted", Requeue: pl.withUncachedPodPolling(pl.clock.untilTimeout(runStatus))}
 	case status.IsComplete(pod):
 		if wait := status.EvictionWait(pod, pl.clock.now); wait > 0 {
-			return Plan{Why: "a step received a signal, and the pod may yet report an eviction", Requeue: pl.withPolling(wait)}
+			return Plan{Why: "a step received a signal, and the pod may yet report an eviction", Requeue: pl.withUncachedPodPolling(wait)}
 		}
 		return pl.reportCompleted(runStatus)
 	case pod.DeletionTimestamp != nil:
-		// Store the start now. Otherwise the pod would look unstarted after it disappears.
+		// Record in the status that the steps started, or the deleted pod would be recreated.
 		return pl.reportRunning("the pod is being deleted", runStatus)
 	}
 	if sidecarErr := status.CrashLoopingSidecar(pod); sidecarErr != nil {
-		return pl.abandonPod(runStatus, sidecarErr)
+		return pl.failUnstartablePod(runStatus, sidecarErr)
 	}
 	startErr, failAt := status.StartFailure(pod, pl.Run, pl.clock.now, pl.config.GracePeriods)
 	if startErr != nil {
-		return pl.abandonPod(runStatus, startErr)
+		return pl.failUnstartablePod(runStatus, startErr)
 	}
 	var p Plan
 	if status.IsPending(pod) && !status.PodStarted(pod) {
-		p = pl.awaitClaims(runStatus, pl.withUnblock(pl.awaitPodStart(runStatus, failAt)))
+		p = pl.checkPendingPodClaims(runStatus, pl.withUnblockAction(pl.awaitPodStart(runStatus, failAt)))
 	} else if p = pl.reportRunning("steps are running", runStatus); !failAt.IsZero() {
 		p.Requeue = pure.Soonest(p.Requeue, failAt.Sub(pl.clock.now))
 	}
-	if status.NeedsReadyMark(pod) && !NeedsRead(p) {
+	if status.NeedsReadyAnnotation(pod) && !NeedsRead(p) {
 		p.Actions = append(p.Actions, MarkPodReady{pod.Name, pod.UID})
 	}
 	return p
 }
 
-// replaceImageVolumePod confirms the failure with the API server, because it affects all new pods.
+// replaceImageVolumePod deletes a pod whose image volume failed, and switches new pods to an init
+// container. It first confirms the failure with the API server, because all new pods are affected.
 func replaceImageVolumePod(pod *corev1.Pod, fromServer bool, cause string) Plan {
 	if !fromServer {
 		return Plan{Why: "the pod cannot mount the entrypoint's image, according to the cache", FindPod: true}
@@ -67,12 +68,12 @@ func replaceImageVolumePod(pod *corev1.Pod, fromServer bool, cause string) Plan 
 func (pl planner) reportRunning(why string, runStatus crds.TaskRunStatus) Plan {
 	runStatus = pl.withCondition(status.Running(runStatus, pl.Pod))
 	p := pl.patchStatus(why, runStatus)
-	p.Requeue = pl.withPolling(pl.clock.untilTimeout(runStatus))
+	p.Requeue = pl.withUncachedPodPolling(pl.clock.untilTimeout(runStatus))
 	return p
 }
 
-// statusForPod fills in the pod name, the start time (missing after a wait for quota) and the task
-// (missing if a user erased the status).
+// statusForPod returns the run's status with the pod's name set. It also restores the start time,
+// which a wait for quota clears, and the task, which a user may have erased.
 func (pl planner) statusForPod() crds.TaskRunStatus {
 	runStatus := pl.Run.Status
 	runStatus.PodName = pl.Pod.Name
@@ -81,14 +82,14 @@ func (pl planner) statusForPod() crds.TaskRunStatus {
 	}
 	if runStatus.TaskSpec == nil && taskspec.Written(pl.Run, pl.Task) != nil {
 		if spec, failed := taskspec.Resolve(pl.Run, pl.Task, pl.StepActions, pl.config.Task); failed == nil {
-			runStatus = withFrozenSpec(pl.Run, pl.config, runStatus, spec)
+			runStatus = withTaskAndTimeout(pl.Run, pl.config, runStatus, spec)
 		}
 	}
 	return runStatus
 }
 
 func (pl planner) reportCompleted(runStatus crds.TaskRunStatus) Plan {
-	if status.HasCollector(pl.Pod) && pl.ResultsLog == nil {
+	if status.HasResultsSidecar(pl.Pod) && pl.ResultsLog == nil {
 		return Plan{Why: "the results are in a log", ReadLog: true}
 	}
 	runStatus, condition := status.Completed(pl.Run, runStatus, pl.Pod, pl.ResultsLog, pl.ResultsLogErr)
@@ -98,13 +99,13 @@ func (pl planner) reportCompleted(runStatus crds.TaskRunStatus) Plan {
 	return pl.completeAttempt(runStatus, condition, nil)
 }
 
-// abandonPod fails an attempt whose pod cannot start, after confirming that with the API server.
-func (pl planner) abandonPod(runStatus crds.TaskRunStatus, failed *failure.Error) Plan {
+// failUnstartablePod fails the attempt once the API server confirms that its pod cannot start.
+func (pl planner) failUnstartablePod(runStatus crds.TaskRunStatus, failed *failure.Error) Plan {
 	if !pl.PodFromServer {
 		return Plan{Why: "the pod will not start, according to the cache: " + string(failed.Reason), FindPod: true}
 	}
 	runStatus = status.WithContainers(runStatus, pl.Pod)
-	if status.PodStarted(pl.Pod) { // keep the pod's logs
+	if status.PodStarted(pl.Pod) { // stop the pod instead of deleting it, to keep its logs
 		return pl.completeAttempt(runStatus, status.Failed(failed.Reason, failed.Message), StopPod{pl.Pod.Name, pl.Pod.UID})
 	}
 	return pl.completeAttempt(runStatus, status.Failed(failed.Reason, failed.Message), deleteIfUnchanged(pl.Pod))
@@ -116,11 +117,11 @@ func (pl planner) awaitPodStart(runStatus crds.TaskRunStatus, failAt time.Time) 
 	explainAt := pl.clock.explainPendingAt(pl.Pod)
 	if !abnormal && pl.clock.now.Before(explainAt) {
 		if pl.Run.HasStarted() && pl.Run.Succeeded().Reason == string(crds.TaskRunReasonStarted) {
-			return Plan{Why: "the pod is starting", Requeue: pl.withPolling(explainAt.Sub(pl.clock.now))}
+			return Plan{Why: "the pod is starting", Requeue: pl.withUncachedPodPolling(explainAt.Sub(pl.clock.now))}
 		}
 		condition = status.InProgress(crds.TaskRunReasonPending, "Pending")
 	}
-	needsEvents := !abnormal && !pl.clock.now.Before(explainAt) && status.IsSilent(pl.Pod)
+	needsEvents := !abnormal && !pl.clock.now.Before(explainAt) && status.LacksWaitingReason(pl.Pod)
 	switch {
 	case needsEvents && !pl.Events.isFresh(pl.Pod.UID, pl.clock.now):
 		return Plan{Why: "the pod does not say why it has not started", Inquire: true}
@@ -129,8 +130,8 @@ func (pl planner) awaitPodStart(runStatus crds.TaskRunStatus, failAt time.Time) 
 	}
 	p := pl.patchStatus("the pod has not started", pl.withCondition(runStatus, condition))
 	p.Requeue = pl.clock.untilTimeout(runStatus)
-	if needsEvents { // a new warning event does not change the pod
-		p.Requeue = pure.Soonest(p.Requeue, pl.Events.remaining(pl.clock.now))
+	if needsEvents { // poll, because a new warning event does not update the pod or trigger a reconcile
+		p.Requeue = pure.Soonest(p.Requeue, pl.Events.untilNextCheck(pl.clock.now))
 	}
 	if !failAt.IsZero() {
 		p.Requeue = pure.Soonest(p.Requeue, failAt.Sub(pl.clock.now))
@@ -138,12 +139,12 @@ func (pl planner) awaitPodStart(runStatus crds.TaskRunStatus, failAt time.Time) 
 	if pl.clock.now.Before(explainAt) {
 		p.Requeue = pure.Soonest(p.Requeue, explainAt.Sub(pl.clock.now))
 	}
-	p.Requeue = pl.withPolling(p.Requeue)
+	p.Requeue = pl.withUncachedPodPolling(p.Requeue)
 	return p
 }
 
-// withUnblock adds an UnblockPod action for a pod that coscheduling blocks.
-func (pl planner) withUnblock(p Plan) Plan {
+// withUnblockAction adds UnblockPod if the pod cannot be scheduled on its group's node.
+func (pl planner) withUnblockAction(p Plan) Plan {
 	if NeedsRead(p) || !pl.PodBlocked {
 		return p
 	}

@@ -18,46 +18,47 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// maxArgumentBytes leaves the kubelet room within Linux's 128 KiB per argument (MAX_ARG_STRLEN).
+// maxArgumentBytes limits one command-line argument. It is below Linux's 128 KiB limit
+// (MAX_ARG_STRLEN), because the kubelet's expansion may lengthen an argument.
 const maxArgumentBytes = 96 << 10
 
-// celInImage is the evaluator that the entrypoint runs for CEL expressions that use step results.
-const celInImage = "/cel"
+// celEvaluatorPath is the path of the CEL evaluator binary in the entrypoint image.
+const celEvaluatorPath = "/cel"
 
-// evaluatesInPod reports whether taskspec.ForAttempt left a CEL expression unevaluated.
-func evaluatesInPod(spec *crds.TaskSpec) bool {
+// needsCELEvaluator reports whether a step has a CEL expression that must be evaluated in the pod.
+func needsCELEvaluator(spec *crds.TaskSpec) bool {
 	return slices.ContainsFunc(spec.Steps, func(step crds.Step) bool {
 		return slices.ContainsFunc(step.When, func(w crds.WhenExpression) bool { return w.CEL != "" })
 	})
 }
 
-// layoutArgs returns the flags for the files that step i waits for, and for its directories.
-func (b builder) layoutArgs(parts podParts, i int) []string {
+// stepPathFlags returns the entrypoint flags for step i's wait file, post file and directories.
+func (b podBuilder) stepPathFlags(parts podParts, i int) []string {
 	var args []string
 	if i > 0 {
 		args = append(args, "-wait_file", stepRunDir(i-1)+"/out")
-	} else if b.awaitsReady() {
-		args = append(args, "-wait_file", downwardDir+"/"+readyFile, "-wait_file_content")
+	} else if b.waitsForReadyAnnotation() {
+		args = append(args, "-wait_file", downwardAPIDir+"/"+readyAnnotationFile, "-wait_file_content")
 	}
 	args = append(args,
 		"-post_file", stepRunDir(i)+"/out",
 		"-termination_path", crds.PathTermination,
 		"-step_metadata_dir", stepRunDir(i)+"/status",
-		"-steps", b.stepList(),
-		"-links_dir", linksDir,
+		"-steps", b.stepsFlagValue(),
+		"-links_dir", stepLinksDir,
 		"-workspace", crds.PathWorkspaces)
 	for _, mount := range parts.workspaces.Mounts(b.Spec, parts.steps[i].Workspaces) {
-		if dir := validation.InContainer(mount.MountPath); !inWorkspace(dir) {
-			args = append(args, "-workspace", escape(dir))
+		if dir := validation.InContainer(mount.MountPath); !isBelowWorkspaceDir(dir) {
+			args = append(args, "-workspace", escapeDollars(dir))
 		}
 	}
 	return args
 }
 
-// entrypointArgs returns the rest of the entrypoint's command line; see package entrypoint.
-func (b builder) entrypointArgs(step mergedStep, env []corev1.EnvVar, i, maxMessageSize int) []string {
-	args := resultArgs(b.Spec, step.Step)
-	if b.needsCollector() {
+// entrypointArgs returns the entrypoint flags that stepPathFlags omits, then the step's command.
+func (b podBuilder) entrypointArgs(step mergedStep, env []corev1.EnvVar, i, maxMessageSize int) []string {
+	args := resultNameFlags(b.Spec, step.Step)
+	if b.needsResultsSidecar() {
 		args = append(args, "-results_elsewhere")
 	} else if b.Config.CompressMessages {
 		args = append(args, "-compress")
@@ -74,34 +75,34 @@ func (b builder) entrypointArgs(step mergedStep, env []corev1.EnvVar, i, maxMess
 	if step.StderrConfig != nil {
 		args = append(args, "-stderr_path", step.StderrConfig.Path)
 	}
-	if maxMessageSize < maxMessageBytes {
+	if maxMessageSize < maxTerminationMessageBytes {
 		args = append(args, "-max_message", strconv.Itoa(maxMessageSize))
 	}
 	args = append(args, b.credentialArgs()...)
 	earlierSteps := b.Spec.Steps[:i]
 	if len(step.When) > 0 {
-		for _, piece := range splitChunks(encodeWhen(earlierSteps, step.When), maxArgumentBytes) {
-			args = append(args, "-when", escape(piece))
+		for _, piece := range splitChunks(encodeWhenExpressions(earlierSteps, step.When), maxArgumentBytes) {
+			args = append(args, "-when", escapeDollars(piece))
 		}
 	}
 	command := step.container.Command
 	if step.Script != "" {
 		file := "/script-" + strconv.Itoa(i)
-		args = append(args, scriptArgs(step.Script, scriptSourceDir+file, variables.LaterArtifact)...)
+		args = append(args, scriptFlags(step.Script, writableScriptDir+file, variables.LaterArtifact)...)
 		command = []string{crds.PathScripts + file}
 	}
-	withResults := envWithResults(env)
-	args = append(args, environmentArgs(earlierSteps, env, withResults)...)
-	resultFlags, command := commandArgs(earlierSteps, slices.Concat(command, step.container.Args), withResults)
+	withResults := envUsingResults(env)
+	args = append(args, envResultFlags(earlierSteps, env, withResults)...)
+	resultFlags, command := extractResultArgs(earlierSteps, slices.Concat(command, step.container.Args), withResults)
 	args = append(args, resultFlags...)
 	args = append(args, "-entrypoint", command[0], "--")
 	return append(args, command[1:]...)
 }
 
-// withFlags adds entrypoint flags in front, because the step's command comes last.
-func withFlags(args []string, flags ...string) []string { return slices.Concat(flags, args) }
+// prependFlags puts entrypoint flags in front of args, because the step's command must stay last.
+func prependFlags(args []string, flags ...string) []string { return slices.Concat(flags, args) }
 
-func resultArgs(spec *crds.TaskSpec, step crds.Step) []string {
+func resultNameFlags(spec *crds.TaskSpec, step crds.Step) []string {
 	var args []string
 	if names := taskResultNames(spec); len(names) > 0 {
 		args = append(args, "-results", strings.Join(names, ","))
@@ -112,7 +113,7 @@ func resultArgs(spec *crds.TaskSpec, step crds.Step) []string {
 	return args
 }
 
-// taskResultNames returns the distinct task results that steps write directly.
+// taskResultNames returns the sorted task result names, except those taken from a step result.
 func taskResultNames(spec *crds.TaskSpec) []string {
 	var names []string
 	for _, result := range spec.Results {
@@ -133,35 +134,36 @@ func stepResultNames(step crds.Step) []string {
 	return slices.Compact(names)
 }
 
-// scriptArgs passes a script in chunks, split at the references of the given forms.
-func scriptArgs(script, file string, forms ...string) []string {
+// scriptFlags returns the flags that pass a script to the entrypoint in chunks. A reference that
+// matches one of the prefixes gets its own flag, so that the entrypoint can substitute it.
+func scriptFlags(script, file string, prefixes ...string) []string {
 	var args []string
-	for _, p := range variables.Split(withInterpreter(script), forms) {
+	for _, p := range variables.Split(withShebang(script), prefixes) {
 		if p.Ref != "" {
-			args = append(args, "-script_artifact", escape(p.Ref))
+			args = append(args, "-script_artifact", escapeDollars(p.Ref))
 			continue
 		}
 		for _, piece := range splitChunks(p.Text, maxArgumentBytes) {
-			args = append(args, "-script", escape(piece))
+			args = append(args, "-script", escapeDollars(piece))
 		}
 	}
 	return append(args, "-script_file", file)
 }
 
-// commandArgs moves the arguments that use earlier steps' results into entrypoint flags.
-func commandArgs(earlierSteps []crds.Step, command []string, withResults map[string]string) (args, rest []string) {
+// extractResultArgs moves each argument that refers to a step result into entrypoint flags.
+func extractResultArgs(earlierSteps []crds.Step, command []string, withResults map[string]string) (args, rest []string) {
 	rest = slices.Clone(command)
 	for i, argument := range command {
 		if argument = expandEnv(argument, withResults); variables.RefersLater(argument) {
-			args = append(append(args, "-arg", strconv.Itoa(i)), templateArgs(earlierSteps, argument)...)
+			args = append(append(args, "-arg", strconv.Itoa(i)), textAndReferenceFlags(earlierSteps, argument)...)
 			rest[i] = "-" // the entrypoint replaces this placeholder
 		}
 	}
 	return args, rest
 }
 
-// envWithResults returns the variables that refer to a step result, directly or indirectly.
-func envWithResults(env []corev1.EnvVar) map[string]string {
+// envUsingResults returns the env variables that refer to a step result, directly or indirectly.
+func envUsingResults(env []corev1.EnvVar) map[string]string {
 	values := map[string]string{}
 	for _, variable := range env {
 		if value := expandEnv(variable.Value, values); variables.RefersLater(value) {
@@ -175,9 +177,9 @@ func envWithResults(env []corev1.EnvVar) map[string]string {
 
 var envReferencePattern = regexp.MustCompile(`\$\$|\$\([^$()]+\)`)
 
-// expandEnv does the kubelet's $(NAME) expansion for the given variables, so
-// that the step results in them are replaced wherever they end up. It inserts at
-// most maxEnvExpansion bytes and leaves further references to the kubelet.
+// expandEnv expands $(NAME) for the given variables, as the kubelet would. This lets the entrypoint
+// substitute the step results in their values. It inserts at most maxEnvExpansion bytes, and leaves
+// further references to the kubelet.
 func expandEnv(text string, values map[string]string) string {
 	const maxEnvExpansion = 4 << 10
 	inserted := 0
@@ -190,20 +192,21 @@ func expandEnv(text string, values map[string]string) string {
 	})
 }
 
-// environmentArgs returns the flags that set the variables that refer to step results.
-func environmentArgs(earlierSteps []crds.Step, env []corev1.EnvVar, withResults map[string]string) []string {
+// envResultFlags returns the entrypoint flags for the env variables that refer to step results.
+func envResultFlags(earlierSteps []crds.Step, env []corev1.EnvVar, withResults map[string]string) []string {
 	var args []string
 	added := map[string]bool{}
 	for _, variable := range env {
 		if value, ok := withResults[variable.Name]; ok && !added[variable.Name] {
 			added[variable.Name] = true
-			args = append(append(args, "-env", variable.Name), templateArgs(earlierSteps, value)...)
+			args = append(append(args, "-env", variable.Name), textAndReferenceFlags(earlierSteps, value)...)
 		}
 	}
 	return args
 }
 
-// rewriteResultRef converts a reference to step-a/result[key], or to literal text if malformed.
+// rewriteResultRef converts a step result reference to the entrypoint's syntax, such as
+// step-a/result[key]. A malformed reference becomes literal text.
 func rewriteResultRef(earlierSteps []crds.Step, p variables.Piece) variables.Piece {
 	if p.Ref == "" {
 		return p
@@ -214,11 +217,11 @@ func rewriteResultRef(earlierSteps []crds.Step, p variables.Piece) variables.Pie
 	return variables.Piece{Text: "$(" + p.Ref + ")"}
 }
 
-func templateArgs(earlierSteps []crds.Step, text string) []string {
+func textAndReferenceFlags(earlierSteps []crds.Step, text string) []string {
 	var args []string
 	for _, p := range variables.SplitForKubelet(text, []string{variables.LaterResult}) {
 		if reference.IsStepArtifact(p.Ref) {
-			args = append(args, "-artifact", escape(p.Ref))
+			args = append(args, "-artifact", escapeDollars(p.Ref))
 			continue
 		}
 		if p = rewriteResultRef(earlierSteps, p); p.Ref == "" {
@@ -230,8 +233,8 @@ func templateArgs(earlierSteps []crds.Step, text string) []string {
 	return args
 }
 
-// encodeWhen returns a step's when expressions as JSON for the entrypoint.
-func encodeWhen(earlierSteps []crds.Step, when crds.WhenExpressions) string {
+// encodeWhenExpressions returns a step's when expressions as JSON for the entrypoint.
+func encodeWhenExpressions(earlierSteps []crds.Step, when crds.WhenExpressions) string {
 	type part struct {
 		Text string `json:"text,omitempty"`
 		Ref  string `json:"ref,omitempty"`
@@ -260,13 +263,12 @@ func encodeWhen(earlierSteps []crds.Step, when crds.WhenExpressions) string {
 	}
 	raw, err := json.Marshal(encoded)
 	if err != nil {
-		panic(err) // the value contains only strings
+		panic(err) // unreachable: the value contains only strings
 	}
 	return string(raw)
 }
 
-// stepList is the value of the entrypoint's -steps flag.
-func (b builder) stepList() string {
+func (b podBuilder) stepsFlagValue() string {
 	names := make([]string, len(b.Spec.Steps))
 	for i, step := range b.Spec.Steps {
 		names[i] = layout.StepContainer(step, i)
@@ -274,20 +276,20 @@ func (b builder) stepList() string {
 	return strings.Join(names, ",")
 }
 
-// withInterpreter adds a shebang to a script without one. As in Tekton, a shebang may follow blank
-// lines; they are removed, because the kernel requires it on the first line.
-func withInterpreter(script string) string {
+// withShebang adds a default shebang to a script without one. As in Tekton, an existing shebang may
+// follow blank lines. Those are removed, because the kernel needs the shebang on the first line.
+func withShebang(script string) string {
 	if trimmed := strings.TrimLeftFunc(script, unicode.IsSpace); strings.HasPrefix(trimmed, "#!") {
 		return trimmed
 	}
 	return "#!/bin/sh\nset -e\n" + script
 }
 
-// escape prevents the kubelet's $(NAME) expansion. A step's command and args are not escaped,
-// because users expect that expansion there.
-func escape(script string) string { return strings.ReplaceAll(script, "$", "$$") }
+// escapeDollars doubles each "$", which prevents the kubelet's $(NAME) expansion. A step's command
+// and args are not escaped, because users expect that expansion there.
+func escapeDollars(script string) string { return strings.ReplaceAll(script, "$", "$$") }
 
-// splitChunks splits text into chunks of at most size bytes. JSON requires whole UTF-8 characters.
+// splitChunks splits text into chunks of at most size bytes, and never splits a UTF-8 character.
 func splitChunks(text string, size int) []string {
 	var parts []string
 	for len(text) > size {

@@ -31,7 +31,7 @@ func TestScriptHasAnInterpreter(t *testing.T) {
 		"\n  \n#!/bin/bash\necho\n":   "#!/bin/bash\necho\n",
 		"\n\n# no\n#!/bin/bash\necho": "#!/bin/sh\nset -e\n\n\n# no\n#!/bin/bash\necho",
 	} {
-		if got := withInterpreter(script); got != want {
+		if got := withShebang(script); got != want {
 			t.Errorf("%q became %q, want %q", script, got, want)
 		}
 	}
@@ -42,7 +42,7 @@ func FuzzScriptSurvivesKubelet(f *testing.F) {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, script string) {
-		if got := kubelet(escape(script)); got != script {
+		if got := kubelet(escapeDollars(script)); got != script {
 			t.Errorf("%q arrives as %q", script, got)
 		}
 	})

@@ -16,12 +16,12 @@ import (
 // A Credential describes a Secret that steps mount. It holds no secret data, so it is safe to log.
 type Credential struct {
 	Secret string
-	Flags  []string // entrypoint flags
+	Flags  []string // the flags that tell the entrypoint how to use the Secret
 
-	NoKnownHosts bool // an SSH Secret without known_hosts
+	NoKnownHosts bool // the Secret is an SSH Secret that has no known_hosts key
 }
 
-// NewCredential describes a Secret without its data. ok is false if the pod does not need it.
+// NewCredential describes a Secret without its data. ok is false if the pod can ignore the Secret.
 func NewCredential(name string, secret *corev1.Secret, requireKnownHosts bool) (c Credential, ok bool) {
 	c = Credential{name, credentialFlags(secret), lacksKnownHosts(secret)}
 	return c, len(c.Flags) > 0 || c.NoKnownHosts && requireKnownHosts
@@ -43,7 +43,7 @@ func SecretNames(account *corev1.ServiceAccount) []string {
 	var names []string
 	for _, listed := range account.Secrets {
 		if listed.Name != "" {
-			names = appendOnce(names, listed.Name)
+			names = appendIfMissing(names, listed.Name)
 		}
 	}
 	return names
@@ -79,7 +79,7 @@ func credentialFlags(secret *corev1.Secret) []string {
 }
 
 // credentialVolumes returns a volume per Secret, and an in-memory credentials directory per step.
-func (b builder) credentialVolumes() []corev1.Volume {
+func (b podBuilder) credentialVolumes() []corev1.Volume {
 	var volumes []corev1.Volume
 	for _, c := range b.Credentials {
 		volumes = append(volumes, corev1.Volume{Name: secretVolumeName(c.Secret), VolumeSource: corev1.VolumeSource{
@@ -96,7 +96,7 @@ func (b builder) credentialVolumes() []corev1.Volume {
 	return volumes
 }
 
-func (b builder) credentialMounts(step int) []corev1.VolumeMount {
+func (b podBuilder) credentialMounts(step int) []corev1.VolumeMount {
 	var mounts []corev1.VolumeMount
 	for _, c := range b.Credentials {
 		mounts = append(mounts, corev1.VolumeMount{Name: secretVolumeName(c.Secret), MountPath: crds.PathCredentialSecrets + "/" + c.Secret, ReadOnly: true})
@@ -107,17 +107,17 @@ func (b builder) credentialMounts(step int) []corev1.VolumeMount {
 	return mounts
 }
 
-func (b builder) credentialArgs() []string {
+func (b podBuilder) credentialArgs() []string {
 	var args []string
 	for _, c := range b.Credentials {
 		for _, flag := range c.Flags {
-			args = append(args, escape(flag))
+			args = append(args, escapeDollars(flag))
 		}
 	}
 	return args
 }
 
-// secretVolumeName hashes the Secret's name, which may be too long for a volume name.
+// secretVolumeName returns a Secret's volume name. It uses a hash, as Secret names can be too long.
 func secretVolumeName(secret string) string {
 	sum := sha256.Sum256([]byte(secret))
 	return secretVolumePrefix + hex.EncodeToString(sum[:])[:10]

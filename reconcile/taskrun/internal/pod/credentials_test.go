@@ -20,7 +20,7 @@ func FuzzSecretAnnotations(f *testing.F) {
 		if len(flags)%2 != 0 {
 			t.Fatalf("%q", flags)
 		}
-		args := builder{Credentials: []Credential{{Secret: "s", Flags: flags}}}.credentialArgs()
+		args := podBuilder{Credentials: []Credential{{Secret: "s", Flags: flags}}}.credentialArgs()
 		for i := 0; i < len(flags); i += 2 {
 			if !strings.HasPrefix(flags[i], "-") || flags[i+1] != "s" && !strings.HasPrefix(flags[i+1], "s=") {
 				t.Errorf("%q", flags[i:i+2])

@@ -10,10 +10,10 @@ import (
 	"millrace/reconcile/taskrun/internal/layout"
 )
 
-// ErrNoImage is the permanent error of an image lookup.
+// ErrNoImage means that an image lookup failed permanently.
 var ErrNoImage = errors.New("no such image")
 
-// Image holds the fields of taskrun.Image.
+// Image holds the parts of an image's configuration that pods need. It mirrors taskrun.Image.
 type Image struct {
 	Pinned     string
 	Entrypoint []string
@@ -27,9 +27,9 @@ type ImageLookup struct {
 	Err   error
 }
 
-// command returns the command that precedes a step's args. As in Tekton, Cmd replaces a missing
-// Entrypoint even if the step has args.
-func (i Image) command(hasArgs bool) []string {
+// defaultCommand returns the command for a step that specifies none. As in Tekton, an image without
+// an Entrypoint uses its Cmd, even if the step has args.
+func (i Image) defaultCommand(hasArgs bool) []string {
 	switch {
 	case len(i.Entrypoint) == 0:
 		return i.Cmd
@@ -40,35 +40,35 @@ func (i Image) command(hasArgs bool) []string {
 	}
 }
 
-func (s mergedStep) needsEntrypoint() bool {
+func (s mergedStep) needsImageCommand() bool {
 	return s.Script == "" && len(s.container.Command) == 0
 }
 
-// missingImages returns the distinct images that still need a lookup.
-func (b builder) missingImages(steps []mergedStep) []string {
+// imagesToLookUp returns the distinct images that still need a lookup.
+func (b podBuilder) imagesToLookUp(steps []mergedStep) []string {
 	var images []string
 	for _, step := range steps {
-		if _, known := b.Images[step.container.Image]; step.needsEntrypoint() && !known {
-			images = appendOnce(images, step.container.Image)
+		if _, known := b.Images[step.container.Image]; step.needsImageCommand() && !known {
+			images = appendIfMissing(images, step.container.Image)
 		}
 	}
 	for _, sidecar := range b.Spec.Sidecars {
-		if _, known := b.Images[sidecar.Image]; b.maySupervise(sidecar) && !known {
-			images = appendOnce(images, sidecar.Image)
+		if _, known := b.Images[sidecar.Image]; b.canSuperviseSidecar(sidecar) && !known {
+			images = appendIfMissing(images, sidecar.Image)
 		}
 	}
 	return images
 }
 
-// resolveCommands sets the image's command on each step that has no command or script.
-func (b builder) resolveCommands(steps []mergedStep) error {
+// resolveCommands gives each step that has no command or script the default command of its image.
+func (b podBuilder) resolveCommands(steps []mergedStep) error {
 	for i := range steps {
-		if !steps[i].needsEntrypoint() {
+		if !steps[i].needsImageCommand() {
 			continue
 		}
 		lookup := b.Images[steps[i].container.Image]
-		if err := steps[i].applyImage(lookup); err != nil {
-			return b.imageError(layout.StepName(steps[i].Step, i), steps[i].container.Image, err)
+		if err := steps[i].applyImageLookup(lookup); err != nil {
+			return b.imageLookupError(layout.StepName(steps[i].Step, i), steps[i].container.Image, err)
 		}
 	}
 	return nil
@@ -76,11 +76,11 @@ func (b builder) resolveCommands(steps []mergedStep) error {
 
 var errNoCommand = errors.New("the image has no entrypoint or command")
 
-func (s *mergedStep) applyImage(lookup ImageLookup) error {
+func (s *mergedStep) applyImageLookup(lookup ImageLookup) error {
 	if lookup.Err != nil {
 		return lookup.Err
 	}
-	s.container.Command = lookup.Image.command(len(s.container.Args) > 0)
+	s.container.Command = lookup.Image.defaultCommand(len(s.container.Args) > 0)
 	if len(s.container.Command) == 0 {
 		return errNoCommand
 	}
@@ -90,7 +90,7 @@ func (s *mergedStep) applyImage(lookup ImageLookup) error {
 	return nil
 }
 
-func (b builder) imageError(step, image string, err error) error {
+func (b podBuilder) imageLookupError(step, image string, err error) error {
 	if errors.Is(err, ErrNoImage) || errors.Is(err, errNoCommand) {
 		return failure.Newf(crds.TaskRunReasonPodCreationFailed,
 			"failed to create task run pod %q: step %q has neither command nor script, and the entrypoint of image %q cannot be determined; set command or script: %v", b.Run.Name, step, image, err)
@@ -98,7 +98,7 @@ func (b builder) imageError(step, image string, err error) error {
 	return fmt.Errorf("step %q has neither command nor script, and the entrypoint of image %q could not be looked up: %w", step, image, err)
 }
 
-func appendOnce(list []string, s string) []string {
+func appendIfMissing(list []string, s string) []string {
 	if slices.Contains(list, s) {
 		return list
 	}

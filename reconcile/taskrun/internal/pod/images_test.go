@@ -18,7 +18,7 @@ func TestImageCommandDependsOnArgs(t *testing.T) {
 		{Image{Cmd: []string{"c"}}, false, []string{"c"}},
 		{Image{}, true, nil},
 	} {
-		if got := c.image.command(c.args); !slices.Equal(got, c.want) {
+		if got := c.image.defaultCommand(c.args); !slices.Equal(got, c.want) {
 			t.Errorf("%+v with args %v: %v, want %v", c.image, c.args, got, c.want)
 		}
 	}

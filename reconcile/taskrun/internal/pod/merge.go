@@ -18,17 +18,17 @@ type mergedStep struct {
 	container corev1.Container
 }
 
-// mergeTemplate applies each step to the stepTemplate as a strategic merge patch, as Tekton does.
-func mergeTemplate(spec *crds.TaskSpec, w workspace.Set) ([]mergedStep, error) {
+// mergeStepTemplate applies each step to the stepTemplate as a strategic merge patch, as Tekton does.
+func mergeStepTemplate(spec *crds.TaskSpec, w workspace.Set) ([]mergedStep, error) {
 	var template corev1.Container
 	if spec.StepTemplate != nil {
-		template = templateContainer(*spec.StepTemplate)
+		template = stepTemplateToContainer(*spec.StepTemplate)
 	}
 	merged := make([]mergedStep, 0, len(spec.Steps))
 	for _, step := range spec.Steps {
 		base := template
 		base.VolumeMounts = slices.Concat(template.VolumeMounts, w.Mounts(spec, step.Workspaces))
-		c, err := mergeContainers(base, stepContainer(step))
+		c, err := mergeContainers(base, stepToContainer(step))
 		if err != nil {
 			return nil, err
 		}
@@ -40,8 +40,8 @@ func mergeTemplate(spec *crds.TaskSpec, w workspace.Set) ([]mergedStep, error) {
 	return merged, nil
 }
 
-// mergeContainers merges the long lists itself, because strategicpatch is quadratic: 50,000
-// environment variables would take 15 minutes.
+// mergeContainers merges override into base like a strategic merge patch. It uses mergeByKey for
+// the lists, because strategicpatch is quadratic: 50,000 env variables would take 15 minutes.
 func mergeContainers(base, override corev1.Container) (corev1.Container, error) {
 	env := mergeByKey(base.Env, override.Env, func(e corev1.EnvVar) string { return e.Name }, replaceEnvVar)
 	mounts := mergeByKey(base.VolumeMounts, override.VolumeMounts, func(m corev1.VolumeMount) string { return m.MountPath }, mergeMount)
@@ -50,17 +50,17 @@ func mergeContainers(base, override corev1.Container) (corev1.Container, error) 
 	for _, c := range []*corev1.Container{&base, &override} {
 		c.Env, c.VolumeMounts, c.VolumeDevices = nil, nil, nil
 	}
-	merged, err := mergeFields(base, override)
+	merged, err := strategicMerge(base, override)
 	merged.Env, merged.VolumeMounts, merged.VolumeDevices = env, mounts, devices
 	return merged, err
 }
 
-// replaceEnvVar does not merge fields, because a variable with value and valueFrom is invalid.
+// replaceEnvVar returns override whole. A field merge could set both value and valueFrom.
 func replaceEnvVar(_, override corev1.EnvVar) corev1.EnvVar { return override }
 
 // mergeMount merges two mounts with the same path. The fields that override sets take precedence.
 func mergeMount(base, override corev1.VolumeMount) corev1.VolumeMount {
-	merged, err := mergeFields(
+	merged, err := strategicMerge(
 		corev1.Container{VolumeMounts: []corev1.VolumeMount{base}}, corev1.Container{VolumeMounts: []corev1.VolumeMount{override}})
 	if err != nil || len(merged.VolumeMounts) != 1 {
 		return override
@@ -68,7 +68,7 @@ func mergeMount(base, override corev1.VolumeMount) corev1.VolumeMount {
 	return merged.VolumeMounts[0]
 }
 
-func mergeFields(base, override corev1.Container) (corev1.Container, error) {
+func strategicMerge(base, override corev1.Container) (corev1.Container, error) {
 	var merged corev1.Container
 	original, err := json.Marshal(base)
 	if err != nil {
@@ -88,7 +88,7 @@ func mergeFields(base, override corev1.Container) (corev1.Container, error) {
 	return merged, nil
 }
 
-func templateContainer(t crds.StepTemplate) corev1.Container {
+func stepTemplateToContainer(t crds.StepTemplate) corev1.Container {
 	return corev1.Container{
 		Image:           t.Image,
 		Command:         t.Command,
@@ -104,7 +104,7 @@ func templateContainer(t crds.StepTemplate) corev1.Container {
 	}
 }
 
-func stepContainer(s crds.Step) corev1.Container {
+func stepToContainer(s crds.Step) corev1.Container {
 	return corev1.Container{
 		Image:           s.Image,
 		Command:         s.Command,
@@ -121,11 +121,11 @@ func stepContainer(s crds.Step) corev1.Container {
 }
 
 // mergeByKey merges two lists like a strategic merge patch, in linear time. Order matters, because
-// a variable may refer to earlier ones: override keeps its order, and an item found only in base
-// goes before the next shared item in base, or else at the end.
+// an env variable may refer to earlier ones. The items of override keep their order. An item that
+// only base has is placed before the next item that both lists have, or else at the end.
 func mergeByKey[T any](base, override []T, key func(T) string, mergeItem func(base, override T) T) []T {
 	baseIndex := make(map[string]int, len(base))
-	for i, item := range slices.Backward(base) { // the first duplicate wins
+	for i, item := range slices.Backward(base) { // iterate backward, so that the first item with a duplicate key wins
 		baseIndex[key(item)] = i
 	}
 	mergedIndex := map[string]int{}
@@ -134,7 +134,7 @@ func mergeByKey[T any](base, override []T, key func(T) string, mergeItem func(ba
 	}
 	var merged []T
 	nextBase := 0
-	copyBaseUpTo := func(end int) { // appends the items before end that only base has
+	copyBaseUpTo := func(end int) { // appends the items of base[:end] that override lacks
 		for ; nextBase < end; nextBase++ {
 			if _, ok := mergedIndex[key(base[nextBase])]; !ok {
 				merged = append(merged, base[nextBase])
@@ -148,7 +148,7 @@ func mergeByKey[T any](base, override []T, key func(T) string, mergeItem func(ba
 			item = mergeItem(base[i], item)
 		}
 		if previous := mergedIndex[key(item)]; previous >= 0 {
-			merged[previous] = item // the last duplicate wins
+			merged[previous] = item // if override has duplicate keys, its last item wins
 			continue
 		}
 		mergedIndex[key(item)] = len(merged)

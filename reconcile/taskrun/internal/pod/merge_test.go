@@ -32,7 +32,7 @@ func TestMergeIsAStrategicMergePatch(t *testing.T) {
 	}
 	for range 300 {
 		base, override := list(), list()
-		want, got := must(mergeFields(base, override)), must(mergeContainers(base, override))
+		want, got := must(strategicMerge(base, override)), must(mergeContainers(base, override))
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Fatalf("%v over %v: -want +got\n%s", override, base, diff)
 		}
@@ -47,7 +47,7 @@ func TestMergeIsLinear(t *testing.T) {
 		spec.Steps[0].Env = append(spec.Steps[0].Env, corev1.EnvVar{Name: fmt.Sprint("b", i)})
 	}
 	cputime.Within(t, 20*time.Second, "many variables", func() {
-		if merged := must(mergeTemplate(spec, workspace.Set{})); len(merged[0].container.Env) != 100_000 {
+		if merged := must(mergeStepTemplate(spec, workspace.Set{})); len(merged[0].container.Env) != 100_000 {
 			t.Errorf("%d variables", len(merged[0].container.Env))
 		}
 	})

@@ -43,7 +43,7 @@ type Config struct {
 	DisableCredentials, RequireKnownHosts, RequireSPIRE, SetSecurityContext bool
 }
 
-// Input determines the pod of an attempt.
+// Input holds everything that Build needs to build the pod of an attempt.
 type Input struct {
 	Run         *crds.TaskRun
 	Spec        *crds.TaskSpec // the resolved task
@@ -55,41 +55,40 @@ type Input struct {
 	Config      Config
 }
 
-// Output holds either a pod and its PVCs, or the images that Input.Images lacks.
+// Output holds either a pod and its PVCs, or the images that the caller must look up first.
 type Output struct {
 	Pod           *corev1.Pod
-	Claims        []*corev1.PersistentVolumeClaim // to create before the pod
+	Claims        []*corev1.PersistentVolumeClaim // the PVCs to create before the pod
 	MissingImages []string
 }
 
 // Build returns the pod of an attempt. Equal inputs produce equal pods, so creation is idempotent.
 // A *failure.Error is permanent; any other error is a failed image lookup that may be retried.
 func Build(in Input) (Output, error) {
-	b := builder(in)
-	if failed := b.checkSecurity(); failed != nil {
+	b := podBuilder(in)
+	if failed := b.checkSecuritySettings(); failed != nil {
 		return Output{}, failed
 	}
-	parts, failed := b.resolveParts()
+	parts, failed := b.resolvePodParts()
 	if failed != nil {
 		return Output{}, failed
 	}
-	if images := b.missingImages(parts.steps); len(images) > 0 {
+	if images := b.imagesToLookUp(parts.steps); len(images) > 0 {
 		return Output{MissingImages: images}, nil
 	}
 	if err := b.resolveCommands(parts.steps); err != nil {
 		return Output{}, err
 	}
-	pod, failed := b.assemble(parts)
+	pod, failed := b.assemblePod(parts)
 	if failed != nil {
 		return Output{}, failed
 	}
 	return Output{Pod: pod, Claims: parts.workspaces.Claims(b.Run)}, nil
 }
 
-type builder Input
+type podBuilder Input
 
-// entrypointInImage is the path of the binary in the entrypoint image.
-const entrypointInImage = "/entrypoint"
+const entrypointPathInImage = "/entrypoint"
 
 // podParts holds the parts of a pod that can be computed before its images are looked up.
 type podParts struct {
@@ -98,7 +97,7 @@ type podParts struct {
 	steps      []mergedStep
 }
 
-func (b *builder) resolveParts() (podParts, *failure.Error) {
+func (b *podBuilder) resolvePodParts() (podParts, *failure.Error) {
 	var parts podParts
 	var err error
 	var failed *failure.Error
@@ -112,10 +111,10 @@ func (b *builder) resolveParts() (podParts, *failure.Error) {
 	if parts.template, err = variables.Apply(v, Template(b.Run, b.Config.PodTemplate)); err != nil {
 		return parts, failure.Invalid("spec.podTemplate %v", err)
 	}
-	if failed := checkRepeatedSize(b.Spec, parts.template); failed != nil {
+	if failed := checkRepeatedFieldsSize(b.Spec, parts.template); failed != nil {
 		return parts, failed
 	}
-	if parts.steps, err = mergeTemplate(b.Spec, parts.workspaces); err != nil {
+	if parts.steps, err = mergeStepTemplate(b.Spec, parts.workspaces); err != nil {
 		return parts, failure.Invalid("stepTemplate: %v", err)
 	}
 	applyStepResources(b.Run, parts.steps)
@@ -126,15 +125,15 @@ func (b *builder) resolveParts() (podParts, *failure.Error) {
 	return parts, nil
 }
 
-// assemble builds the pod. Every step must have a command or a script by now.
-func (b builder) assemble(parts podParts) (*corev1.Pod, *failure.Error) {
+// assemblePod builds the pod from its parts. Every step must already have a command or a script.
+func (b podBuilder) assemblePod(parts podParts) (*corev1.Pod, *failure.Error) {
 	pod := &corev1.Pod{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
 		ObjectMeta: b.objectMeta(),
 		Spec:       b.podSpec(parts.template),
 	}
-	native, regular := b.sidecars(parts.workspaces)
-	pod.Spec.InitContainers = slices.Concat(b.entrypointInstaller(parts.template), b.workingDirInitializer(parts.steps, parts.template), native)
+	native, regular := b.sidecarContainers(parts.workspaces)
+	pod.Spec.InitContainers = slices.Concat(b.entrypointInitContainer(parts.template), b.workingDirInitializer(parts.steps, parts.template), native)
 	for i, c := range pod.Spec.InitContainers {
 		pod.Spec.InitContainers[i].Resources = b.Config.resourcesFor(c.Name, c.Resources)
 	}
@@ -142,27 +141,27 @@ func (b builder) assemble(parts podParts) (*corev1.Pod, *failure.Error) {
 		regular[i].Resources = b.Config.resourcesFor(c.Name, c.Resources)
 	}
 	containerCount := len(pod.Spec.InitContainers) + len(parts.steps) + len(regular)
-	if b.needsCollector() {
+	if b.needsResultsSidecar() {
 		containerCount++
 	}
-	pod.Spec.Containers = append(b.stepContainers(parts, messageLimit(containerCount)), regular...)
-	if b.needsCollector() {
-		pod.Spec.Containers = append(pod.Spec.Containers, b.collector(parts.template))
+	pod.Spec.Containers = append(b.stepContainers(parts, terminationMessageLimit(containerCount)), regular...)
+	if b.needsResultsSidecar() {
+		pod.Spec.Containers = append(pod.Spec.Containers, b.resultsSidecar(parts.template))
 	}
 	pod.Spec.Volumes = slices.Concat(b.internalVolumes(), b.credentialVolumes(), b.Spec.Volumes, parts.workspaces.Volumes(), parts.template.Volumes)
 	b.addArtifacts(&pod.Spec)
 	b.addBreakpoints(&pod.Spec)
-	b.addHermetic(&pod.Spec)
-	if name := duplicateVolume(pod.Spec.Volumes); name != "" {
+	b.applyHermeticMode(&pod.Spec)
+	if name := findDuplicateVolumeName(pod.Spec.Volumes); name != "" {
 		return nil, failure.Invalid("there is more than one volume with the name %q; the names of volumes in the task, in the pod template and of this controller (%s*) must differ", name, layout.VolumePrefix)
 	}
 	return pod, nil
 }
 
-func (b builder) objectMeta() metav1.ObjectMeta {
+func (b podBuilder) objectMeta() metav1.ObjectMeta {
 	annotations := b.podAnnotations()
 	annotations[crds.AnnotationRelease] = cmp.Or(b.Config.Release, "unknown")
-	if !b.awaitsReady() {
+	if !b.waitsForReadyAnnotation() {
 		annotations[layout.AnnotationReady] = layout.ReadyValue
 	}
 	return metav1.ObjectMeta{
@@ -174,7 +173,7 @@ func (b builder) objectMeta() metav1.ObjectMeta {
 	}
 }
 
-func (b builder) podSpec(t crds.PodTemplate) corev1.PodSpec {
+func (b podBuilder) podSpec(t crds.PodTemplate) corev1.PodSpec {
 	deadline := layout.ActiveDeadline(b.Timeout)
 	spec := corev1.PodSpec{
 		RestartPolicy:                corev1.RestartPolicyNever,
@@ -204,14 +203,14 @@ func (b builder) podSpec(t crds.PodTemplate) corev1.PodSpec {
 	return spec
 }
 
-// entrypointInstaller returns the init container that copies the entrypoint, if one is needed.
-func (b builder) entrypointInstaller(template crds.PodTemplate) []corev1.Container {
+// entrypointInitContainer returns the init container that copies the entrypoint, if one is needed.
+func (b podBuilder) entrypointInitContainer(template crds.PodTemplate) []corev1.Container {
 	if b.ImageVolume {
 		return nil
 	}
-	command := []string{entrypointInImage, "init", entrypointInImage, layout.Entrypoint}
-	if evaluatesInPod(b.Spec) {
-		command = append(command, celInImage, crds.PathBin+celInImage)
+	command := []string{entrypointPathInImage, "init", entrypointPathInImage, layout.Entrypoint}
+	if needsCELEvaluator(b.Spec) {
+		command = append(command, celEvaluatorPath, crds.PathBin+celEvaluatorPath)
 	}
 	return []corev1.Container{{
 		Name:            "prepare",
@@ -224,13 +223,13 @@ func (b builder) entrypointInstaller(template crds.PodTemplate) []corev1.Contain
 	}}
 }
 
-func (b builder) stepContainers(parts podParts, maxMessageSize int) []corev1.Container {
+func (b podBuilder) stepContainers(parts podParts, maxMessageSize int) []corev1.Container {
 	containers := make([]corev1.Container, 0, len(parts.steps))
 	for i, step := range parts.steps {
 		c := step.container
 		c.Name = layout.StepContainer(step.Step, i)
 		c.Env = append(slices.Clip(c.Env), b.allowedEnv(parts.template.Env)...)
-		c.Args = append(b.layoutArgs(parts, i), b.entrypointArgs(step, c.Env, i, maxMessageSize)...)
+		c.Args = append(b.stepPathFlags(parts, i), b.entrypointArgs(step, c.Env, i, maxMessageSize)...)
 		c.Command = []string{layout.Entrypoint}
 		c.TerminationMessagePath = crds.PathTermination
 		c.VolumeMounts = withMounts(c.VolumeMounts, append(b.internalMounts(i), b.credentialMounts(i)...))
@@ -239,7 +238,7 @@ func (b builder) stepContainers(parts podParts, maxMessageSize int) []corev1.Con
 	return containers
 }
 
-func (b builder) allowedEnv(env []corev1.EnvVar) []corev1.EnvVar {
+func (b podBuilder) allowedEnv(env []corev1.EnvVar) []corev1.EnvVar {
 	return slices.DeleteFunc(slices.Clone(env), func(e corev1.EnvVar) bool {
 		return slices.Contains(b.Config.ForbiddenEnv, e.Name)
 	})
@@ -247,14 +246,15 @@ func (b builder) allowedEnv(env []corev1.EnvVar) []corev1.EnvVar {
 
 // The kubelet's limits for termination messages, per container and per pod.
 const (
-	maxMessageBytes    = 4 << 10
-	maxPodMessageBytes = 12 << 10
+	maxTerminationMessageBytes    = 4 << 10
+	maxPodTerminationMessageBytes = 12 << 10
 )
 
-// messageLimit returns each container's share of the limit. Injected containers reduce the share.
-func messageLimit(containers int) int { return maxPodMessageBytes / containers }
+// terminationMessageLimit divides the pod's termination message limit among its containers. The
+// real limit is lower if a webhook injects more containers.
+func terminationMessageLimit(containers int) int { return maxPodTerminationMessageBytes / containers }
 
-func (b builder) podLabels() map[string]string {
+func (b podBuilder) podLabels() map[string]string {
 	labels := map[string]string{}
 	maps.Copy(labels, b.Run.Labels)
 	labels[layout.LabelManagedBy] = b.Config.ManagedByLabel
@@ -266,7 +266,7 @@ func (b builder) podLabels() map[string]string {
 	return labels
 }
 
-func (b builder) podAnnotations() map[string]string {
+func (b podBuilder) podAnnotations() map[string]string {
 	annotations := map[string]string{}
 	for key, value := range b.Run.Annotations {
 		if resolution.IsInheritable(key) && key != layout.LabelManagedBy && key != layout.AnnotationReady {
@@ -279,7 +279,7 @@ func (b builder) podAnnotations() map[string]string {
 	return annotations
 }
 
-// Template returns the run's pod template, merged with the default. Admission may not have run.
+// Template returns the run's pod template merged with the default, in case admission did not run.
 func Template(run *crds.TaskRun, defaults *crds.PodTemplate) crds.PodTemplate {
 	if merged := defaulting.MergePodTemplate(run.Spec.PodTemplate, defaults); merged != nil {
 		return *merged
@@ -287,11 +287,12 @@ func Template(run *crds.TaskRun, defaults *crds.PodTemplate) crds.PodTemplate {
 	return crds.PodTemplate{}
 }
 
-// maxRepeatedBytes is the API server's request size limit.
-const maxRepeatedBytes = 3 << 20
+// maxRequestBytes is the API server's request size limit.
+const maxRequestBytes = 3 << 20
 
-// checkRepeatedSize rejects a task whose shared fields, copied into every step, exceed that limit.
-func checkRepeatedSize(spec *crds.TaskSpec, template crds.PodTemplate) *failure.Error {
+// checkRepeatedFieldsSize rejects a task if the fields copied into every step exceed
+// maxRequestBytes.
+func checkRepeatedFieldsSize(spec *crds.TaskSpec, template crds.PodTemplate) *failure.Error {
 	if len(spec.Steps) < 2 {
 		return nil
 	}
@@ -299,7 +300,7 @@ func checkRepeatedSize(spec *crds.TaskSpec, template crds.PodTemplate) *failure.
 	if err != nil {
 		return failure.Invalid("%v", err)
 	}
-	if total := len(shared) * len(spec.Steps); total > maxRepeatedBytes {
+	if total := len(shared) * len(spec.Steps); total > maxRequestBytes {
 		return failure.Invalid("the pod would be too large: each of %d steps repeats stepTemplate, podTemplate.env and the result names (%d bytes each, %d total); shorten them, or use fewer steps", len(spec.Steps), len(shared), total)
 	}
 	return nil
@@ -310,9 +311,9 @@ const (
 	debugVolumePrefix = layout.VolumePrefix + "debug-"
 )
 
-// addBreakpoints gives each step of a debugged run a volume for its debug scripts.
-// Validation ensures that any breakpoints include onFailure.
-func (b builder) addBreakpoints(pod *corev1.PodSpec) {
+// addBreakpoints gives each step of a debugged run a volume for its debug scripts. Every such step
+// pauses on failure, because validation requires the onFailure breakpoint.
+func (b podBuilder) addBreakpoints(pod *corev1.PodSpec) {
 	debug := b.Run.Spec.Debug
 	if debug == nil || debug.Breakpoints == nil {
 		return
@@ -321,9 +322,9 @@ func (b builder) addBreakpoints(pod *corev1.PodSpec) {
 		c, volume := &pod.Containers[i], debugVolumePrefix+strconv.Itoa(i)
 		pod.Volumes = append(pod.Volumes, emptyDir(volume))
 		c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: volume, MountPath: debugDir})
-		c.Args = withFlags(c.Args, "-debug_dir", debugDir)
+		c.Args = prependFlags(c.Args, "-debug_dir", debugDir)
 		if slices.Contains(debug.Breakpoints.BeforeSteps, layout.StepName(step, i)) {
-			c.Args = withFlags(c.Args, "-debug_before_step")
+			c.Args = prependFlags(c.Args, "-debug_before_step")
 		}
 	}
 }

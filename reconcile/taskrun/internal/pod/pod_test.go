@@ -168,7 +168,7 @@ func TestMessageLimitIsDividedAmongContainers(t *testing.T) {
 func TestEntrypointInstallerIsRestricted(t *testing.T) {
 	for user, want := range map[string]bool{"{}": true, "{securityContext: {runAsUser: 1}}": true, "{securityContext: {runAsUser: 0}}": false} {
 		run := parseRun(t, "podTemplate: "+user)
-		got := builder{Spec: parseRun(t, "taskSpec: {}").Spec.TaskSpec}.entrypointInstaller(*run.Spec.PodTemplate)[0].SecurityContext
+		got := podBuilder{Spec: parseRun(t, "taskSpec: {}").Spec.TaskSpec}.entrypointInitContainer(*run.Spec.PodTemplate)[0].SecurityContext
 		if *got.RunAsNonRoot != want || *got.AllowPrivilegeEscalation || got.Capabilities.Drop[0] != "ALL" || got.SeccompProfile.Type != corev1.SeccompProfileTypeRuntimeDefault {
 			t.Errorf("%s: %v, want runAsNonRoot %v", user, got, want)
 		}
@@ -228,8 +228,8 @@ taskSpec:
 		t.Fatal(refused)
 	}
 	run.Status.RetriesStatus = make([]crds.TaskRunStatus, 2)
-	b := builder{Run: run, Spec: spec}
-	if _, refused := b.resolveParts(); refused != nil {
+	b := podBuilder{Run: run, Spec: spec}
+	if _, refused := b.resolvePodParts(); refused != nil {
 		t.Fatal(refused)
 	}
 	const literal = "$(context.task.retry-count)"
@@ -248,8 +248,8 @@ taskSpec:
 func TestPodTemplateSizeIsLimited(t *testing.T) {
 	run := parseRun(t, "podTemplate: {env: [{name: A, value: '"+strings.Repeat("$(params.v)", 1000)+"'}]}\ntaskSpec: {steps: [{image: x, script: x}]}")
 	run.Spec.Params = crds.Params{{Name: "v", Value: crds.NewString(strings.Repeat("v", 100<<10))}}
-	b := builder{Run: run, Spec: run.Spec.TaskSpec, ImageVolume: true}
-	if _, refused := b.resolveParts(); refused == nil || !strings.Contains(refused.Message, "spec.podTemplate") {
+	b := podBuilder{Run: run, Spec: run.Spec.TaskSpec, ImageVolume: true}
+	if _, refused := b.resolvePodParts(); refused == nil || !strings.Contains(refused.Message, "spec.podTemplate") {
 		t.Errorf("%.200v", refused)
 	}
 }
@@ -257,8 +257,8 @@ func TestPodTemplateSizeIsLimited(t *testing.T) {
 // So are many steps that all have what one place says.
 func TestRepeatedStepFieldsAreLimited(t *testing.T) {
 	run := parseRun(t, "taskSpec: {stepTemplate: {args: ['"+strings.Repeat("a", 40<<10)+"']}, steps: ["+strings.Repeat("{image: x, script: x},", validation.MaxContainers)+"]}")
-	b := builder{Run: run, Spec: run.Spec.TaskSpec, ImageVolume: true}
-	if _, refused := b.resolveParts(); refused == nil || !strings.Contains(refused.Message, "too large") {
+	b := podBuilder{Run: run, Spec: run.Spec.TaskSpec, ImageVolume: true}
+	if _, refused := b.resolvePodParts(); refused == nil || !strings.Contains(refused.Message, "too large") {
 		t.Errorf("%.200v", refused)
 	}
 	run.Spec.TaskSpec.Steps = append(run.Spec.TaskSpec.Steps, run.Spec.TaskSpec.Steps[0])
@@ -270,7 +270,7 @@ func TestRepeatedStepFieldsAreLimited(t *testing.T) {
 // As many steps as there may be can all say how they ended.
 func TestMessageFitsWithMaximumSteps(t *testing.T) {
 	longest := `[{"key":"StartedAt","value":"2026-11-30T04:18:52.123Z","type":3},{"key":"Reason","value":"TimeoutExceeded","type":3}]`
-	if size := messageLimit(validation.MaxContainers + 2); size < len(longest) { // and prepare, and the collector
+	if size := terminationMessageLimit(validation.MaxContainers + 2); size < len(longest) { // and prepare, and the collector
 		t.Errorf("%d bytes for a message of %d", size, len(longest))
 	}
 }

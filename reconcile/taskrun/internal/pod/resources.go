@@ -58,9 +58,10 @@ func mergeResourceList(base, override corev1.ResourceList) corev1.ResourceList {
 	return merged
 }
 
-// splitResources divides the total request among n steps, because Kubernetes adds up all containers
-// although steps run one at a time. Each step gets the whole limit. If neither the run nor the step
-// has requests, the limits are divided instead. As in Tekton, a step's own requests are dropped.
+// splitResources returns one step's share of the run's computeResources. Requests are divided by n,
+// because the scheduler adds up all containers although steps run one at a time. Each step gets the
+// whole limit. If neither the run nor the step has requests, the requests are the limits divided by
+// n. As in Tekton, a step's own requests are dropped.
 func splitResources(total, step corev1.ResourceRequirements, n int) corev1.ResourceRequirements {
 	requests := total.Requests
 	if len(requests) == 0 && len(step.Requests) == 0 {
@@ -77,7 +78,7 @@ func splitResources(total, step corev1.ResourceRequirements, n int) corev1.Resou
 	return step
 }
 
-// divideQuantity rounds down, so that the sum of the parts cannot exceed a quota that the total meets.
+// divideQuantity divides a quantity by n. It rounds down, so the parts never exceed the total.
 func divideQuantity(name corev1.ResourceName, quantity resource.Quantity, n int) resource.Quantity {
 	if name == corev1.ResourceCPU {
 		return *resource.NewMilliQuantity(quantity.MilliValue()/int64(n), quantity.Format)
@@ -86,12 +87,12 @@ func divideQuantity(name corev1.ResourceName, quantity resource.Quantity, n int)
 }
 
 const (
-	defaultResourcesKey = "default" // matches every container
-	prefixKeyMarker     = "prefix-" // "prefix-NAME" matches names that start with "NAME-"
+	defaultResourcesKey = "default" // the ContainerResources key that matches every container
+	resourcesKeyPrefix  = "prefix-" // the key "prefix-NAME" matches container names that start with "NAME-"
 )
 
-// resourcesFor returns the specified resources, or else the default for the container's name, for
-// its longest prefix, or for all containers.
+// resourcesFor returns the specified resources, or else the configured default. It looks for a
+// default by exact container name, then by longest name prefix, then under the key "default".
 func (c Config) resourcesFor(container string, specified corev1.ResourceRequirements) corev1.ResourceRequirements {
 	if len(specified.Requests) > 0 || len(specified.Limits) > 0 || len(specified.Claims) > 0 {
 		return specified
@@ -101,7 +102,7 @@ func (c Config) resourcesFor(container string, specified corev1.ResourceRequirem
 	}
 	best := defaultResourcesKey
 	for key, resources := range c.ContainerResources {
-		prefix, isPrefix := strings.CutPrefix(key, prefixKeyMarker)
+		prefix, isPrefix := strings.CutPrefix(key, resourcesKeyPrefix)
 		if isPrefix && resources.Size() > 0 && strings.HasPrefix(container, prefix+"-") && (best == defaultResourcesKey || len(key) > len(best)) {
 			best = key
 		}
@@ -109,10 +110,10 @@ func (c Config) resourcesFor(container string, specified corev1.ResourceRequirem
 	return c.ContainerResources[best]
 }
 
-// splitDefaultRequests divides the namespace's default request among the steps that request
-// nothing. Steps run one at a time, but the API server would give each the whole
-// default, or its limit, and the scheduler would add them up. Limits, sidecars and
-// other resources are left to the API server.
+// splitDefaultRequests gives each step without requests a share of the LimitRange's default
+// request. Otherwise each step would get the whole default or its own limit, and the scheduler
+// would add them up although steps run one at a time. The API server still defaults limits and
+// sidecars.
 func splitDefaultRequests(steps []mergedStep, ranges []corev1.LimitRange) {
 	var items []corev1.LimitRangeItem
 	for _, r := range ranges {
@@ -123,18 +124,19 @@ func splitDefaultRequests(steps []mergedStep, ranges []corev1.LimitRange) {
 		}
 	}
 	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory, corev1.ResourceEphemeralStorage} {
-		request := defaultRequest(items, name, len(steps))
+		request := defaultRequestPerStep(items, name, len(steps))
 		for i := range steps {
 			resources := &steps[i].container.Resources
-			if current := resources.Requests[name]; current.IsZero() && !request.IsZero() && withinLimits(items, name, request, resources.Limits) {
+			if current := resources.Requests[name]; current.IsZero() && !request.IsZero() && requestFitsLimits(items, name, request, resources.Limits) {
 				resources.Requests = mergeResourceList(resources.Requests, corev1.ResourceList{name: request})
 			}
 		}
 	}
 }
 
-// defaultRequest returns one step's share of the smallest default, raised to the largest minimum.
-func defaultRequest(items []corev1.LimitRangeItem, name corev1.ResourceName, steps int) resource.Quantity {
+// defaultRequestPerStep divides the smallest LimitRange default request among the steps. The result
+// is at least the largest LimitRange minimum.
+func defaultRequestPerStep(items []corev1.LimitRangeItem, name corev1.ResourceName, steps int) resource.Quantity {
 	var request resource.Quantity
 	for _, item := range items {
 		if q := item.DefaultRequest[name]; !q.IsZero() && (request.IsZero() || q.Cmp(request) < 0) {
@@ -150,9 +152,9 @@ func defaultRequest(items []corev1.LimitRangeItem, name corev1.ResourceName, ste
 	return request
 }
 
-// withinLimits reports whether the API server accepts the request with these limits: it
+// requestFitsLimits reports whether the API server accepts the request with these limits: it
 // must not exceed the limit, nor fall below it by more than maxLimitRequestRatio.
-func withinLimits(items []corev1.LimitRangeItem, name corev1.ResourceName, request resource.Quantity, limits corev1.ResourceList) bool {
+func requestFitsLimits(items []corev1.LimitRangeItem, name corev1.ResourceName, request resource.Quantity, limits corev1.ResourceList) bool {
 	limit, limited := limits[name]
 	if limited && request.Cmp(limit) > 0 {
 		return false

@@ -11,8 +11,8 @@ import (
 	"millrace/reconcile/taskrun/internal/layout"
 )
 
-// needsCollector reports whether results or artifacts must be printed to the log of a collector.
-func (b builder) needsCollector() bool {
+// needsResultsSidecar reports whether the pod needs a sidecar that logs results or artifacts.
+func (b podBuilder) needsResultsSidecar() bool {
 	return b.Config.ResultsFromLogs && (hasResults(b.Spec) || b.writesArtifacts())
 }
 
@@ -28,9 +28,9 @@ func hasResults(spec *crds.TaskSpec) bool {
 	return false
 }
 
-func (b builder) collector(template crds.PodTemplate) corev1.Container {
+func (b podBuilder) resultsSidecar(template crds.PodTemplate) corev1.Container {
 	wait := make([]string, 0, len(b.Spec.Steps))
-	args := []string{"results", "-steps", b.stepList()}
+	args := []string{"results", "-steps", b.stepsFlagValue()}
 	for i, step := range b.Spec.Steps {
 		wait = append(wait, stepRunDir(i)+"/out")
 		for _, name := range stepResultNames(step) {
@@ -39,15 +39,15 @@ func (b builder) collector(template crds.PodTemplate) corev1.Container {
 	}
 	args = append(args, "-wait_file", strings.Join(wait, ","), "-results", strings.Join(taskResultNames(b.Spec), ","), layout.MaxSizeFlag, strconv.Itoa(b.Config.MaxResultSize))
 	return corev1.Container{
-		Name:            layout.CollectorName,
+		Name:            layout.ResultsSidecarName,
 		Image:           b.Config.EntrypointImage,
 		ImagePullPolicy: b.Config.EntrypointPullPolicy,
 		WorkingDir:      "/",
-		Command:         []string{entrypointInImage},
+		Command:         []string{entrypointPathInImage},
 		Args:            args,
 		SecurityContext: b.securityContext(template),
-		Resources:       b.Config.resourcesFor(layout.CollectorName, corev1.ResourceRequirements{}),
-		VolumeMounts:    append(b.runMounts(), corev1.VolumeMount{Name: layout.VolumePrefix + "results", MountPath: crds.PathResults, ReadOnly: true}),
+		Resources:       b.Config.resourcesFor(layout.ResultsSidecarName, corev1.ResourceRequirements{}),
+		VolumeMounts:    append(b.runVolumeMounts(), corev1.VolumeMount{Name: layout.VolumePrefix + "results", MountPath: crds.PathResults, ReadOnly: true}),
 	}
 }
 
@@ -56,8 +56,8 @@ const (
 	artifactsDir    = "/tekton/artifacts"
 )
 
-// writesArtifacts reports whether a step names an artifact path.
-func (b builder) writesArtifacts() bool {
+// writesArtifacts reports whether the task mentions the path of an artifacts file.
+func (b podBuilder) writesArtifacts() bool {
 	if !b.Config.Artifacts {
 		return false
 	}
@@ -65,8 +65,8 @@ func (b builder) writesArtifacts() bool {
 	return err != nil || strings.Contains(string(raw), layout.ArtifactsFile)
 }
 
-// addArtifacts makes the steps and the collector report artifacts.
-func (b builder) addArtifacts(pod *corev1.PodSpec) {
+// addArtifacts adds the artifacts volume and flag to the steps and to the results sidecar.
+func (b podBuilder) addArtifacts(pod *corev1.PodSpec) {
 	if !b.Config.Artifacts {
 		return
 	}
@@ -75,8 +75,8 @@ func (b builder) addArtifacts(pod *corev1.PodSpec) {
 		c := &pod.Containers[i]
 		switch {
 		case layout.IsStep(c.Name):
-			c.Args = withFlags(c.Args, "-artifacts")
-		case c.Name == layout.CollectorName:
+			c.Args = prependFlags(c.Args, "-artifacts")
+		case c.Name == layout.ResultsSidecarName:
 			c.Args = append(c.Args, "-artifacts")
 		default:
 			continue

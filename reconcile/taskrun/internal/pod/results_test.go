@@ -13,7 +13,7 @@ func TestCollectorListsEachResultOnce(t *testing.T) {
 taskSpec:
   results: [{name: replicas}, {name: replicas}]
   steps: [{name: count, image: x, script: x, results: [{name: shard}, {name: shard}]}]`
-	args := strings.Join(builder{Spec: parseRun(t, spec).Spec.TaskSpec}.collector(crds.PodTemplate{}).Args, " ")
+	args := strings.Join(podBuilder{Spec: parseRun(t, spec).Spec.TaskSpec}.resultsSidecar(crds.PodTemplate{}).Args, " ")
 	if strings.Count(args, "replicas") != 1 || strings.Count(args, "step-count/shard") != 1 {
 		t.Errorf("collector arguments: %s", args)
 	}

@@ -9,10 +9,10 @@ import (
 
 const annotationExecutionMode = "experimental.tekton.dev/execution-mode"
 
-// nonRootUser is the user of the entrypoint's image.
+// nonRootUser is the UID that the entrypoint image runs as.
 const nonRootUser int64 = 65532
 
-func (b builder) checkSecurity() *failure.Error {
+func (b podBuilder) checkSecuritySettings() *failure.Error {
 	if b.Config.RequireSPIRE {
 		return failure.Invalid(`enforce-nonfalsifiability is "spire", but SPIRE is not supported: set it to "none" in the feature-flags ConfigMap to run without attestation`)
 	}
@@ -24,22 +24,22 @@ func (b builder) checkSecurity() *failure.Error {
 	return nil
 }
 
-// addHermetic removes the network from the steps of a hermetic run. Tekton ignores the
-// annotation without enable-api-fields: alpha; here it always applies. An entrypoint
-// that is too old for the flag fails instead of running the step.
-func (b builder) addHermetic(pod *corev1.PodSpec) {
+// applyHermeticMode disables the network in the steps of a run with the hermetic annotation. Unlike
+// Tekton, it does not require enable-api-fields: alpha. An entrypoint that is too old for the
+// -hermetic flag fails instead of running the step.
+func (b podBuilder) applyHermeticMode(pod *corev1.PodSpec) {
 	if b.Run.Annotations[annotationExecutionMode] != "hermetic" {
 		return
 	}
 	for i := range b.Spec.Steps {
 		c := &pod.Containers[i]
-		c.Args = withFlags(c.Args, "-hermetic")
+		c.Args = prependFlags(c.Args, "-hermetic")
 		c.Env = append(c.Env, corev1.EnvVar{Name: "TEKTON_HERMETIC", Value: "1"})
 	}
 }
 
 // securityContext returns the security context of the containers that the controller adds.
-func (b builder) securityContext(template crds.PodTemplate) *corev1.SecurityContext {
+func (b podBuilder) securityContext(template crds.PodTemplate) *corev1.SecurityContext {
 	context := restrictedContext(template)
 	if b.Config.SetSecurityContext && !*context.RunAsNonRoot {
 		context.RunAsNonRoot, context.RunAsUser = new(true), new(nonRootUser)
@@ -47,7 +47,8 @@ func (b builder) securityContext(template crds.PodTemplate) *corev1.SecurityCont
 	return context
 }
 
-// restrictedContext meets the restricted Pod Security Standard, unless the template runs as root.
+// restrictedContext returns a security context that meets the restricted Pod Security Standard,
+// except that it allows root if the pod template sets runAsUser to 0.
 func restrictedContext(template crds.PodTemplate) *corev1.SecurityContext {
 	no, yes := false, true
 	asRoot := template.SecurityContext != nil && template.SecurityContext.RunAsUser != nil && *template.SecurityContext.RunAsUser == 0

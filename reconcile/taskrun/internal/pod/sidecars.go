@@ -14,23 +14,23 @@ import (
 	"millrace/reconcile/taskrun/internal/workspace"
 )
 
-// sidecars returns the sidecar containers. Regular ones start together and are never restarted.
+// sidecarContainers returns the sidecar containers. Regular ones start together and are never restarted.
 // Native ones (KEP-753) are init containers that the kubelet starts in order, restarts and stops.
-func (b builder) sidecars(w workspace.Set) (native, regular []corev1.Container) {
+func (b podBuilder) sidecarContainers(w workspace.Set) (native, regular []corev1.Container) {
 	for i, sidecar := range b.Spec.Sidecars {
 		c := sidecarContainer(sidecar, i)
 		c.Resources = sidecarResources(b.Run, sidecar)
 		c.VolumeMounts = withMounts(sidecar.VolumeMounts, w.Mounts(b.Spec, sidecar.Workspaces))
 		if sidecar.Script != "" {
-			b.wrapScript(&c, sidecar, i)
+			b.wrapSidecarScript(&c, sidecar, i)
 		}
-		if b.maySupervise(sidecar) {
-			b.supervise(&c)
+		if b.canSuperviseSidecar(sidecar) {
+			b.superviseSidecar(&c)
 		}
 		if b.Config.NoReadyMarker {
 			c.StartupProbe = startupProbe(sidecar)
 		}
-		if b.Config.NativeSidecars { // as in Tekton, restartPolicy alone has no effect
+		if b.Config.NativeSidecars { // as in Tekton, a sidecar's own restartPolicy does not make it a native sidecar
 			c.RestartPolicy = new(corev1.ContainerRestartPolicyAlways)
 			native = append(native, c)
 		} else {
@@ -69,14 +69,15 @@ func sidecarContainer(s crds.Sidecar, i int) corev1.Container {
 	}
 }
 
-// startupProbe derives a startup probe from the readiness probe, because the kubelet waits only for
-// a native sidecar's startup probe. The derived probe never kills the sidecar.
+// startupProbe returns a sidecar's startup probe, or derives one from its readiness probe. The
+// kubelet delays the steps only for a native sidecar's startup probe, not for its readiness. The
+// derived probe never kills the sidecar.
 func startupProbe(s crds.Sidecar) *corev1.Probe {
 	if s.StartupProbe != nil || s.ReadinessProbe == nil {
 		return s.StartupProbe
 	}
 	probe := *s.ReadinessProbe
-	probe.SuccessThreshold = 0 // defaults to 1, the only value that a startup probe allows
+	probe.SuccessThreshold = 0 // zero defaults to 1, the only value that a startup probe allows
 	probe.FailureThreshold = math.MaxInt32
 	if probe.PeriodSeconds == 0 {
 		probe.PeriodSeconds = 1
@@ -84,14 +85,14 @@ func startupProbe(s crds.Sidecar) *corev1.Probe {
 	return &probe
 }
 
-// wrapScript makes the entrypoint write the sidecar's script and run it.
-func (b builder) wrapScript(c *corev1.Container, s crds.Sidecar, i int) {
+// wrapSidecarScript makes the entrypoint write the sidecar's script to a file and run it.
+func (b podBuilder) wrapSidecarScript(c *corev1.Container, s crds.Sidecar, i int) {
 	file := crds.PathScripts + "/sidecar-script-" + strconv.Itoa(i)
 	mode := "-exec"
 	if b.Config.NativeSidecars && !alwaysRestarts(s) {
 		mode = "-stay"
 	}
-	args := append([]string{mode, "-termination_path", ""}, scriptArgs(s.Script, file)...)
+	args := append([]string{mode, "-termination_path", ""}, scriptFlags(s.Script, file)...)
 	args = append(args, "-entrypoint", file, "--")
 	c.Command, c.Args = []string{layout.Entrypoint}, slices.Concat(args, s.Args)
 	c.VolumeMounts = withMounts(c.VolumeMounts, []corev1.VolumeMount{
@@ -100,8 +101,8 @@ func (b builder) wrapScript(c *corev1.Container, s crds.Sidecar, i int) {
 	})
 }
 
-// stopSignal returns the Linux number of an image's STOPSIGNAL. SIGRTMIN+3 is left out,
-// because it identifies images that run systemd.
+// stopSignal returns the Linux number of an image's STOPSIGNAL. It treats SIGRTMIN+3 as unknown,
+// because that signal indicates systemd, which cannot run under the entrypoint.
 func stopSignal(image Image) (number int, known bool) {
 	numbers := map[string]int{
 		"": 15, "TERM": 15, "15": 15, "HUP": 1, "1": 1, "INT": 2, "2": 2, "QUIT": 3, "3": 3,
@@ -111,28 +112,29 @@ func stopSignal(image Image) (number int, known bool) {
 	return number, known
 }
 
-// maySupervise reports whether a sidecar's image should be looked up. Only the kubelet can
-// run a preStop hook, and an image that is never pulled may differ from the registry's.
-func (b builder) maySupervise(s crds.Sidecar) bool {
+// canSuperviseSidecar reports whether the entrypoint may run the sidecar's default command. It may
+// not if the sidecar has a preStop hook, which only the kubelet can run. Nor may it if the image is
+// never pulled, because the node's image may differ from the registry's.
+func (b podBuilder) canSuperviseSidecar(s crds.Sidecar) bool {
 	kubeletStops := s.Lifecycle != nil && (s.Lifecycle.PreStop != nil || s.Lifecycle.StopSignal != nil)
 	return s.Script == "" && len(s.Command) == 0 && !b.Config.NativeSidecars &&
 		!kubeletStops && s.ImagePullPolicy != corev1.PullNever
 }
 
-// supervise makes the entrypoint run the sidecar, stop it after the last step and exit with 0, so
-// that the pod can succeed and keep the sidecar's log. It does nothing if the image lookup failed,
-// or if the image runs an init system, which must be process 1. StopPod stops such sidecars.
-func (b builder) supervise(c *corev1.Container) {
+// superviseSidecar runs the sidecar under the entrypoint, which stops it after the last step and
+// exits with 0. The pod can then succeed and keep the sidecar's log. If the image lookup failed, or
+// the image runs an init system that must be PID 1, the sidecar is left for StopPod to stop.
+func (b podBuilder) superviseSidecar(c *corev1.Container) {
 	lookup := b.Images[c.Image]
 	command := sidecarCommand(lookup.Image, c.Args)
 	signal, known := stopSignal(lookup.Image)
 	if lookup.Err != nil || !known || len(command) == 0 || slices.Contains([]string{"init", "systemd"}, path.Base(command[0])) {
 		return
 	}
-	last := b.runMounts()[len(b.Spec.Steps)-1]
+	last := b.runVolumeMounts()[len(b.Spec.Steps)-1]
 	flags := []string{"-stop_file", last.MountPath + "/out", "-stop_signal", strconv.Itoa(signal)}
 	if c.TerminationMessagePath != "" {
-		flags = append(flags, "-termination_path", escape(c.TerminationMessagePath))
+		flags = append(flags, "-termination_path", escapeDollars(c.TerminationMessagePath))
 	}
 	c.Command, c.Args = []string{layout.Entrypoint, layout.SuperviseCommand}, slices.Concat(flags, []string{"--"}, command)
 	c.VolumeMounts = withMounts(c.VolumeMounts, []corev1.VolumeMount{{Name: layout.BinVolume, MountPath: crds.PathBin, ReadOnly: true}, last})
@@ -141,35 +143,35 @@ func (b builder) supervise(c *corev1.Container) {
 	}
 }
 
-// sidecarCommand returns what Kubernetes runs for a container without a command. The kubelet
-// expands variables in args, but not in the image's command.
+// sidecarCommand returns the command line that Kubernetes runs for a container without a command.
+// It escapes the image's command, because the kubelet would expand variables only in args.
 func sidecarCommand(image Image, args []string) []string {
 	command := slices.Clone(image.Entrypoint)
 	if len(args) == 0 {
 		command = append(command, image.Cmd...)
 	}
 	for i := range command {
-		command[i] = escape(command[i])
+		command[i] = escapeDollars(command[i])
 	}
 	return append(command, args...)
 }
 
 const (
-	downwardVolume = layout.VolumePrefix + "downward"
-	downwardDir    = "/tekton/downward"
-	readyFile      = "ready"
+	downwardAPIVolume   = layout.VolumePrefix + "downward"
+	downwardAPIDir      = "/tekton/downward"
+	readyAnnotationFile = "ready"
 )
 
-// awaitsReady reports whether the pod is created without the annotation.
-func (b builder) awaitsReady() bool {
+// waitsForReadyAnnotation reports whether the first step waits for the tekton.dev/ready annotation.
+func (b podBuilder) waitsForReadyAnnotation() bool {
 	c := b.Config
 	return !c.NoReadyMarker && !c.SkipSidecarReadiness && (!c.NoInjectedSidecars || len(b.Spec.Sidecars) > 0)
 }
 
-func readyVolume() corev1.Volume {
-	return corev1.Volume{Name: downwardVolume, VolumeSource: corev1.VolumeSource{DownwardAPI: &corev1.DownwardAPIVolumeSource{
+func readyAnnotationVolume() corev1.Volume {
+	return corev1.Volume{Name: downwardAPIVolume, VolumeSource: corev1.VolumeSource{DownwardAPI: &corev1.DownwardAPIVolumeSource{
 		Items: []corev1.DownwardAPIVolumeFile{{
-			Path:     readyFile,
+			Path:     readyAnnotationFile,
 			FieldRef: &corev1.ObjectFieldSelector{FieldPath: "metadata.annotations['" + layout.AnnotationReady + "']"},
 		}},
 	}}}

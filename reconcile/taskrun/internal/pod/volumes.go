@@ -13,57 +13,57 @@ import (
 	"millrace/reconcile/taskrun/internal/layout"
 )
 
-// Each step has volumes that no other container can write. The run volume holds its post file, exit
-// code and results. The steps volume holds its own copy of the /tekton/steps links, which saves an
-// init container. A script has a separate volume, because /tekton/scripts must hold only scripts.
+// Each step has up to three volumes that no other container can write. The "run" volume holds the
+// step's completion file, exit code and results. The "steps" volume holds its copy of the
+// /tekton/steps symlinks, which saves an init container. The "script" volume holds only its script.
 
-// linksDir is the writable mount of the step's read-only /tekton/steps.
-const linksDir = "/tekton/links"
+// stepLinksDir is a second, writable mount of the volume that a step sees at /tekton/steps.
+const stepLinksDir = "/tekton/links"
 
-// scriptSourceDir is the writable mount of the step's read-only /tekton/scripts.
-const scriptSourceDir = "/tekton/script-source"
+// writableScriptDir is a second, writable mount of the volume that a step sees at /tekton/scripts.
+const writableScriptDir = "/tekton/script-source"
 
-func scriptVolume(step int) string { return layout.VolumePrefix + "script-" + strconv.Itoa(step) }
-func runVolume(step int) string    { return layout.VolumePrefix + "run-" + strconv.Itoa(step) }
-func stepsVolume(step int) string  { return layout.VolumePrefix + "steps-" + strconv.Itoa(step) }
-func stepRunDir(step int) string   { return crds.PathRun + "/" + strconv.Itoa(step) }
+func scriptVolumeName(step int) string    { return layout.VolumePrefix + "script-" + strconv.Itoa(step) }
+func stepRunVolumeName(step int) string   { return layout.VolumePrefix + "run-" + strconv.Itoa(step) }
+func stepLinksVolumeName(step int) string { return layout.VolumePrefix + "steps-" + strconv.Itoa(step) }
+func stepRunDir(step int) string          { return crds.PathRun + "/" + strconv.Itoa(step) }
 
-// runMounts mounts the run volumes of all steps read-only.
-func (b builder) runMounts() []corev1.VolumeMount {
+// runVolumeMounts returns read-only mounts of the /tekton/run/N volumes of all steps.
+func (b podBuilder) runVolumeMounts() []corev1.VolumeMount {
 	mounts := make([]corev1.VolumeMount, len(b.Spec.Steps))
 	for i := range mounts {
-		mounts[i] = corev1.VolumeMount{Name: runVolume(i), MountPath: stepRunDir(i), ReadOnly: true}
+		mounts[i] = corev1.VolumeMount{Name: stepRunVolumeName(i), MountPath: stepRunDir(i), ReadOnly: true}
 	}
 	return mounts
 }
 
 // internalMounts returns the mounts that the controller adds to step i.
-func (b builder) internalMounts(i int) []corev1.VolumeMount {
-	run := b.runMounts()
+func (b podBuilder) internalMounts(i int) []corev1.VolumeMount {
+	run := b.runVolumeMounts()
 	run[i].ReadOnly = false
 	mounts := append([]corev1.VolumeMount{
 		{Name: layout.BinVolume, MountPath: crds.PathBin, ReadOnly: true},
 		{Name: layout.VolumePrefix + "workspace", MountPath: crds.PathWorkspaces},
 		{Name: layout.VolumePrefix + "home", MountPath: crds.PathHome},
 		{Name: layout.VolumePrefix + "results", MountPath: crds.PathResults},
-		{Name: stepsVolume(i), MountPath: crds.PathSteps, ReadOnly: true},
-		{Name: stepsVolume(i), MountPath: linksDir},
+		{Name: stepLinksVolumeName(i), MountPath: crds.PathSteps, ReadOnly: true},
+		{Name: stepLinksVolumeName(i), MountPath: stepLinksDir},
 	}, run...)
 	if b.Spec.Steps[i].Script != "" {
 		mounts = append(mounts,
-			corev1.VolumeMount{Name: scriptVolume(i), MountPath: crds.PathScripts, ReadOnly: true},
-			corev1.VolumeMount{Name: scriptVolume(i), MountPath: scriptSourceDir})
+			corev1.VolumeMount{Name: scriptVolumeName(i), MountPath: crds.PathScripts, ReadOnly: true},
+			corev1.VolumeMount{Name: scriptVolumeName(i), MountPath: writableScriptDir})
 	}
-	if i == 0 && b.awaitsReady() {
-		mounts = append(mounts, corev1.VolumeMount{Name: downwardVolume, MountPath: downwardDir, ReadOnly: true})
+	if i == 0 && b.waitsForReadyAnnotation() {
+		mounts = append(mounts, corev1.VolumeMount{Name: downwardAPIVolume, MountPath: downwardAPIDir, ReadOnly: true})
 	}
 	return mounts
 }
 
-// sidecarScriptsVolume is separate, because a sidecar runs beside the steps, maybe as another user.
+// sidecarScriptsVolume holds sidecar scripts. Steps do not share it, as their user may differ.
 const sidecarScriptsVolume = layout.VolumePrefix + "sidecar-scripts"
 
-func (b builder) internalVolumes() []corev1.Volume {
+func (b podBuilder) internalVolumes() []corev1.Volume {
 	bin := emptyDir(layout.BinVolume)
 	if b.ImageVolume {
 		bin.VolumeSource = corev1.VolumeSource{Image: &corev1.ImageVolumeSource{
@@ -76,13 +76,13 @@ func (b builder) internalVolumes() []corev1.Volume {
 		volumes = append(volumes, emptyDir(layout.VolumePrefix+name))
 	}
 	for i := range b.Spec.Steps {
-		volumes = append(volumes, emptyDir(runVolume(i)), emptyDir(stepsVolume(i)))
+		volumes = append(volumes, emptyDir(stepRunVolumeName(i)), emptyDir(stepLinksVolumeName(i)))
 		if b.Spec.Steps[i].Script != "" {
-			volumes = append(volumes, emptyDir(scriptVolume(i)))
+			volumes = append(volumes, emptyDir(scriptVolumeName(i)))
 		}
 	}
-	if b.awaitsReady() {
-		volumes = append(volumes, readyVolume())
+	if b.waitsForReadyAnnotation() {
+		volumes = append(volumes, readyAnnotationVolume())
 	}
 	if slices.ContainsFunc(b.Spec.Sidecars, func(s crds.Sidecar) bool { return s.Script != "" }) {
 		volumes = append(volumes, emptyDir(sidecarScriptsVolume))
@@ -94,7 +94,7 @@ func emptyDir(name string) corev1.Volume {
 	return corev1.Volume{Name: name, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}}
 }
 
-func duplicateVolume(volumes []corev1.Volume) string {
+func findDuplicateVolumeName(volumes []corev1.Volume) string {
 	seen := map[string]bool{}
 	for _, volume := range volumes {
 		if seen[volume.Name] {
@@ -105,7 +105,7 @@ func duplicateVolume(volumes []corev1.Volume) string {
 	return ""
 }
 
-// withMounts appends the extra mounts whose paths are not in use.
+// withMounts appends each extra mount, unless one of mounts already has its path.
 func withMounts(mounts, extra []corev1.VolumeMount) []corev1.VolumeMount {
 	taken := map[string]bool{}
 	for _, mount := range mounts {
@@ -120,27 +120,28 @@ func withMounts(mounts, extra []corev1.VolumeMount) []corev1.VolumeMount {
 	return all
 }
 
-func inWorkspace(dir string) bool { return isBelow(dir, crds.PathWorkspaces) }
+func isBelowWorkspaceDir(dir string) bool { return isSubdirectory(dir, crds.PathWorkspaces) }
 
-func isBelow(dir, parent string) bool { return strings.HasPrefix(path.Clean(dir), parent+"/") }
+func isSubdirectory(dir, parent string) bool { return strings.HasPrefix(path.Clean(dir), parent+"/") }
 
-// inWorkspaceVolume reports whether a step's workingDir is a subdirectory of the
-// /workspace volume that none of the step's own mounts hides.
-func inWorkspaceVolume(c corev1.Container) bool {
+// workingDirInWorkspaceVolume reports whether a step's workingDir is below /workspace and outside
+// all of the step's own mounts.
+func workingDirInWorkspaceVolume(c corev1.Container) bool {
 	dir := path.Clean(c.WorkingDir)
-	return inWorkspace(dir) && !slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool {
+	return isBelowWorkspaceDir(dir) && !slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool {
 		mountPath := validation.InContainer(m.MountPath)
-		return dir == mountPath || isBelow(dir, mountPath)
+		return dir == mountPath || isSubdirectory(dir, mountPath)
 	})
 }
 
-// workingDirInitializer returns the init container that creates working directories in the
-// /workspace volume as the pod's user. As in Tekton, the runtime creates all others as root.
-func (b builder) workingDirInitializer(steps []mergedStep, template crds.PodTemplate) []corev1.Container {
+// workingDirInitializer returns the init container that creates the steps' working directories
+// below /workspace, as the pod's user. As in Tekton, the container runtime creates any others as
+// root.
+func (b podBuilder) workingDirInitializer(steps []mergedStep, template crds.PodTemplate) []corev1.Container {
 	var dirs []string
 	for _, step := range steps {
-		if inWorkspaceVolume(step.container) {
-			dirs = appendOnce(dirs, escape(path.Clean(step.container.WorkingDir)))
+		if workingDirInWorkspaceVolume(step.container) {
+			dirs = appendIfMissing(dirs, escapeDollars(path.Clean(step.container.WorkingDir)))
 		}
 	}
 	if len(dirs) == 0 {
@@ -151,7 +152,7 @@ func (b builder) workingDirInitializer(steps []mergedStep, template crds.PodTemp
 		Image:           b.Config.EntrypointImage,
 		ImagePullPolicy: b.Config.EntrypointPullPolicy,
 		WorkingDir:      "/",
-		Command:         []string{entrypointInImage, "mkdir"},
+		Command:         []string{entrypointPathInImage, "mkdir"},
 		Args:            dirs,
 		VolumeMounts:    []corev1.VolumeMount{{Name: layout.VolumePrefix + "workspace", MountPath: crds.PathWorkspaces}},
 		SecurityContext: b.securityContext(template),

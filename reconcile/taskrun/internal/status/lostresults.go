@@ -14,15 +14,15 @@ import (
 
 const largeResultAdvice = "write large data to a workspace, or set the feature flag results-from to sidecar-logs"
 
-// resultFailure returns why a step's entrypoint could not report its results, or nil.
-func resultFailure(pod *corev1.Pod) *failure.Error {
+// resultReportingFailure returns why a step's entrypoint could not report its results, or nil.
+func resultReportingFailure(pod *corev1.Pod) *failure.Error {
 	for _, status := range stepStatuses(pod) {
 		if status.State.Terminated == nil {
 			continue
 		}
-		switch r := parseReport(status.State.Terminated.Message); {
-		case r.tooLarge != "":
-			return failure.Newf(crds.TaskRunReasonStepFailed, "%q wrote a result that is too large: %s; %s", status.Name, r.tooLarge, largeResultAdvice)
+		switch r := parseStepReport(status.State.Terminated.Message); {
+		case r.oversizedResults != "":
+			return failure.Newf(crds.TaskRunReasonStepFailed, "%q wrote a result that is too large: %s; %s", status.Name, r.oversizedResults, largeResultAdvice)
 		case r.resultError != "":
 			return &failure.Error{Reason: crds.TaskRunReasonStepFailed, Message: exitMessage(status) + ": " + r.resultError}
 		}
@@ -30,18 +30,18 @@ func resultFailure(pod *corev1.Pod) *failure.Error {
 	return nil
 }
 
-// truncatedResults detects a termination message that the kubelet truncated.
-// Injected containers lower its size limit after the steps were given theirs.
-func truncatedResults(pod *corev1.Pod, spec *crds.TaskSpec, raw rawResults) *failure.Error {
+// truncatedResultsFailure returns a failure if the kubelet truncated a step's termination message.
+// That can happen if a webhook injects containers, which lowers the size limit per container.
+func truncatedResultsFailure(pod *corev1.Pod, spec *crds.TaskSpec, raw rawResults) *failure.Error {
 	for _, status := range stepStatuses(pod) {
 		terminated := status.State.Terminated
 		if terminated == nil {
 			continue
 		}
-		if _, err := parseMessage(terminated.Message); err == nil {
+		if _, err := parseTerminationMessage(terminated.Message); err == nil {
 			continue
 		}
-		if names := resultsAtRisk(terminated.Message, spec, status.Name, raw); len(names) > 0 {
+		if names := possiblyTruncatedResults(terminated.Message, spec, status.Name, raw); len(names) > 0 {
 			return failure.Newf(crds.TaskRunReasonResultLargerThanAllowedLimit,
 				`result "%s" is too large: the kubelet truncated the termination message of %q to %d bytes; %s`,
 				strings.Join(names, `", "`), status.Name, len(terminated.Message), largeResultAdvice)
@@ -52,10 +52,10 @@ func truncatedResults(pod *corev1.Pod, spec *crds.TaskSpec, raw rawResults) *fai
 
 var entryKeyPattern = regexp.MustCompile(`\{"key":"([^"]+)"`)
 
-// resultsAtRisk names the declared results that a truncated message mentions,
-// and those that no other step reported. If there are none, as can happen with
-// a compressed message, it names all results of the task.
-func resultsAtRisk(message string, spec *crds.TaskSpec, container string, raw rawResults) []string {
+// possiblyTruncatedResults returns the names of the results that a truncated message may have lost:
+// those that it mentions, and those that no other step reported. If there are none, as can happen
+// with a compressed message, it returns all results of the task.
+func possiblyTruncatedResults(message string, spec *crds.TaskSpec, container string, raw rawResults) []string {
 	mentioned := map[string]bool{}
 	for _, match := range entryKeyPattern.FindAllStringSubmatch(message, -1) {
 		mentioned[match[1]] = true
@@ -65,7 +65,7 @@ func resultsAtRisk(message string, spec *crds.TaskSpec, container string, raw ra
 		names = append(names, layout.ArtifactsFile)
 	}
 	for _, result := range spec.Results {
-		if _, reported := raw.task[result.Name]; result.Value == nil && (!reported || mentioned[result.Name]) {
+		if _, reported := raw.taskValues[result.Name]; result.Value == nil && (!reported || mentioned[result.Name]) {
 			names = append(names, result.Name)
 		} else {
 			others = append(others, result.Name)
@@ -82,50 +82,50 @@ func resultsAtRisk(message string, spec *crds.TaskSpec, container string, raw ra
 	return names
 }
 
-// HasCollector reports whether the pod has a container that prints the results to its log.
-func HasCollector(pod *corev1.Pod) bool {
+// HasResultsSidecar reports whether the pod has the sidecar that prints the results to its log.
+func HasResultsSidecar(pod *corev1.Pod) bool {
 	for _, container := range pod.Spec.Containers {
-		if container.Name == layout.CollectorName {
+		if container.Name == layout.ResultsSidecarName {
 			return true
 		}
 	}
 	return false
 }
 
-// collectorMaxSize returns the size limit that the pod was created with, for use in a message.
-func collectorMaxSize(pod *corev1.Pod) string {
+// resultsSidecarMaxSize returns the sidecar's -max_size argument, for use in an error message.
+func resultsSidecarMaxSize(pod *corev1.Pod) string {
 	for _, container := range pod.Spec.Containers {
-		if i := slices.Index(container.Args, layout.MaxSizeFlag); container.Name == layout.CollectorName && i >= 0 && i+1 < len(container.Args) {
+		if i := slices.Index(container.Args, layout.MaxSizeFlag); container.Name == layout.ResultsSidecarName && i >= 0 && i+1 < len(container.Args) {
 			return container.Args[i+1]
 		}
 	}
 	return "fewer"
 }
 
-func collectorDone(pod *corev1.Pod) bool {
-	if !HasCollector(pod) {
+func resultsSidecarDone(pod *corev1.Pod) bool {
+	if !HasResultsSidecar(pod) {
 		return true
 	}
-	status, ok := findStatus(pod.Status.ContainerStatuses, layout.CollectorName)
+	status, ok := findContainerStatus(pod.Status.ContainerStatuses, layout.ResultsSidecarName)
 	return ok && status.State.Terminated != nil
 }
 
-// collectorFailure returns why the results in the collector's log are lost, or nil.
-func collectorFailure(pod *corev1.Pod, logErr error) *failure.Error {
-	if !HasCollector(pod) {
+// resultsSidecarFailure returns a failure if the results sidecar failed or its log is unreadable.
+func resultsSidecarFailure(pod *corev1.Pod, logErr error) *failure.Error {
+	if !HasResultsSidecar(pod) {
 		return nil
 	}
-	status, _ := findStatus(pod.Status.ContainerStatuses, layout.CollectorName)
+	status, _ := findContainerStatus(pod.Status.ContainerStatuses, layout.ResultsSidecarName)
 	terminated := status.State.Terminated
 	switch {
 	case terminated == nil:
-		return failure.Newf(crds.TaskRunReasonSidecarFailed, "the results are lost: the pod ended before %q did", layout.CollectorName)
+		return failure.Newf(crds.TaskRunReasonSidecarFailed, "the results are lost: the pod ended before %q did", layout.ResultsSidecarName)
 	case terminated.Reason == reasonOOMKilled:
 		return &failure.Error{Reason: crds.TaskRunReasonSidecarOOM, Message: "the results are lost: " + exitMessage(status)}
 	case terminated.ExitCode != 0:
 		return &failure.Error{Reason: crds.TaskRunReasonSidecarFailed, Message: "the results are lost: " + exitMessage(status)}
 	case logErr != nil:
-		return failure.Newf(crds.TaskRunReasonSidecarFailed, "the results are lost: the log of %q cannot be read: %v", layout.CollectorName, logErr)
+		return failure.Newf(crds.TaskRunReasonSidecarFailed, "the results are lost: the log of %q cannot be read: %v", layout.ResultsSidecarName, logErr)
 	default:
 		return nil
 	}

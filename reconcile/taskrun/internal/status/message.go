@@ -14,18 +14,18 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// The types of termination message entries. The numbers are Tekton's.
+// The types of the entries in a termination message. The numbers match Tekton's.
 const (
-	entryTaskResult    = 1
-	entryInternal      = 3
-	entryStepResult    = 4
-	entryStepArtifacts = 5
-	entryTaskArtifacts = 6
+	entryTypeTaskResult    = 1
+	entryTypeInternal      = 3
+	entryTypeStepResult    = 4
+	entryTypeStepArtifacts = 5
+	entryTypeTaskArtifacts = 6
 )
 
 const (
-	compressedPrefix     = "tknz:" // see enable-termination-message-compression
-	maxDecompressedBytes = 1 << 20 // more than the entrypoint ever writes
+	compressedPrefix     = "tknz:" // starts a compressed termination message (enable-termination-message-compression)
+	maxDecompressedBytes = 1 << 20 // limits a decompressed message; the entrypoint never writes this much
 )
 
 // A messageEntry is an element of the JSON array in a step's termination message.
@@ -35,19 +35,19 @@ type messageEntry struct {
 	Type  entryType `json:"type"`
 }
 
-// entryType also accepts the type names that older Tekton releases wrote.
+// entryType is the type of a messageEntry. It decodes from a number, or from an older Tekton name.
 type entryType int
 
 func (t *entryType) UnmarshalJSON(raw []byte) error {
 	switch text := strings.Trim(string(raw), `"`); text {
 	case "TaskRunResult":
-		*t = entryTaskResult
+		*t = entryTypeTaskResult
 	case "InternalTektonResult":
-		*t = entryInternal
+		*t = entryTypeInternal
 	case "StepResult":
-		*t = entryStepResult
+		*t = entryTypeStepResult
 	default:
-		// An unknown type is not an error.
+		// An unknown type name decodes as 0 instead of failing.
 		n, err := strconv.Atoi(text)
 		if err != nil {
 			n = 0
@@ -57,13 +57,13 @@ func (t *entryType) UnmarshalJSON(raw []byte) error {
 	return nil
 }
 
-// parseMessage decodes a termination message. The last entry with a given key and type wins. It
+// parseTerminationMessage decodes a termination message. The last entry with a given key and type wins. It
 // returns an error if the message is truncated or was not written by the entrypoint.
-func parseMessage(message string) ([]messageEntry, error) {
+func parseTerminationMessage(message string) ([]messageEntry, error) {
 	if message == "" {
 		return nil, nil
 	}
-	message, err := decompress(message)
+	message, err := decompressMessage(message)
 	if err != nil {
 		return nil, fmt.Errorf("termination message: %w", err)
 	}
@@ -88,8 +88,8 @@ func parseMessage(message string) ([]messageEntry, error) {
 	return entries, nil
 }
 
-// decompress returns an uncompressed message unchanged.
-func decompress(message string) (string, error) {
+// decompressMessage decompresses a termination message, or returns it as is if it is uncompressed.
+func decompressMessage(message string) (string, error) {
 	encoded, ok := strings.CutPrefix(message, compressedPrefix)
 	if !ok {
 		return message, nil
@@ -112,41 +112,41 @@ func decompress(message string) (string, error) {
 type stepReport struct {
 	startedAt   *metav1.Time   // nil if the entrypoint wrote no message
 	reason      string         // Skipped, TimeoutExceeded, Cancelled or empty
-	exitCode    *int32         // the command's exit code under onError: continue
-	userMessage string         // the message without internal entries
-	results     []messageEntry // task results, including undeclared ones
+	exitCode    *int32         // the command's real exit code, if the step has onError: continue
+	userMessage string         // the termination message without the entrypoint's internal entries
+	taskResults []messageEntry // task results, including undeclared ones
 
 	stepResults []messageEntry // step results, including undeclared ones
 
-	stepArtifacts, taskArtifacts string // JSON as the step wrote it
+	stepArtifacts, taskArtifacts string // the artifacts as JSON, exactly as the step wrote them
 
-	signalled   bool   // the container received a signal while the command ran
-	tooLarge    string // the results that did not fit, with their sizes
-	resultError string // why a result could not be read
+	receivedSignal   bool   // the container received a signal while the command ran
+	oversizedResults string // lists the results that did not fit in the termination message, with their sizes
+	resultError      string // why a result could not be read
 }
 
-// parseReport returns a message that it cannot parse as the userMessage.
-func parseReport(message string) stepReport {
-	entries, err := parseMessage(message)
+// parseStepReport parses a termination message. An unparsable one is kept whole in userMessage.
+func parseStepReport(message string) stepReport {
+	entries, err := parseTerminationMessage(message)
 	if err != nil {
 		return stepReport{userMessage: message}
 	}
 	var r stepReport
 	var visible []messageEntry
 	for _, e := range entries {
-		if e.Type == entryInternal {
-			r.setInternal(e)
+		if e.Type == entryTypeInternal {
+			r.applyInternalEntry(e)
 			continue
 		}
 		visible = append(visible, e)
 		switch e.Type {
-		case entryTaskResult:
-			r.results = append(r.results, e)
-		case entryStepResult:
+		case entryTypeTaskResult:
+			r.taskResults = append(r.taskResults, e)
+		case entryTypeStepResult:
 			r.stepResults = append(r.stepResults, e)
-		case entryStepArtifacts:
+		case entryTypeStepArtifacts:
 			r.stepArtifacts = e.Value
-		case entryTaskArtifacts:
+		case entryTypeTaskArtifacts:
 			r.taskArtifacts = e.Value
 		}
 	}
@@ -158,7 +158,7 @@ func parseReport(message string) stepReport {
 	return r
 }
 
-func (r *stepReport) setInternal(e messageEntry) {
+func (r *stepReport) applyInternalEntry(e messageEntry) {
 	switch e.Key {
 	case "StartedAt":
 		if startedAt, err := time.Parse(time.RFC3339Nano, e.Value); err == nil {
@@ -167,9 +167,9 @@ func (r *stepReport) setInternal(e messageEntry) {
 	case "Reason":
 		r.reason = e.Value
 	case "Signalled":
-		r.signalled = true
+		r.receivedSignal = true
 	case "TooLarge":
-		r.tooLarge = e.Value
+		r.oversizedResults = e.Value
 	case "ResultError":
 		r.resultError = e.Value
 	case "ExitCode":

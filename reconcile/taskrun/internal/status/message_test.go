@@ -25,13 +25,13 @@ func TestParseReport(t *testing.T) {
 		"JSON of another shape":  {`{"key":"a"}`, stepReport{userMessage: `{"key":"a"}`}},
 		"badly compressed":       {"tknz:abc", stepReport{userMessage: "tknz:abc"}},
 		"all of it":              {`[{"key":"StartedAt","value":"2026-01-02T03:04:05.678Z","type":3},{"key":"Reason","value":"Skipped","type":3},{"key":"ExitCode","value":"7","type":3}]`, stepReport{startedAt: &at, reason: "Skipped", exitCode: &seven}},
-		"the last one counts":    {`[{"key":"r","value":"1","type":1},{"key":"r","value":"2","type":1}]`, stepReport{userMessage: `[{"key":"r","value":"2","type":1}]`, results: []messageEntry{{"r", "2", 1}}}},
-		"types in words":         {`[{"key":"r","value":"1","type":"TaskRunResult"},{"key":"Reason","value":"x","type":"InternalTektonResult"}]`, stepReport{reason: "x", userMessage: `[{"key":"r","value":"1","type":1}]`, results: []messageEntry{{"r", "1", 1}}}},
-		"a result named Reason":  {`[{"key":"Reason","value":"mine","type":1}]`, stepReport{userMessage: `[{"key":"Reason","value":"mine","type":1}]`, results: []messageEntry{{"Reason", "mine", 1}}}},
+		"the last one counts":    {`[{"key":"r","value":"1","type":1},{"key":"r","value":"2","type":1}]`, stepReport{userMessage: `[{"key":"r","value":"2","type":1}]`, taskResults: []messageEntry{{"r", "2", 1}}}},
+		"types in words":         {`[{"key":"r","value":"1","type":"TaskRunResult"},{"key":"Reason","value":"x","type":"InternalTektonResult"}]`, stepReport{reason: "x", userMessage: `[{"key":"r","value":"1","type":1}]`, taskResults: []messageEntry{{"r", "1", 1}}}},
+		"a result named Reason":  {`[{"key":"Reason","value":"mine","type":1}]`, stepReport{userMessage: `[{"key":"Reason","value":"mine","type":1}]`, taskResults: []messageEntry{{"Reason", "mine", 1}}}},
 		"types that we have not": {`[{"key":"a","value":"b","type":9},{"key":"c","value":"d","type":"?"},{"key":"e","value":"f","type":{}}]`, stepReport{userMessage: `[{"key":"a","value":"b","type":9},{"key":"c","value":"d","type":0},{"key":"e","value":"f","type":0}]`}},
 		"nonsense in our words":  {`[{"key":"StartedAt","value":"yesterday","type":3},{"key":"ExitCode","value":"many","type":3}]`, stepReport{}},
 	} {
-		if got := parseReport(c.message); !reflect.DeepEqual(got, c.want) {
+		if got := parseStepReport(c.message); !reflect.DeepEqual(got, c.want) {
 			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
 		}
 	}
@@ -44,7 +44,7 @@ func TestDecompressedSizeIsLimited(t *testing.T) {
 		w := must(flate.NewWriter(&packed, flate.BestCompression))
 		_ = must(w.Write(bytes.Repeat([]byte(" "), size)))
 		check(w.Close())
-		text, err := decompress(compressedPrefix + base64.StdEncoding.EncodeToString(packed.Bytes()))
+		text, err := decompressMessage(compressedPrefix + base64.StdEncoding.EncodeToString(packed.Bytes()))
 		if (err == nil) != fine || fine && len(text) != size {
 			t.Errorf("%d bytes: %d, %v", size, len(text), err)
 		}
@@ -57,7 +57,7 @@ func FuzzReadReport(f *testing.F) {
 	f.Add(`[{"key":1}]`)
 	f.Add("tknz:")
 	f.Add(`[null,{"type":"\ud800"}]`)
-	f.Fuzz(func(_ *testing.T, message string) { parseReport(message) })
+	f.Fuzz(func(_ *testing.T, message string) { parseStepReport(message) })
 }
 
 // A termination message says for its step what results it has left, and nothing
@@ -75,7 +75,7 @@ func TestMessageAffectsOnlyDeclaredResults(t *testing.T) {
 	if h := parseTaskResults(spec, found); len(h.results) != 0 {
 		t.Errorf("results: %v", h.results)
 	}
-	states := found.addToSteps(spec, stepStates(pod, nil))
+	states := found.addToStepStates(spec, stepStates(pod, nil))
 	if len(states[0].Results) != 0 || len(states[1].Results) != 1 || states[1].Results[0].Value.StringVal != "of step-b" {
 		t.Errorf("results of steps: %v, %v", states[0].Results, states[1].Results)
 	}

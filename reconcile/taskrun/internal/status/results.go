@@ -17,66 +17,67 @@ import (
 	"millrace/reconcile/taskrun/internal/layout"
 )
 
-// taskResults holds a task's valid results and the problems with the others.
+// taskResults holds a task's valid results, and descriptions of its invalid ones.
 type taskResults struct {
-	results     []crds.TaskRunResult
-	invalid     []string // descriptions of the results that differ from their declarations
-	missingKeys map[string][]string
-	tooLarge    []string // descriptions of the results that exceed the size limit
+	results          []crds.TaskRunResult
+	validationErrors []string // descriptions of the results that differ from their declarations
+	missingKeys      map[string][]string
+	oversizedResults []string // descriptions of the results that exceed the size limit
 }
 
-// parseTaskResults returns the declared results. The last duplicate value or declaration wins.
+// parseTaskResults checks the raw results against their declarations. For duplicates, the last
+// wins.
 func parseTaskResults(spec *crds.TaskSpec, raw rawResults) taskResults {
-	written := map[string]writtenResult{}
+	written := map[string]reportedResult{}
 	for _, declared := range spec.Results {
-		value, ok := raw.task[declared.Name]
-		result := writtenResult{declared: declared, value: value, step: raw.firstStep[declared.Name]}
+		value, ok := raw.taskValues[declared.Name]
+		result := reportedResult{declaration: declared, value: value, stepIndex: raw.firstReportingStep[declared.Name]}
 		if from, fromStep := sourceStepResult(spec, declared); fromStep {
-			value, ok = raw.steps[from.Container][from.Name]
-			result.value = unquoteUntyped(spec, from, value)
-			result.step, result.stepResult = slices.Index(raw.containers, from.Container), from.Name
+			value, ok = raw.stepValues[from.Container][from.Name]
+			result.value = unquoteUntypedResult(spec, from, value)
+			result.stepIndex, result.stepResultName = slices.Index(raw.stepContainers, from.Container), from.Name
 		}
 		if ok {
 			written[declared.Name] = result
 		}
 	}
-	t := taskResults{missingKeys: map[string][]string{}, tooLarge: raw.tooLarge, invalid: slices.Clone(raw.unreadable)}
+	t := taskResults{missingKeys: map[string][]string{}, oversizedResults: raw.oversizedResults, validationErrors: slices.Clone(raw.readErrors)}
 	for _, result := range slices.SortedFunc(maps.Values(written), compareResults) {
-		t.add(result.declared, result.value)
+		t.addResult(result.declaration, result.value)
 	}
 	return t
 }
 
-type writtenResult struct {
-	declared   crds.TaskResult
-	value      string
-	step       int    // index of the first step that reported it
-	stepResult string // name of the step result that supplies the value, if any
+type reportedResult struct {
+	declaration    crds.TaskResult
+	value          string
+	stepIndex      int    // index of the first step that reported the result
+	stepResultName string // name of the step result that supplies the value, if any
 }
 
-// compareResults uses Tekton's order: by step, then by source step result (none first), then name.
-func compareResults(a, b writtenResult) int {
-	return cmp.Or(cmp.Compare(a.step, b.step), cmp.Compare(a.stepResult, b.stepResult), cmp.Compare(a.declared.Name, b.declared.Name))
+// compareResults orders results as Tekton does: by step, then by step result name, then by name.
+func compareResults(a, b reportedResult) int {
+	return cmp.Or(cmp.Compare(a.stepIndex, b.stepIndex), cmp.Compare(a.stepResultName, b.stepResultName), cmp.Compare(a.declaration.Name, b.declaration.Name))
 }
 
-// unquoteUntyped decodes a JSON string in a step result that declares no type.
-func unquoteUntyped(spec *crds.TaskSpec, from layout.StepResult, text string) string {
+// unquoteUntypedResult returns a step result's value, unquoted if it is a JSON string and has no type.
+func unquoteUntypedResult(spec *crds.TaskSpec, from layout.StepResult, text string) string {
 	for _, declared := range findStep(spec, from.Container).Results {
 		if declared.Name != from.Name {
 			continue
 		}
-		if value := parseValue(declared.Type, text); value.Type == crds.ParamTypeString {
+		if value := parseResultValue(declared.Type, text); value.Type == crds.ParamTypeString {
 			return value.StringVal
 		}
 	}
 	return text
 }
 
-func (t *taskResults) add(declared crds.TaskResult, text string) {
+func (t *taskResults) addResult(declared crds.TaskResult, text string) {
 	want := resultType(declared.Type, declared.Properties)
-	value := parseValue(want, text)
+	value := parseResultValue(want, text)
 	if value.Type != want {
-		t.invalid = append(t.invalid, fmt.Sprintf("%q: task result is expected to be %q type but was initialized to a different type %q", declared.Name, want, value.Type))
+		t.validationErrors = append(t.validationErrors, fmt.Sprintf("%q: task result is expected to be %q type but was initialized to a different type %q", declared.Name, want, value.Type))
 		return
 	}
 	for _, key := range slices.Sorted(maps.Keys(declared.Properties)) {
@@ -87,13 +88,13 @@ func (t *taskResults) add(declared crds.TaskResult, text string) {
 	t.results = append(t.results, crds.TaskRunResult{Name: declared.Name, Type: want, Value: value})
 }
 
-// check returns why the results fail the run, or nil. limit is the maximum result size in bytes.
-func (t taskResults) check(limit string) *failure.Error {
+// asFailure returns why the results fail the run, or nil. limit is the result size limit in bytes.
+func (t taskResults) asFailure(limit string) *failure.Error {
 	switch {
-	case len(t.tooLarge) > 0:
-		return failure.Newf(crds.TaskRunReasonResultLargerThanAllowedLimit, "results size exceeds configured limit: result %s, and %s are allowed (max-result-size)", strings.Join(t.tooLarge, ", "), limit)
-	case len(t.invalid) > 0:
-		return &failure.Error{Reason: crds.TaskRunReasonFailedValidation, Message: "Provided results don't match declared results; may be invalid JSON or missing result declaration: " + strings.Join(t.invalid, ", ")}
+	case len(t.oversizedResults) > 0:
+		return failure.Newf(crds.TaskRunReasonResultLargerThanAllowedLimit, "results size exceeds configured limit: result %s, and %s are allowed (max-result-size)", strings.Join(t.oversizedResults, ", "), limit)
+	case len(t.validationErrors) > 0:
+		return &failure.Error{Reason: crds.TaskRunReasonFailedValidation, Message: "Provided results don't match declared results; may be invalid JSON or missing result declaration: " + strings.Join(t.validationErrors, ", ")}
 	case len(t.missingKeys) > 0:
 		return failure.Newf(crds.TaskRunReasonFailedValidation, "missing keys for these results which are required in TaskResult's properties %v", t.missingKeys)
 	default:
@@ -112,14 +113,14 @@ func resultType(declared crds.ParamType, properties map[string]crds.PropertySpec
 	}
 }
 
-// parseValue returns a string result verbatim, and parses any other result as JSON.
-func parseValue(want crds.ParamType, text string) crds.ParamValue {
+// parseResultValue returns a string result verbatim, and parses any other result as JSON.
+func parseResultValue(want crds.ParamType, text string) crds.ParamValue {
 	var value crds.ParamValue
 	if want == crds.ParamTypeString || json.Unmarshal([]byte(text), &value) != nil {
 		return crds.NewString(text)
 	}
 	if value.Type == crds.ParamTypeString && json.Unmarshal([]byte(text), new(string)) != nil {
-		return crds.NewString(text) // a number, for example, keeps its trailing newline
+		return crds.NewString(text) // keep other JSON, such as a number, verbatim, including any trailing newline
 	}
 	return value
 }
@@ -141,35 +142,35 @@ func sourceStepResult(spec *crds.TaskSpec, result crds.TaskResult) (from layout.
 
 // rawResults holds the results that steps wrote, before they are checked against declarations.
 type rawResults struct {
-	task     map[string]string
-	steps    map[string]map[string]string // by container, then by result name
-	tooLarge []string                     // descriptions of the results that exceed the size limit
+	taskValues       map[string]string
+	stepValues       map[string]map[string]string // step result values, by container name and then by result name
+	oversizedResults []string                     // descriptions of the results that exceed the size limit
 
-	containers []string       // step container names, in order
-	firstStep  map[string]int // by task result: index of the first step whose message has it
+	stepContainers     []string       // step container names, in order
+	firstReportingStep map[string]int // maps a task result's name to the index of the first step that reported it
 
-	unreadable []string // results that the collector could not read, and why
+	readErrors []string // error messages for the results and artifacts that could not be read
 
 	artifacts     *crds.Artifacts           // the run's artifacts; nil if there are none
-	stepArtifacts map[string]crds.Artifacts // by container name
+	stepArtifacts map[string]crds.Artifacts // the artifacts of each step, by container name
 }
 
-// readResults parses the termination messages and the collector's log. It skips malformed lines.
+// readResults parses the termination messages and the results sidecar's log. It skips bad lines.
 func readResults(pod *corev1.Pod, log []byte) rawResults {
-	raw := rawResults{task: map[string]string{}, steps: map[string]map[string]string{}, firstStep: map[string]int{}}
+	raw := rawResults{taskValues: map[string]string{}, stepValues: map[string]map[string]string{}, firstReportingStep: map[string]int{}}
 	reports := map[string]stepReport{}
 	for i, status := range stepStatuses(pod) {
-		raw.containers = append(raw.containers, status.Name)
+		raw.stepContainers = append(raw.stepContainers, status.Name)
 		if status.State.Terminated == nil {
 			continue
 		}
-		report := parseReport(status.State.Terminated.Message)
+		report := parseStepReport(status.State.Terminated.Message)
 		reports[status.Name] = report
-		for _, result := range report.results {
-			if _, seen := raw.task[result.Key]; !seen {
-				raw.firstStep[result.Key] = i
+		for _, result := range report.taskResults {
+			if _, seen := raw.taskValues[result.Key]; !seen {
+				raw.firstReportingStep[result.Key] = i
 			}
-			raw.task[result.Key] = result.Value
+			raw.taskValues[result.Key] = result.Value
 		}
 		for _, result := range report.stepResults {
 			raw.setStepResult(status.Name, result.Key, result.Value)
@@ -186,13 +187,13 @@ func readResults(pod *corev1.Pod, log []byte) rawResults {
 		switch err := json.Unmarshal(text, &line); {
 		case err != nil || line.Name == "":
 		case line.Error != "":
-			raw.unreadable = append(raw.unreadable, fmt.Sprintf("%q cannot be read: %s", line.Name, line.Error))
+			raw.readErrors = append(raw.readErrors, fmt.Sprintf("%q cannot be read: %s", line.Name, line.Error))
 		case line.Size > 0:
-			raw.tooLarge = append(raw.tooLarge, fmt.Sprintf("%q has %d bytes", line.Name, line.Size))
+			raw.oversizedResults = append(raw.oversizedResults, fmt.Sprintf("%q has %d bytes", line.Name, line.Size))
 		case line.Step == "":
-			raw.task[line.Name] += line.Value // a long value spans several lines
+			raw.taskValues[line.Name] += line.Value // append, because a long value is split across several log lines
 		default:
-			raw.setStepResult(line.Step, line.Name, raw.steps[line.Step][line.Name]+line.Value)
+			raw.setStepResult(line.Step, line.Name, raw.stepValues[line.Step][line.Name]+line.Value)
 		}
 	}
 	raw.readArtifacts(stepStatuses(pod), reports)
@@ -200,20 +201,20 @@ func readResults(pod *corev1.Pod, log []byte) rawResults {
 }
 
 func (raw rawResults) setStepResult(container, name, value string) {
-	if raw.steps[container] == nil {
-		raw.steps[container] = map[string]string{}
+	if raw.stepValues[container] == nil {
+		raw.stepValues[container] = map[string]string{}
 	}
-	raw.steps[container][name] = value
+	raw.stepValues[container][name] = value
 }
 
-// addToSteps adds results and artifacts to the step states. A state keeps its results if the pod
+// addToStepStates adds results and artifacts to the step states. A state keeps its results if the pod
 // reports none, because the cached pod may be stale.
-func (raw rawResults) addToSteps(spec *crds.TaskSpec, states []crds.StepState) []crds.StepState {
+func (raw rawResults) addToStepStates(spec *crds.TaskSpec, states []crds.StepState) []crds.StepState {
 	for i := range states {
 		if a, ok := raw.stepArtifacts[states[i].Container]; ok {
 			states[i].Inputs, states[i].Outputs = a.Inputs, a.Outputs
 		}
-		values, reported := raw.steps[states[i].Container]
+		values, reported := raw.stepValues[states[i].Container]
 		if !reported {
 			continue
 		}
@@ -227,7 +228,7 @@ func (raw rawResults) addToSteps(spec *crds.TaskSpec, states []crds.StepState) [
 			if !ok {
 				continue
 			}
-			value := parseValue(types[name], text)
+			value := parseResultValue(types[name], text)
 			states[i].Results = append(states[i].Results, crds.TaskRunResult{Name: name, Type: value.Type, Value: value})
 		}
 	}
@@ -242,17 +243,17 @@ func (raw *rawResults) readArtifacts(steps []corev1.ContainerStatus, reports map
 			return a
 		}
 		if err := json.Unmarshal([]byte(text), &a); err != nil {
-			raw.unreadable = append(raw.unreadable, fmt.Sprintf("the artifacts of %s must be a JSON object with inputs and outputs: %v", owner, err))
+			raw.readErrors = append(raw.readErrors, fmt.Sprintf("the artifacts of %s must be a JSON object with inputs and outputs: %v", owner, err))
 			return crds.Artifacts{}
 		}
 		parsed = append(parsed, a)
 		return a
 	}
-	parse(raw.task[layout.ArtifactsFile], "the task")
+	parse(raw.taskValues[layout.ArtifactsFile], "the task")
 	raw.stepArtifacts = map[string]crds.Artifacts{}
 	for _, step := range steps {
 		parse(reports[step.Name].taskArtifacts, "the task")
-		if text := reports[step.Name].stepArtifacts + raw.steps[step.Name][layout.ArtifactsFile]; text != "" { // a pod uses either messages or the log, never both
+		if text := reports[step.Name].stepArtifacts + raw.stepValues[step.Name][layout.ArtifactsFile]; text != "" { // one operand is empty: artifacts come from termination messages or from the log, never both
 			raw.stepArtifacts[step.Name] = parse(text, step.Name)
 		}
 	}

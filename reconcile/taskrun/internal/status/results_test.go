@@ -29,7 +29,7 @@ func reportedResults(t *testing.T, spec string, messages ...string) (ofTask, ofS
 		return strings.Join(pairs, " ")
 	}
 	found := readResults(pod, nil)
-	return list(parseTaskResults(task, found).results), list(found.addToSteps(task, stepStates(pod, nil))[0].Results)
+	return list(parseTaskResults(task, found).results), list(found.addToStepStates(task, stepStates(pod, nil))[0].Results)
 }
 
 func TestResultsAreOrderedByStepAndName(t *testing.T) {

@@ -21,7 +21,7 @@ func sidecarStatuses(pod *corev1.Pod) []corev1.ContainerStatus {
 		if !strings.HasPrefix(container.Name, layout.SidecarPrefix) {
 			continue
 		}
-		if status, ok := findStatus(all, container.Name); ok {
+		if status, ok := findContainerStatus(all, container.Name); ok {
 			statuses = append(statuses, status)
 		}
 	}
@@ -36,8 +36,8 @@ func sidecarStates(pod *corev1.Pod) []crds.SidecarState {
 	statuses := sidecarStatuses(pod)
 	states := make([]crds.SidecarState, 0, len(statuses))
 	for _, status := range statuses {
-		if isSupervised(pod, status.Name) {
-			status.State = supervisedState(status.State)
+		if isSupervisedSidecar(pod, status.Name) {
+			status.State = supervisedSidecarState(status.State)
 		}
 		states = append(states, crds.SidecarState{
 			ContainerState: crds.ContainerState(status.State),
@@ -61,12 +61,12 @@ func WithStoppedSidecars(states []crds.SidecarState, pod *corev1.Pod) []crds.Sid
 	return states
 }
 
-// maxSidecarStarts is how often a native sidecar may fail to start before its run fails.
+// maxSidecarStarts is the number of failed starts of a native sidecar that fails its run.
 const maxSidecarStarts = 4
 
 // CrashLoopingSidecar returns an error if a crashing sidecar keeps the steps from starting.
 func CrashLoopingSidecar(pod *corev1.Pod) *failure.Error {
-	if PodStarted(pod) && markedReady(pod) {
+	if PodStarted(pod) && hasReadyAnnotation(pod) {
 		return nil
 	}
 	for _, status := range sidecarStatuses(pod) {
@@ -91,8 +91,8 @@ func lastTermination(status corev1.ContainerStatus) *corev1.ContainerStateTermin
 	return status.LastTerminationState.Terminated
 }
 
-// sidecarCrashes describes earlier sidecar crashes, which may explain a step's failure.
-func sidecarCrashes(pod *corev1.Pod) string {
+// describeSidecarCrashes describes earlier sidecar crashes, which may explain a step's failure.
+func describeSidecarCrashes(pod *corev1.Pod) string {
 	var message strings.Builder
 	for _, status := range sidecarStatuses(pod) {
 		if last := status.LastTerminationState.Terminated; last != nil && last.ExitCode != 0 {
@@ -102,34 +102,34 @@ func sidecarCrashes(pod *corev1.Pod) string {
 	return message.String()
 }
 
-// sidecarFailure finds a regular sidecar that failed before the steps finished.
-// As in Tekton, it takes precedence as the reason for a step's failure.
+// sidecarFailure finds a non-native sidecar that failed before the steps finished. If a step also
+// failed, the run reports the sidecar's failure as the reason, as Tekton does.
 func sidecarFailure(pod *corev1.Pod) (crds.TaskRunReason, string, bool) {
 	last := FinishedAt(pod)
 	early := slices.DeleteFunc(slices.Clone(pod.Status.ContainerStatuses), func(s corev1.ContainerStatus) bool {
 		t := s.State.Terminated
-		return !strings.HasPrefix(s.Name, layout.SidecarPrefix) || t == nil || t.FinishedAt.After(last) || beingStopped(pod) && t.FinishedAt.Time.Equal(last)
+		return !strings.HasPrefix(s.Name, layout.SidecarPrefix) || t == nil || t.FinishedAt.After(last) || isPodBeingStopped(pod) && t.FinishedAt.Time.Equal(last)
 	})
 	return firstFailure(early, crds.TaskRunReasonSidecarOOM, crds.TaskRunReasonSidecarFailed)
 }
 
-func markedReady(pod *corev1.Pod) bool { return pod.Annotations[layout.AnnotationReady] != "" }
+func hasReadyAnnotation(pod *corev1.Pod) bool { return pod.Annotations[layout.AnnotationReady] != "" }
 
-// NeedsReadyMark reports whether the steps wait only for the annotation: every
-// sidecar, declared or injected, is ready or has finished.
-func NeedsReadyMark(pod *corev1.Pod) bool {
-	if markedReady(pod) {
+// NeedsReadyAnnotation reports whether the controller should now set the pod's ready annotation: it
+// is not set yet, and every declared or injected sidecar is ready or has finished.
+func NeedsReadyAnnotation(pod *corev1.Pod) bool {
+	if hasReadyAnnotation(pod) {
 		return false
 	}
 	for _, c := range pod.Spec.Containers {
-		status, _ := findStatus(pod.Status.ContainerStatuses, c.Name)
-		if !layout.IsStep(c.Name) && c.Name != layout.CollectorName && !status.Ready && status.State.Terminated == nil {
+		status, _ := findContainerStatus(pod.Status.ContainerStatuses, c.Name)
+		if !layout.IsStep(c.Name) && c.Name != layout.ResultsSidecarName && !status.Ready && status.State.Terminated == nil {
 			return false
 		}
 	}
-	// The kubelet starts native sidecars before the steps, but ignores their readiness.
+	// Check native sidecars too, because the kubelet starts the steps before those are ready.
 	for _, c := range pod.Spec.InitContainers {
-		status, _ := findStatus(pod.Status.InitContainerStatuses, c.Name)
+		status, _ := findContainerStatus(pod.Status.InitContainerStatuses, c.Name)
 		finished := lastTermination(status) != nil && lastTermination(status).ExitCode == 0
 		if isNativeSidecar(c) && c.ReadinessProbe != nil && !status.Ready && !finished {
 			return false
@@ -138,14 +138,14 @@ func NeedsReadyMark(pod *corev1.Pod) bool {
 	return true
 }
 
-func isSupervised(pod *corev1.Pod, container string) bool {
+func isSupervisedSidecar(pod *corev1.Pod, container string) bool {
 	return slices.ContainsFunc(pod.Spec.Containers, func(c corev1.Container) bool {
 		return c.Name == container && slices.Equal(c.Command, []string{layout.Entrypoint, layout.SuperviseCommand})
 	})
 }
 
-// supervisedState replaces the supervisor's exit code with that of the sidecar's command.
-func supervisedState(state corev1.ContainerState) corev1.ContainerState {
+// supervisedSidecarState replaces the entrypoint's exit code with that of the sidecar's command.
+func supervisedSidecarState(state corev1.ContainerState) corev1.ContainerState {
 	if state.Terminated == nil {
 		return state
 	}

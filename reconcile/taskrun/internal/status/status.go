@@ -16,21 +16,21 @@ import (
 func Running(status crds.TaskRunStatus, pod *corev1.Pod) (crds.TaskRunStatus, crds.Condition) {
 	status = WithContainers(status, pod)
 	if status.TaskSpec != nil {
-		status.Steps = readResults(pod, nil).addToSteps(status.TaskSpec, status.Steps)
+		status.Steps = readResults(pod, nil).addToStepStates(status.TaskSpec, status.Steps)
 	}
 	condition := InProgress(crds.TaskRunReasonRunning, "Not all Steps in the Task have finished executing")
-	if IsPending(pod) && len(waitingContainers(pod)) > 0 {
+	if IsPending(pod) && len(stuckContainers(pod)) > 0 {
 		condition, _ = PendingCondition(pod)
 	}
 	return status, condition
 }
 
 // Completed returns the status and the final condition of a run whose pod is complete. log is the
-// collector's log, and logErr is the reason that the log could not be read.
+// log of the results sidecar, and logErr is the error from reading it.
 func Completed(run *crds.TaskRun, status crds.TaskRunStatus, pod *corev1.Pod, log []byte, logErr error) (crds.TaskRunStatus, crds.Condition) {
 	status, invalidResults := WithResults(status, pod, log)
 	condition := applyPipelineOnError(run, finalCondition(pod))
-	if failed := cmp.Or(collectorFailure(pod, logErr), invalidResults); failed != nil && condition.Status == corev1.ConditionTrue {
+	if failed := cmp.Or(resultsSidecarFailure(pod, logErr), invalidResults); failed != nil && condition.Status == corev1.ConditionTrue {
 		condition = Failed(failed.Reason, failed.Message)
 	}
 	return status, condition
@@ -45,9 +45,9 @@ func WithResults(status crds.TaskRunStatus, pod *corev1.Pod, log []byte) (crds.T
 	}
 	raw := readResults(pod, log)
 	parsed := parseTaskResults(status.TaskSpec, raw)
-	status.Steps = raw.addToSteps(status.TaskSpec, status.Steps)
+	status.Steps = raw.addToStepStates(status.TaskSpec, status.Steps)
 	status.Results, status.Artifacts = parsed.results, raw.artifacts
-	return status, cmp.Or(truncatedResults(pod, status.TaskSpec, raw), parsed.check(collectorMaxSize(pod)))
+	return status, cmp.Or(truncatedResultsFailure(pod, status.TaskSpec, raw), parsed.asFailure(resultsSidecarMaxSize(pod)))
 }
 
 // WithContainers returns the status with the step and sidecar states of the pod.
@@ -70,12 +70,12 @@ func InProgress(reason crds.TaskRunReason, message string) crds.Condition {
 	return crds.Condition{Type: crds.ConditionSucceeded, Status: corev1.ConditionUnknown, Reason: string(reason), Message: truncateMessage(message)}
 }
 
-// maxConditionMessage limits messages, which may quote user input as large as the run itself.
-const maxConditionMessage = 4 << 10
+// maxConditionMessageBytes limits a condition's message, which may quote large user input.
+const maxConditionMessageBytes = 4 << 10
 
 func truncateMessage(message string) string {
-	if len(message) <= maxConditionMessage {
+	if len(message) <= maxConditionMessageBytes {
 		return message
 	}
-	return strings.ToValidUTF8(message[:maxConditionMessage], "") + " (and more)"
+	return strings.ToValidUTF8(message[:maxConditionMessageBytes], "") + " (and more)"
 }

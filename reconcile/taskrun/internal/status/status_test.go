@@ -41,7 +41,7 @@ func TestConditionMessageIsTruncated(t *testing.T) {
 	}
 	_, refused := taskspec.Resolve(parseRun(t, "taskSpec: {steps: [{image: x, script: '"+script.String()+"'}]}"), nil, nil, taskspec.Config{})
 	got := Failed(refused.Reason, refused.Message).Message
-	if len(got) > maxConditionMessage+20 || !utf8.ValidString(got) || !strings.Contains(got, "[$(steps.stäp0.results.r)") {
+	if len(got) > maxConditionMessageBytes+20 || !utf8.ValidString(got) || !strings.Contains(got, "[$(steps.stäp0.results.r)") {
 		t.Errorf("%d bytes: %.100s", len(got), got)
 	}
 }

@@ -18,14 +18,14 @@ func stepStatuses(pod *corev1.Pod) []corev1.ContainerStatus {
 		if !layout.IsStep(container.Name) {
 			continue
 		}
-		if status, ok := findStatus(pod.Status.ContainerStatuses, container.Name); ok {
+		if status, ok := findContainerStatus(pod.Status.ContainerStatuses, container.Name); ok {
 			statuses = append(statuses, status)
 		}
 	}
 	return statuses
 }
 
-func findStatus(statuses []corev1.ContainerStatus, name string) (corev1.ContainerStatus, bool) {
+func findContainerStatus(statuses []corev1.ContainerStatus, name string) (corev1.ContainerStatus, bool) {
 	i := slices.IndexFunc(statuses, func(s corev1.ContainerStatus) bool { return s.Name == name })
 	if i < 0 {
 		return corev1.ContainerStatus{}, false
@@ -43,17 +43,17 @@ func countSteps(pod *corev1.Pod) int {
 	return n
 }
 
-// stepStates returns status.steps. A terminated step keeps its previous state, because after a
-// restart the cached pod may be older than the stored status.
+// stepStates returns status.steps. A step that is already recorded as terminated keeps that state,
+// because after a controller restart the cached pod may be older than the stored status.
 func stepStates(pod *corev1.Pod, previous []crds.StepState) []crds.StepState {
 	var states []crds.StepState
 	for _, container := range pod.Spec.Containers {
 		if !layout.IsStep(container.Name) {
 			continue
 		}
-		if old, ok := findState(previous, container.Name); ok && old.Terminated != nil {
+		if old, ok := findStepState(previous, container.Name); ok && old.Terminated != nil {
 			states = append(states, old)
-		} else if status, ok := findStatus(pod.Status.ContainerStatuses, container.Name); ok {
+		} else if status, ok := findContainerStatus(pod.Status.ContainerStatuses, container.Name); ok {
 			state := stepState(status)
 			state.Provenance = old.Provenance
 			states = append(states, state)
@@ -73,7 +73,7 @@ func findStep(spec *crds.TaskSpec, container string) crds.Step {
 	return crds.Step{}
 }
 
-func findState(states []crds.StepState, container string) (crds.StepState, bool) {
+func findStepState(states []crds.StepState, container string) (crds.StepState, bool) {
 	i := slices.IndexFunc(states, func(s crds.StepState) bool { return s.Container == container })
 	if i < 0 {
 		return crds.StepState{}, false
@@ -92,7 +92,7 @@ func stepState(status corev1.ContainerStatus) crds.StepState {
 		return state
 	}
 	terminated := *status.State.Terminated
-	report := parseReport(terminated.Message)
+	report := parseStepReport(terminated.Message)
 	terminated.Message = report.userMessage
 	if report.startedAt != nil {
 		terminated.StartedAt = *report.startedAt
@@ -116,7 +116,7 @@ func terminationReason(containerReason string, report stepReport) string {
 	}
 }
 
-// TerminateSteps marks the unfinished steps as terminated. After a failed step, they are skipped.
+// TerminateSteps marks unfinished steps as terminated, with reason Skipped if a step has failed.
 func TerminateSteps(states []crds.StepState, reason string, finishedAt metav1.Time) []crds.StepState {
 	terminationReason := reason
 	if reason == string(crds.TaskRunReasonStepFailed) || reason == string(crds.TaskRunReasonStepOOM) {
@@ -137,24 +137,24 @@ func TerminateSteps(states []crds.StepState, reason string, finishedAt metav1.Ti
 	return updated
 }
 
-// StepsStarted reports whether the status shows that the first step has run. The containers of
-// later steps start early and wait, so their states prove nothing.
+// StepsStarted reports whether the step states show that the first step has started. It ignores
+// later steps, because their containers start early and wait for their turn.
 func StepsStarted(states []crds.StepState) bool {
-	return len(states) > 0 && (states[0].Running != nil || hasRun(states[0].Terminated))
+	return len(states) > 0 && (states[0].Running != nil || ranBeforeTerminating(states[0].Terminated))
 }
 
-// PodStarted reports whether the pod shows that the first step has run.
+// PodStarted reports whether the pod's status shows that the first step has started.
 func PodStarted(pod *corev1.Pod) bool {
 	statuses := stepStatuses(pod)
 	if len(statuses) == 0 {
 		return false
 	}
 	first := statuses[0].State
-	return first.Running != nil || hasRun(first.Terminated)
+	return first.Running != nil || ranBeforeTerminating(first.Terminated)
 }
 
-// hasRun is false for a container that is reported as terminated but never started.
-func hasRun(terminated *corev1.ContainerStateTerminated) bool {
+// ranBeforeTerminating reports whether a terminated container had actually started.
+func ranBeforeTerminating(terminated *corev1.ContainerStateTerminated) bool {
 	if terminated == nil {
 		return false
 	}

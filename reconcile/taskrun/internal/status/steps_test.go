@@ -54,7 +54,7 @@ func TestStepResultsSurviveStalePod(t *testing.T) {
 	pod := &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}}}}
 	view := func(state corev1.ContainerState, before []crds.StepState) []crds.StepState {
 		pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "step-a", State: state}}
-		return readResults(pod, nil).addToSteps(spec, stepStates(pod, before))
+		return readResults(pod, nil).addToStepStates(spec, stepStates(pod, before))
 	}
 	ended := view(corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: `[{"key":"own","value":"v","type":4}]`}}, nil)
 	old := view(corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}, ended)

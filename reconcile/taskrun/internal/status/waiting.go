@@ -18,47 +18,47 @@ type GracePeriods struct{ ImagePull, CreateContainer time.Duration }
 
 // The kubelet's reasons for a waiting container.
 const (
-	waitConfigError      = "CreateContainerConfigError"
-	waitCreateError      = "CreateContainerError"
-	waitRunError         = "RunContainerError"
-	waitPullBackOff      = "ImagePullBackOff"
-	waitInvalidImageName = "InvalidImageName"
+	reasonConfigError      = "CreateContainerConfigError"
+	reasonCreateError      = "CreateContainerError"
+	reasonRunError         = "RunContainerError"
+	reasonPullBackOff      = "ImagePullBackOff"
+	reasonInvalidImageName = "InvalidImageName"
 )
 
-// A waitingContainer describes a container that cannot start.
-type waitingContainer struct {
+// A stuckContainer describes a waiting container that cannot start.
+type stuckContainer struct {
 	kind    string // "step", "sidecar" or "init container"
-	name    string // without the step- or sidecar- prefix
+	name    string // the container's name without the step- or sidecar- prefix
 	image   string
 	reason  string
 	message string
 }
 
-// waitingContainers returns the containers that wait for an unusual reason, steps first.
-func waitingContainers(pod *corev1.Pod) []waitingContainer {
-	var waitingList []waitingContainer
+// stuckContainers returns the containers whose waiting reason indicates a problem, steps first.
+func stuckContainers(pod *corev1.Pod) []stuckContainer {
+	var waitingList []stuckContainer
 	add := func(kind, name string, status corev1.ContainerStatus) {
 		waiting := status.State.Waiting
 		if waiting != nil && waiting.Reason != "" && waiting.Reason != "ContainerCreating" && waiting.Reason != "PodInitializing" {
-			waitingList = append(waitingList, waitingContainer{kind, name, specImage(pod, status), waiting.Reason, waiting.Message})
+			waitingList = append(waitingList, stuckContainer{kind, name, imageFromSpec(pod, status), waiting.Reason, waiting.Message})
 		}
 	}
 	for _, status := range stepStatuses(pod) {
 		add("step", strings.TrimPrefix(status.Name, layout.StepPrefix), status)
 	}
-	if !PodStarted(pod) || IsPending(pod) { // after the start, a waiting sidecar is only being restarted
+	if !PodStarted(pod) || IsPending(pod) { // once the steps have started, a waiting sidecar is only restarting, so ignore it
 		for _, status := range sidecarStatuses(pod) {
 			add("sidecar", strings.TrimPrefix(status.Name, layout.SidecarPrefix), status)
 		}
 	}
-	for _, status := range initStatuses(pod) {
+	for _, status := range initContainerStatuses(pod) {
 		add("init container", status.Name, status)
 	}
 	return waitingList
 }
 
-// specImage returns the image from the pod's spec, because the status lacks it after a failed pull.
-func specImage(pod *corev1.Pod, status corev1.ContainerStatus) string {
+// imageFromSpec returns the image from the pod's spec, because the status lacks it after a failed pull.
+func imageFromSpec(pod *corev1.Pod, status corev1.ContainerStatus) string {
 	for _, containers := range [][]corev1.Container{pod.Spec.Containers, pod.Spec.InitContainers} {
 		for _, container := range containers {
 			if container.Name == status.Name {
@@ -69,41 +69,42 @@ func specImage(pod *corev1.Pod, status corev1.ContainerStatus) string {
 	return status.Image
 }
 
-func (w waitingContainer) isPullError() bool {
+func (w stuckContainer) isPullError() bool {
 	switch w.reason {
-	case waitPullBackOff, waitInvalidImageName, "ErrImagePull", "ErrImageNeverPull", "ImageInspectError", "RegistryUnavailable":
+	case reasonPullBackOff, reasonInvalidImageName, "ErrImagePull", "ErrImageNeverPull", "ImageInspectError", "RegistryUnavailable":
 		return true
 	default:
 		return false
 	}
 }
 
-// gracePeriod returns how long the container may wait. ok is false if the kubelet may recover.
-func (w waitingContainer) gracePeriod(periods GracePeriods) (grace time.Duration, ok bool) {
+// gracePeriod returns how long the container may wait before the run fails. ok is false if there is
+// no limit, because the kubelet may recover.
+func (w stuckContainer) gracePeriod(periods GracePeriods) (grace time.Duration, ok bool) {
 	switch w.reason {
-	case waitInvalidImageName, "ErrImageNeverPull":
+	case reasonInvalidImageName, "ErrImageNeverPull":
 		return 0, true
-	case waitPullBackOff:
+	case reasonPullBackOff:
 		return periods.ImagePull, true
-	case waitCreateError:
+	case reasonCreateError:
 		return periods.CreateContainer, true
-	case waitConfigError:
+	case reasonConfigError:
 		if strings.Contains(w.message, "context deadline exceeded") {
 			return periods.CreateContainer, true
 		}
-		// "failed to sync" means that the kubelet has not fetched a Secret yet.
+		// "failed to sync" is transient: the kubelet has not fetched a Secret yet.
 		return 0, !strings.Contains(w.message, "failed to sync")
 	default:
 		return 0, false
 	}
 }
 
-func (w waitingContainer) asFailure(run *crds.TaskRun) *failure.Error {
+func (w stuckContainer) asFailure(run *crds.TaskRun) *failure.Error {
 	switch {
 	case w.isPullError():
 		return failure.Newf(crds.TaskRunReasonImagePullFailed,
 			`the %s %q in TaskRun %q failed to pull the image %q. The pod errored with the message: "%s."`, w.kind, w.name, run.Name, w.image, w.message)
-	case w.reason == waitConfigError:
+	case w.reason == reasonConfigError:
 		return failure.Newf(crds.TaskRunReasonCreateContainerConfigError,
 			"Failed to create pod due to config error: %s %q: %s", w.kind, w.name, w.message)
 	default:
@@ -119,7 +120,7 @@ func StartFailure(pod *corev1.Pod, run *crds.TaskRun, now time.Time, periods Gra
 	if pod.Status.StartTime != nil {
 		since = pod.Status.StartTime.Time
 	}
-	for _, w := range waitingContainers(pod) {
+	for _, w := range stuckContainers(pod) {
 		grace, ok := w.gracePeriod(periods)
 		if !ok {
 			continue
@@ -140,7 +141,7 @@ func PendingCondition(pod *corev1.Pod) (condition crds.Condition, abnormal bool)
 	if exceedsNodeResources(pod) {
 		return InProgress(crds.TaskRunReasonExceededNodeResources, "TaskRun Pod exceeded available resources"), true
 	}
-	for _, w := range waitingContainers(pod) {
+	for _, w := range stuckContainers(pod) {
 		if w.isPullError() {
 			return InProgress(crds.TaskRunReasonPullImageFailed, waitingMessage(pod)), true
 		}
@@ -158,7 +159,7 @@ func exceedsNodeResources(pod *corev1.Pod) bool {
 }
 
 func waitingMessage(pod *corev1.Pod) string {
-	for _, w := range waitingContainers(pod) {
+	for _, w := range stuckContainers(pod) {
 		if w.message != "" {
 			return fmt.Sprintf("build step %q is pending with reason %q", w.containerName(), w.message)
 		}
@@ -174,7 +175,7 @@ func waitingMessage(pod *corev1.Pod) string {
 	return "Pending"
 }
 
-func (w waitingContainer) containerName() string {
+func (w stuckContainer) containerName() string {
 	switch w.kind {
 	case "step":
 		return layout.StepPrefix + w.name
@@ -185,13 +186,13 @@ func (w waitingContainer) containerName() string {
 	}
 }
 
-// IsSilent reports whether a scheduled, pending pod shows no reason for waiting. The kubelet
-// reports volume and network problems only in events.
-func IsSilent(pod *corev1.Pod) bool {
+// LacksWaitingReason reports whether a scheduled pod's status does not say why it is pending. The
+// kubelet reports volume and network problems only in events.
+func LacksWaitingReason(pod *corev1.Pod) bool {
 	if pod.Spec.NodeName == "" {
 		return false
 	}
-	for _, w := range waitingContainers(pod) {
+	for _, w := range stuckContainers(pod) {
 		if w.message != "" {
 			return false
 		}
@@ -219,22 +220,22 @@ func UsesImageVolume(pod *corev1.Pod) bool {
 	return false
 }
 
-// ImageVolumeFailure returns why the entrypoint's image volume prevents the pod from starting, or
-// "". A runtime without image volumes fails to create the container, or starts it without the
-// mount. A kubelet without the feature reports it only in an event.
+// ImageVolumeFailure returns why the entrypoint's image volume keeps the pod from starting, or "".
+// A container runtime without image volumes fails to create the container, or starts it without the
+// mount. A kubelet without the feature reports the problem only in an event.
 func ImageVolumeFailure(pod *corev1.Pod, warningEvent, entrypointImage string) string {
 	switch {
 	case PodStarted(pod):
 		return ""
-	case lostImageVolume(pod):
+	case imageVolumeWasStripped(pod):
 		return "admission removed the image source of volume " + layout.BinVolume
 	case !UsesImageVolume(pod):
 		return ""
 	case strings.Contains(warningEvent, `"`+layout.BinVolume+`" err=no volume plugin matched`):
 		return warningEvent
 	}
-	for _, w := range waitingContainers(pod) {
-		if w.reason == waitCreateError || w.reason == waitRunError {
+	for _, w := range stuckContainers(pod) {
+		if w.reason == reasonCreateError || w.reason == reasonRunError {
 			return w.reason + ": " + w.message
 		}
 		if w.isPullError() && w.image != entrypointImage && strings.Contains(w.message, entrypointImage) {
@@ -242,16 +243,16 @@ func ImageVolumeFailure(pod *corev1.Pod, warningEvent, entrypointImage string) s
 		}
 	}
 	for _, status := range slices.Concat(stepStatuses(pod), sidecarStatuses(pod)) {
-		if t := lastTermination(status); t != nil && !hasRun(t) && strings.Contains(t.Message, layout.Entrypoint) {
+		if t := lastTermination(status); t != nil && !ranBeforeTerminating(t) && strings.Contains(t.Message, layout.Entrypoint) {
 			return t.Reason + ": " + t.Message
 		}
 	}
 	return ""
 }
 
-// lostImageVolume reports whether the entrypoint's volume is an emptyDir that no init
-// container fills. The API server defaults a volume without a source to emptyDir.
-func lostImageVolume(pod *corev1.Pod) bool {
+// imageVolumeWasStripped reports whether admission removed the source of the entrypoint's image
+// volume. The API server then defaults the volume to an emptyDir, which no init container fills.
+func imageVolumeWasStripped(pod *corev1.Pod) bool {
 	fills := func(c corev1.Container) bool {
 		return slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name == layout.BinVolume && !m.ReadOnly })
 	}

@@ -11,10 +11,11 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// maxCELExpressions bounds the time that evaluating a task's when expressions takes.
+// maxCELExpressions limits the number of CEL expressions in a task, to bound evaluation time.
 const maxCELExpressions = 25
 
-// ForAttempt substitutes the attempt number, and evaluates CEL that uses no step result.
+// ForAttempt returns the task for the current attempt. It substitutes the retry count, and
+// evaluates the CEL expressions that do not depend on step results.
 func ForAttempt(run *crds.TaskRun, spec *crds.TaskSpec) (*crds.TaskSpec, *failure.Error) {
 	var err error
 	if run.Spec.Retries > 0 {
@@ -25,15 +26,15 @@ func ForAttempt(run *crds.TaskRun, spec *crds.TaskSpec) (*crds.TaskSpec, *failur
 	out := *spec
 	out.Steps = slices.Clone(spec.Steps)
 	for i, step := range out.Steps {
-		if out.Steps[i].When, err = evaluateWhen(step.When); err != nil {
+		if out.Steps[i].When, err = evaluateWhenCEL(step.When); err != nil {
 			return nil, failure.Invalid("step %q: when.cel: %v", layout.StepName(step, i), err)
 		}
 	}
 	return &out, nil
 }
 
-// evaluateWhen replaces each CEL expression with an equivalent constant when expression.
-func evaluateWhen(when crds.WhenExpressions) (crds.WhenExpressions, error) {
+// evaluateWhenCEL replaces each CEL expression with an equivalent constant when expression.
+func evaluateWhenCEL(when crds.WhenExpressions) (crds.WhenExpressions, error) {
 	evaluated := slices.Clone(when)
 	for i, w := range when {
 		if w.CEL == "" || variables.RefersLater(w.CEL) {

@@ -9,9 +9,10 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// paramValues returns a run's param values. A cycle among defaults is an error only if it is used.
+// paramValues returns a run's param values, with defaults applied. A cycle of references among the
+// defaults is an error only if the task uses one of those params.
 func paramValues(spec *crds.TaskSpec, passed crds.Params, budget *variables.Budget) (map[string]crds.ParamValue, error) {
-	specs := pinDefaults(spec.Params, budget)
+	specs := expandDefaultsLikeTekton(spec.Params, budget)
 	if values, err := variables.Resolve(specs, passed, budget); err == nil {
 		return values, nil
 	}
@@ -20,11 +21,10 @@ func paramValues(spec *crds.TaskSpec, passed crds.Params, budget *variables.Budg
 	return variables.ResolveUsed(body, specs, passed, budget)
 }
 
-// pinDefaults applies a rule that Tekton has for Tasks only: a string default that
-// refers to a single other param takes that param's default, even if the run
-// overrides it. Tekton leaves all other references in a Task's defaults unexpanded;
-// here they get the run's values.
-func pinDefaults(specs crds.ParamSpecs, budget *variables.Budget) crds.ParamSpecs {
+// expandDefaultsLikeTekton expands each string default that refers to exactly one other param. As
+// in Tekton, it uses the other param's default, even if the run overrides that param. Other
+// references in defaults get the run's values later; Tekton leaves those unexpanded.
+func expandDefaultsLikeTekton(specs crds.ParamSpecs, budget *variables.Budget) crds.ParamSpecs {
 	defaults := variables.New().Marked()
 	defaults.Budget = budget
 	for _, spec := range specs {
@@ -63,15 +63,15 @@ func paramReferences(s string) []string {
 func RunVariables(run *crds.TaskRun, spec *crds.TaskSpec) variables.Set {
 	v := variables.New()
 	values, err := paramValues(spec, run.Spec.Params, variables.NewBudget())
-	if err != nil { // Resolve reports the error, unless an earlier release started the run
+	if err != nil { // use unexpanded defaults; Resolve has rejected such a run, unless an older release started it
 		values = variables.Values(spec.Params, run.Spec.Params)
 	}
 	v.SetParams(values)
 	return v
 }
 
-// WithContext adds the $(context.*) variables to v. Tekton does not expand them in workspace
-// bindings, but existing runs depend on the expansion to locate their data.
+// WithContext adds the $(context.*) variables to v, for use in workspace bindings. Tekton does not
+// expand them there, but existing runs rely on the expansion to locate their data.
 func WithContext(run *crds.TaskRun, v variables.Set) variables.Set {
 	return v.With(contextVariables(run, Name(run)).Strings)
 }

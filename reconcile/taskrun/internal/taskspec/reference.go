@@ -14,7 +14,7 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// Source validates a run's taskRef. ref is empty unless the Task is an object in the cluster.
+// Source validates a run's taskRef. If the Task is an object in the cluster, ref is its key.
 func Source(run *crds.TaskRun, c Config) (ref types.NamespacedName, failed *failure.Error) {
 	task := run.Spec.TaskRef
 	if task == nil {
@@ -62,13 +62,13 @@ func Name(run *crds.TaskRun) string {
 	if key, err := resolution.Cluster(resolverRef(run), crds.KindTask, run.Namespace); err == nil && ref.Resolver == resolution.ClusterResolver {
 		return key.Name
 	}
-	if name := run.Labels[crds.LabelTask]; name != "" { // set after a resolver returned the Task
+	if name := run.Labels[crds.LabelTask]; name != "" { // the controller sets this label after a resolver has returned the Task
 		return name
 	}
 	return run.Name
 }
 
-// Reference returns the location of a run's Task. A child run uses the Task that its parent pinned.
+// Reference returns where to load a run's Task from. A child run prefers its parent's stored copy.
 func Reference(run *crds.TaskRun) resolution.Reference[crds.Task] {
 	if run.Spec.TaskRef == nil {
 		return resolution.Reference[crds.Task]{Embedded: &crds.Task{Spec: *run.Spec.TaskSpec}}
@@ -80,8 +80,8 @@ func Reference(run *crds.TaskRun) resolution.Reference[crds.Task] {
 	return ref
 }
 
-// resolverRef returns the run's resolver reference with params and context replaced.
-// The Task is not known yet, so its name and its defaults are not available.
+// resolverRef returns the run's resolver reference with param and context variables substituted.
+// The Task is not loaded yet, so its name and its param defaults are not available.
 func resolverRef(run *crds.TaskRun) crds.ResolverRef {
 	ref := run.Spec.TaskRef.ResolverRef
 	marked, err := variables.Unseal(&run.ObjectMeta, crds.TaskRunSpec{TaskRef: run.Spec.TaskRef})
@@ -90,13 +90,13 @@ func resolverRef(run *crds.TaskRun) crds.ResolverRef {
 	}
 	v := contextVariables(run, "")
 	v.SetParams(variables.Values(nil, run.Spec.Params))
-	if params := v.Params(marked.TaskRef.Params); v.Overspent() == nil { // never request a truncated name
+	if params := v.Params(marked.TaskRef.Params); v.Overspent() == nil { // values over the size limit are dropped, so keep the unsubstituted params in that case
 		ref.Params = params
 	}
 	return ref
 }
 
-// StepResolverRefs returns the substituted resolver references of the steps, by index.
+// StepResolverRefs maps each step's index to its resolver reference, with variables substituted.
 func StepResolverRefs(run *crds.TaskRun, task *crds.Task) (map[int]crds.ResolverRef, error) {
 	marked, err := variables.Unseal(&run.ObjectMeta, run.Spec)
 	if err != nil {
@@ -130,5 +130,5 @@ func UsesResolver(step crds.Step) bool {
 // NeedsResolvers reports whether a step uses a resolver. It is false for a task that exceeds the
 // size limits, which Resolve rejects anyway.
 func NeedsResolvers(run *crds.TaskRun, spec *crds.TaskSpec) bool {
-	return slices.ContainsFunc(spec.Steps, UsesResolver) && len(validation.TooMany(spec, specPath(run))) == 0
+	return slices.ContainsFunc(spec.Steps, UsesResolver) && len(validation.TooMany(spec, specFieldPath(run))) == 0
 }

@@ -20,7 +20,7 @@ type Config struct {
 	Artifacts  bool
 	Namespace  string // the only namespace that may provide Tasks; empty for all
 	Workspaces workspace.Config
-	// ResolverEnabled reports whether a resolver other than cluster is available.
+	// ResolverEnabled reports whether the named remote or external resolver can be used.
 	ResolverEnabled func(name string) bool
 }
 
@@ -28,7 +28,7 @@ type Config struct {
 // spec.taskRef names, or nil for an embedded task.
 func Resolve(run *crds.TaskRun, task *crds.Task, actions Actions, c Config) (*crds.TaskSpec, *failure.Error) {
 	spec := Written(run, task)
-	if failed := joinErrors(validation.TooMany(spec, specPath(run))); failed != nil {
+	if failed := joinErrors(validation.TooMany(spec, specFieldPath(run))); failed != nil {
 		return nil, failed
 	}
 	if failed := checkStepRefs(run, spec, c.Validation); failed != nil {
@@ -52,12 +52,12 @@ func Resolve(run *crds.TaskRun, task *crds.Task, actions Actions, c Config) (*cr
 	if failed := workspace.CheckSinglePVC(run, spec, c.Workspaces); failed != nil {
 		return nil, failed
 	}
-	resolved, failed := substitute(run, task, actions, c)
+	resolved, failed := substituteTask(run, task, actions, c)
 	if failed != nil {
 		return nil, failed
 	}
 	if failed := checkTask(run, resolved, c.Validation); failed != nil {
-		if causedByValues(run, spec, resolved, c.Validation) {
+		if errorsCausedBySubstitution(run, spec, resolved, c.Validation) {
 			failed = failure.PodCreation(run, errors.New(failed.Message))
 		}
 		return resolved, failed

@@ -53,8 +53,8 @@ func (a Actions) Pending(spec *crds.TaskSpec) []resolution.Outcome {
 	return pending
 }
 
-// Provenance returns a step state for each StepAction that came from a resolver. The states are
-// stored with the task, because nothing is resolved again after that.
+// Provenance returns step states that record the source of each StepAction from a resolver. They
+// must be stored when the run starts, because StepActions are not resolved again.
 func (a Actions) Provenance(written, resolved *crds.TaskSpec) []crds.StepState {
 	var states []crds.StepState
 	for i, step := range written.Steps {
@@ -66,7 +66,7 @@ func (a Actions) Provenance(written, resolved *crds.TaskSpec) []crds.StepState {
 	return states
 }
 
-// ActionKey identifies a step's StepAction by name, or by step index if it comes from a resolver.
+// ActionKey returns a step's key in Actions: the StepAction's name, or else the step's index.
 func ActionKey(step crds.Step, i int) string {
 	if step.Ref == nil || UsesResolver(step) {
 		return fmt.Sprintf("steps[%d].ref", i)
@@ -85,35 +85,35 @@ func ActionNames(spec *crds.TaskSpec) []string {
 	return names
 }
 
-// An actionError is an invalid use of a StepAction, with Tekton's failure reason.
-type actionError struct {
+// An stepActionError is an invalid use of a StepAction, with Tekton's failure reason.
+type stepActionError struct {
 	error
 
 	reason crds.TaskRunReason
 }
 
-// inlineAction copies a StepAction into a step. passed holds the step's substituted params.
-func (s substitution) inlineAction(step crds.Step, action crds.StepActionSpec, passed crds.Params) (crds.Step, error) {
-	err := checkAction(action, passed)
+// inlineStepAction copies a StepAction into a step. passed holds the step's substituted params.
+func (s taskSubstituter) inlineStepAction(step crds.Step, action crds.StepActionSpec, passed crds.Params) (crds.Step, error) {
+	err := checkStepAction(action, passed)
 	if err != nil {
-		return step, actionError{err, crds.TaskRunReasonFailedResolution}
+		return step, stepActionError{err, crds.TaskRunReasonFailedResolution}
 	}
-	if s.Params, err = s.actionParams(action, passed); err != nil {
+	if s.Params, err = s.stepActionParams(action, passed); err != nil {
 		return step, err
 	}
-	body, err := variables.Apply(s.Passes, actionAsStep(action))
+	body, err := variables.Apply(s.Passes, stepActionToStep(action))
 	if err != nil {
 		return step, err
 	}
-	if err := checkActionReferences(s.Params.Faults); err != nil {
-		return step, actionError{err, crds.TaskRunReasonPodCreationFailed}
+	if err := checkStepActionReferences(s.Params.Faults); err != nil {
+		return step, stepActionError{err, crds.TaskRunReasonPodCreationFailed}
 	}
 	step.Ref, step.Params = nil, nil
 	step.Image, step.Command, step.Args, step.Script = body.Image, body.Command, body.Args, body.Script
 	step.Env, step.VolumeMounts = body.Env, body.VolumeMounts
 	step.WorkingDir = body.WorkingDir
 	step.Results = body.Results
-	for i, result := range step.Results { // a StepAction's results always have a type
+	for i, result := range step.Results { // default the type of each result, as admission does for a StepAction
 		step.Results[i].Type = defaulting.ParamType(crds.ParamSpec{Type: result.Type, Properties: result.Properties})
 	}
 	if body.SecurityContext != nil {
@@ -122,17 +122,17 @@ func (s substitution) inlineAction(step crds.Step, action crds.StepActionSpec, p
 	return step, nil
 }
 
-func actionAsStep(spec crds.StepActionSpec) crds.Step {
+func stepActionToStep(spec crds.StepActionSpec) crds.Step {
 	return crds.Step{
 		Image: spec.Image, Command: spec.Command, Args: spec.Args, Env: spec.Env, Script: spec.Script,
 		WorkingDir: spec.WorkingDir, Results: spec.Results, SecurityContext: spec.SecurityContext, VolumeMounts: spec.VolumeMounts,
 	}
 }
 
-// checkAction validates a StepAction, which may have bypassed admission, and the params passed.
-func checkAction(action crds.StepActionSpec, passed crds.Params) error {
+// checkStepAction validates a StepAction and its passed params, in case admission did not run.
+func checkStepAction(action crds.StepActionSpec, passed crds.Params) error {
 	extra := variables.Values(nil, passed)
-	unknown := unknownInDefaults(action.Params, extra)
+	unknown := undeclaredParamsInDefaults(action.Params, extra)
 	var missing []string
 	for _, spec := range action.Params {
 		if _, ok := extra[spec.Name]; !ok && spec.Default == nil {
@@ -156,8 +156,8 @@ func checkAction(action crds.StepActionSpec, passed crds.Params) error {
 	}
 }
 
-// unknownInDefaults returns the undeclared params that the defaults in effect refer to.
-func unknownInDefaults(specs crds.ParamSpecs, passed map[string]crds.ParamValue) []string {
+// undeclaredParamsInDefaults returns the undeclared params that non-overridden defaults refer to.
+func undeclaredParamsInDefaults(specs crds.ParamSpecs, passed map[string]crds.ParamValue) []string {
 	declared := map[string]bool{}
 	for _, spec := range specs {
 		declared[spec.Name] = true
@@ -176,13 +176,13 @@ func unknownInDefaults(specs crds.ParamSpecs, passed map[string]crds.ParamValue)
 	return unknown
 }
 
-// actionParams returns a StepAction's params, plus the task's params that it does not declare.
-func (s substitution) actionParams(action crds.StepActionSpec, passed crds.Params) (variables.Set, error) {
+// stepActionParams returns the params that a StepAction can use: its own, and then the task's.
+func (s taskSubstituter) stepActionParams(action crds.StepActionSpec, passed crds.Params) (variables.Set, error) {
 	v := variables.New()
 	v.Budget, v.Faults = s.Params.Budget, &variables.Faults{}
 	declared, err := variables.Resolve(action.Params, passed, v.Budget)
 	if err != nil {
-		return v, actionError{err, crds.TaskRunReasonFailedResolution}
+		return v, stepActionError{err, crds.TaskRunReasonFailedResolution}
 	}
 	inherited := maps.Clone(s.paramValues)
 	maps.DeleteFunc(inherited, func(name string, _ crds.ParamValue) bool { _, ok := declared[name]; return ok })
@@ -190,23 +190,23 @@ func (s substitution) actionParams(action crds.StepActionSpec, passed crds.Param
 	var mistyped []string
 	reason := crds.TaskRunReasonPodCreationFailed
 	for _, spec := range action.Params {
-		if !setActionParam(v, spec, declared[spec.Name]) {
+		if !setStepActionParam(v, spec, declared[spec.Name]) {
 			mistyped = append(mistyped, spec.Name)
-			if spec.Default != nil { // Tekton notices that the value and the default conflict
+			if spec.Default != nil { // Tekton reports a different reason if the value's type differs from the default's
 				reason = crds.TaskRunReasonFailedResolution
 			}
 		}
 	}
 	if len(mistyped) > 0 {
-		return v, actionError{fmt.Errorf("param types don't match the user-specified type: %v", mistyped), reason}
+		return v, stepActionError{fmt.Errorf("param types don't match the user-specified type: %v", mistyped), reason}
 	}
 	return v, nil
 }
 
-// setActionParam adds a param to v and reports whether the value has a usable type. An
-// array or object may be the result of an earlier step. As in Tekton, a string passed
-// for an object leaves the defaults of its keys in effect.
-func setActionParam(v variables.Set, spec crds.ParamSpec, value crds.ParamValue) bool {
+// setStepActionParam adds a param to v and reports whether the value has a usable type. A reference
+// to a step result is accepted for an array or object. As in Tekton, a string is accepted for an
+// object, whose keys then keep their defaults.
+func setStepActionParam(v variables.Set, spec crds.ParamSpec, value crds.ParamValue) bool {
 	want, got := defaulting.ParamType(spec), defaulting.ValueType(value)
 	name, whole := reference.Whole(value.StringVal)
 	switch {
@@ -225,8 +225,8 @@ func setActionParam(v variables.Set, spec crds.ParamSpec, value crds.ParamValue)
 	return true
 }
 
-// checkActionReferences rejects the param references that remain in a StepAction.
-func checkActionReferences(f *variables.Faults) error {
+// checkStepActionReferences rejects the param references that could not be substituted.
+func checkStepActionReferences(f *variables.Faults) error {
 	unknown := slices.DeleteFunc(f.Unknown, func(written string) bool { return !strings.HasPrefix(written, "$(params") })
 	switch {
 	case len(f.Outside) > 0:

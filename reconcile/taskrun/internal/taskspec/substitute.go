@@ -17,8 +17,8 @@ import (
 	"millrace/reconcile/variables"
 )
 
-// substitute returns the run's task with variables replaced and StepActions inlined.
-func substitute(run *crds.TaskRun, task *crds.Task, actions Actions, c Config) (*crds.TaskSpec, *failure.Error) {
+// substituteTask returns the run's task with variables replaced and StepActions inlined.
+func substituteTask(run *crds.TaskRun, task *crds.Task, actions Actions, c Config) (*crds.TaskSpec, *failure.Error) {
 	marked, err := variables.Unseal(&run.ObjectMeta, run.Spec)
 	if err != nil {
 		return nil, failure.Invalid("%v", err)
@@ -30,7 +30,7 @@ func substitute(run *crds.TaskRun, task *crds.Task, actions Actions, c Config) (
 			name = task.Name
 		}
 	}
-	s := substitution{Passes: variables.Passes{Params: variables.New(), Others: contextVariables(run, name)}, actions: actions}
+	s := taskSubstituter{Passes: variables.Passes{Params: variables.New(), Others: contextVariables(run, name)}, stepActions: actions}
 	s.Others.Budget = s.Params.Budget
 	if s.paramValues, err = paramValues(spec, marked.Params, s.Params.Budget); err != nil {
 		return nil, failure.Invalid("invalid input params for task %s: %v", name, err)
@@ -44,12 +44,12 @@ func substitute(run *crds.TaskRun, task *crds.Task, actions Actions, c Config) (
 	}
 	s.Others.AttemptLater = run.Spec.Retries > 0
 	s.Others.Artifacts = c.Artifacts
-	out := *Written(run, task) // fields that are not substituted must not contain substitution marks
+	out := *Written(run, task) // copy the original, because spec contains the in-memory markers of variables.Literal
 	out.Workspaces = w.Declared
-	if failed := s.apply(spec, &out); failed != nil {
+	if failed := s.substituteSpec(spec, &out); failed != nil {
 		return nil, failed
 	}
-	return &out, joinTaskErrors(run, validation.TaskVariables(spec, s.paramValues, specPath(run)))
+	return &out, joinTaskErrors(run, validation.TaskVariables(spec, s.paramValues, specFieldPath(run)))
 }
 
 func contextVariables(run *crds.TaskRun, task string) variables.Set {
@@ -75,8 +75,8 @@ func setPathVariables(v variables.Set, spec *crds.TaskSpec) {
 	}
 }
 
-// resultPaths returns the $(step.results.<name>.path) variables of a step.
-func resultPaths(container string, results []crds.StepResult) map[string]string {
+// resultPathVariables returns the $(step.results.<name>.path) variables of a step.
+func resultPathVariables(container string, results []crds.StepResult) map[string]string {
 	paths := map[string]string{}
 	for _, result := range results {
 		for _, spelling := range reference.Spellings("step.results", result.Name) {
@@ -86,16 +86,16 @@ func resultPaths(container string, results []crds.StepResult) map[string]string 
 	return paths
 }
 
-// A substitution holds the variables and StepActions of one task.
-type substitution struct {
+// A taskSubstituter substitutes variables into one task and inlines its StepActions.
+type taskSubstituter struct {
 	variables.Passes
 
 	paramValues map[string]crds.ParamValue
-	actions     Actions
+	stepActions Actions
 }
 
-// apply substitutes the fields of spec that allow variables, and stores them in out.
-func (s substitution) apply(spec, out *crds.TaskSpec) *failure.Error {
+// substituteSpec substitutes the fields of spec that allow variables, and stores them in out.
+func (s taskSubstituter) substituteSpec(spec, out *crds.TaskSpec) *failure.Error {
 	var err error
 	if out.Volumes, err = variables.Apply(s.Passes, spec.Volumes); err != nil {
 		return failure.Invalid("volumes: %v", err)
@@ -114,7 +114,7 @@ func (s substitution) apply(spec, out *crds.TaskSpec) *failure.Error {
 	for i, step := range spec.Steps {
 		if out.Steps[i], err = s.substituteStep(step, i); err != nil {
 			failed := failure.Invalid("step %q: %v", layout.StepName(step, i), err)
-			if actionErr, ok := errors.AsType[actionError](err); ok {
+			if actionErr, ok := errors.AsType[stepActionError](err); ok {
 				failed.Reason = actionErr.reason
 			}
 			return failed
@@ -123,12 +123,12 @@ func (s substitution) apply(spec, out *crds.TaskSpec) *failure.Error {
 	return s.checkReferences()
 }
 
-func (s substitution) substituteStep(step crds.Step, i int) (crds.Step, error) {
+func (s taskSubstituter) substituteStep(step crds.Step, i int) (crds.Step, error) {
 	container := layout.StepContainer(step, i)
 	s.Passes = workspace.WithMountPaths(s.Passes, step.Workspaces)
-	s.Others = s.Others.With(resultPaths(container, step.Results))
+	s.Others = s.Others.With(resultPathVariables(container, step.Results))
 	if s.Others.Artifacts {
-		s.Others = s.Others.With(artifactPaths(container))
+		s.Others = s.Others.With(artifactPathVariables(container))
 	}
 	passed, when := step.Params, step.When
 	step.DisplayName = variables.Literal(variables.Plain(step.DisplayName)) // displayName does not allow variables
@@ -140,23 +140,23 @@ func (s substitution) substituteStep(step crds.Step, i int) (crds.Step, error) {
 		}
 	}
 	if err != nil || step.Ref == nil {
-		out.Params = passed // checkTask rejects params on a step without a ref
+		out.Params = passed // keep the params, so that checkTask can reject them on a step without a ref
 		return out, err
 	}
 	name := ActionKey(step, i)
-	action := s.actions[name].Action
+	action := s.stepActions[name].Action
 	if action == nil {
 		return out, fmt.Errorf("StepAction %q was not resolved", name)
 	}
-	s.Others = s.Others.With(resultPaths(container, action.Spec.Results))
-	if out, err = s.inlineAction(out, action.Spec, s.Params.Marked().Params(passed)); err != nil {
+	s.Others = s.Others.With(resultPathVariables(container, action.Spec.Results))
+	if out, err = s.inlineStepAction(out, action.Spec, s.Params.Marked().Params(passed)); err != nil {
 		return out, fmt.Errorf("StepAction %q: %w", name, err)
 	}
 	return out, nil
 }
 
-// checkReferences rejects references that are invalid because of the run's values.
-func (s substitution) checkReferences() *failure.Error {
+// checkReferences returns a failure for the invalid references that substitution has found.
+func (s taskSubstituter) checkReferences() *failure.Error {
 	switch params, others := s.Params.Faults, s.Others.Faults; {
 	case s.Overspent() != nil:
 		return failure.Invalid("%v", s.Overspent())
@@ -174,7 +174,7 @@ func (s substitution) checkReferences() *failure.Error {
 
 func stepResultsDir(container string) string { return path.Join(crds.PathSteps, container, "results") }
 
-func artifactPaths(container string) map[string]string {
+func artifactPathVariables(container string) map[string]string {
 	return map[string]string{
 		"artifacts.path":      "/tekton/" + layout.ArtifactsFile,
 		"step.artifacts.path": crds.PathSteps + "/" + container + "/" + layout.ArtifactsFile,

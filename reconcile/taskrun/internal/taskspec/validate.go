@@ -32,19 +32,19 @@ func joinErrors(errs field.ErrorList) *failure.Error {
 	return failure.Invalid("%s", strings.Join(messages, "; "))
 }
 
-// checkTask validates a substituted task. The admission webhook may not have run.
+// checkTask validates a substituted task, because the admission webhook may not have run.
 func checkTask(run *crds.TaskRun, spec *crds.TaskSpec, o validation.Options) *failure.Error {
-	return joinTaskErrors(run, validation.ResolvedTask(spec, specPath(run), o))
+	return joinTaskErrors(run, validation.ResolvedTask(spec, specFieldPath(run), o))
 }
 
-// causedByValues reports whether substitution introduced every error of the resolved task.
-// Tekton finds such errors only when it builds the pod.
-func causedByValues(run *crds.TaskRun, written, resolved *crds.TaskSpec, o validation.Options) bool {
+// errorsCausedBySubstitution reports whether all validation errors appeared only after
+// substitution. Tekton reports such errors as pod creation failures.
+func errorsCausedBySubstitution(run *crds.TaskRun, written, resolved *crds.TaskSpec, o validation.Options) bool {
 	writtenErrors := map[string]bool{}
-	for _, err := range validation.ResolvedTask(written, specPath(run), o) {
+	for _, err := range validation.ResolvedTask(written, specFieldPath(run), o) {
 		writtenErrors[err.Error()] = true
 	}
-	return !slices.ContainsFunc(validation.ResolvedTask(resolved, specPath(run), o), func(err *field.Error) bool { return writtenErrors[err.Error()] })
+	return !slices.ContainsFunc(validation.ResolvedTask(resolved, specFieldPath(run), o), func(err *field.Error) bool { return writtenErrors[err.Error()] })
 }
 
 // joinTaskErrors is like joinErrors, and names the Task if the run refers to one.
@@ -56,7 +56,7 @@ func joinTaskErrors(run *crds.TaskRun, errs field.ErrorList) *failure.Error {
 	return failed
 }
 
-func specPath(run *crds.TaskRun) *field.Path {
+func specFieldPath(run *crds.TaskRun) *field.Path {
 	if run.Spec.TaskSpec != nil {
 		return field.NewPath("spec", "taskSpec")
 	}
@@ -67,7 +67,7 @@ func checkRun(run *crds.TaskRun, c Config) *failure.Error {
 	if failed := joinErrors(validation.RunningTaskRun(run, c.Validation)); failed != nil {
 		return failed
 	}
-	if n := len(Name(run)); n > pure.MaxName { // a resolver may return a longer name
+	if n := len(Name(run)); n > pure.MaxName { // a Task from a resolver can have a name that is too long for a label
 		return failure.Invalid("the Task's name has %d characters but is used as a label value, which allows %d: shorten it", n, pure.MaxName)
 	}
 	return nil
@@ -83,7 +83,7 @@ func CheckStored(run *crds.TaskRun) *failure.Error {
 func checkStepRefs(run *crds.TaskRun, spec *crds.TaskSpec, o validation.Options) *failure.Error {
 	o.Strict = true
 	for i := range spec.Steps {
-		step, path := &spec.Steps[i], specPath(run).Child("steps").Index(i)
+		step, path := &spec.Steps[i], specFieldPath(run).Child("steps").Index(i)
 		if step.Ref == nil {
 			continue
 		}
@@ -109,7 +109,7 @@ func checkResourceOverrides(run *crds.TaskRun, spec *crds.TaskSpec) *failure.Err
 	return nil
 }
 
-// checkEnums rejects a param value outside its enum. Without the flag, checkTask rejects the enum.
+// checkEnums rejects a param value that is not in the param's enum, if enable-param-enum is set.
 func checkEnums(specs crds.ParamSpecs, params crds.Params, c Config) *failure.Error {
 	values := variables.Values(nil, params)
 	for _, spec := range specs {

@@ -21,7 +21,7 @@ import (
 
 // Config holds the settings for binding workspaces.
 type Config struct {
-	DefaultBinding *crds.WorkspaceBinding // for required workspaces that a run leaves unbound; may be nil
+	DefaultBinding *crds.WorkspaceBinding // the binding for required workspaces that a run leaves unbound; may be nil
 	SinglePVC      bool                   // reject a run that binds several PVCs
 	// ClaimName returns the name of the PVC for a volumeClaimTemplate.
 	ClaimName func(run types.UID, b crds.WorkspaceBinding) string
@@ -31,14 +31,14 @@ type Config struct {
 type Set struct {
 	runUID     types.UID
 	Declared   []crds.WorkspaceDeclaration
-	bindings   []crds.WorkspaceBinding // a volumeClaimTemplate binding also names its PVC
-	bindingErr error                   // the first binding without exactly one volume source
+	bindings   []crds.WorkspaceBinding // for a volumeClaimTemplate binding, PersistentVolumeClaim is also set
+	bindingErr error                   // the error for the first binding that does not have exactly one volume source
 }
 
 // Resolve binds and validates a task's workspaces, and adds the $(workspaces.*) variables to p. An
 // embedded task need not declare the workspaces that its run binds.
 func Resolve(run *crds.TaskRun, spec *crds.TaskSpec, p variables.Passes, bindingVars variables.Set, c Config) (Set, error) {
-	declared, err := variables.Apply(variables.New(), spec.Workspaces) // makes a copy without substitution marks
+	declared, err := variables.Apply(variables.New(), spec.Workspaces) // an empty Set only copies the value and removes the markers of variables.Literal
 	if err != nil {
 		return Set{}, err
 	}
@@ -47,23 +47,24 @@ func Resolve(run *crds.TaskRun, spec *crds.TaskSpec, p variables.Passes, binding
 		return w, err
 	}
 	for _, b := range w.bindings {
-		if _, ok := w.declaration(b.Name); !ok && run.Spec.TaskSpec != nil {
+		if _, ok := w.findDeclaration(b.Name); !ok && run.Spec.TaskSpec != nil {
 			w.Declared = append(w.Declared, crds.WorkspaceDeclaration{Name: b.Name})
 		}
 	}
-	// A mountPath may use another workspace's path. Two rounds in order of declaration
-	// cover a chain of earlier workspaces and a reference to a later one.
+	// A mountPath may refer to another workspace's path. The first round resolves references to
+	// earlier workspaces, and the second round resolves references to later ones.
 	for range 2 {
 		for i, d := range spec.Workspaces {
 			w.Declared[i].MountPath = p.Text(d.MountPath)
 			p.Others.Strings["workspaces."+d.Name+".path"] = w.Declared[i].Path()
 		}
-		setVariables(p.Others, w)
+		setWorkspaceVariables(p.Others, w)
 	}
-	return w, w.check()
+	return w, w.validateBindings()
 }
 
-// Bind substitutes v into the run's bindings. The declarations must already be substituted.
+// Bind returns a Set with the variables in v substituted into the run's workspace bindings. The
+// caller must already have substituted the declarations.
 func Bind(run *crds.TaskRun, declared []crds.WorkspaceDeclaration, v variables.Set, c Config) (Set, error) {
 	w := Set{runUID: run.UID, Declared: declared}
 	marked, err := variables.Unseal(&run.ObjectMeta, crds.TaskRunSpec{Workspaces: run.Spec.Workspaces})
@@ -78,11 +79,11 @@ func Bind(run *crds.TaskRun, declared []crds.WorkspaceDeclaration, v variables.S
 			w.bindingErr = fmt.Errorf("binding %q is invalid: it needs exactly one kind of volume and has %d %v", b.Name, len(sources), sources)
 		}
 	}
-	w.bindings = bindTemplates(run.UID, w.bindings, c)
+	w.bindings = bindVolumeClaimTemplates(run.UID, w.bindings, c)
 	return w, nil
 }
 
-func (w Set) declaration(name string) (crds.WorkspaceDeclaration, bool) {
+func (w Set) findDeclaration(name string) (crds.WorkspaceDeclaration, bool) {
 	i := slices.IndexFunc(w.Declared, func(d crds.WorkspaceDeclaration) bool { return d.Name == name })
 	if i < 0 {
 		return crds.WorkspaceDeclaration{}, false
@@ -90,7 +91,7 @@ func (w Set) declaration(name string) (crds.WorkspaceDeclaration, bool) {
 	return w.Declared[i], true
 }
 
-func (w Set) binding(name string) (crds.WorkspaceBinding, bool) {
+func (w Set) findBinding(name string) (crds.WorkspaceBinding, bool) {
 	i := slices.IndexFunc(w.bindings, func(b crds.WorkspaceBinding) bool { return b.Name == name })
 	if i < 0 {
 		return crds.WorkspaceBinding{}, false
@@ -98,25 +99,25 @@ func (w Set) binding(name string) (crds.WorkspaceBinding, bool) {
 	return w.bindings[i], true
 }
 
-func (w Set) check() error {
+func (w Set) validateBindings() error {
 	if w.bindingErr != nil {
 		return w.bindingErr
 	}
 	for _, d := range w.Declared {
-		if _, bound := w.binding(d.Name); !bound && !d.Optional {
+		if _, bound := w.findBinding(d.Name); !bound && !d.Optional {
 			return fmt.Errorf("declared workspace %q is required but has not been bound", d.Name)
 		}
 	}
 	for _, b := range w.bindings {
-		if _, ok := w.declaration(b.Name); !ok {
+		if _, ok := w.findDeclaration(b.Name); !ok {
 			return fmt.Errorf("workspace binding %q does not match any declared workspace", b.Name)
 		}
 	}
 	return nil
 }
 
-// volumesByName returns the volume of each bound workspace. A pod cannot attach a PVC twice, so
-// bindings of one PVC share a volume, which is read-only only if all of them are.
+// volumesByName returns the volume of each bound workspace. Bindings of the same PVC share a
+// volume, because a pod cannot attach a PVC twice. That volume is writable if any binding is.
 func (w Set) volumesByName() map[string]corev1.Volume {
 	volumes := make(map[string]corev1.Volume, len(w.bindings))
 	claims := map[string]corev1.Volume{}
@@ -133,7 +134,7 @@ func (w Set) volumesByName() map[string]corev1.Volume {
 			if first, ok := claims[claim.ClaimName]; ok {
 				volume = first
 			}
-			volume.PersistentVolumeClaim = w.claimSource(claim.ClaimName)
+			volume.PersistentVolumeClaim = w.pvcVolumeSource(claim.ClaimName)
 			claims[claim.ClaimName] = volume
 		}
 		volumes[b.Name] = volume
@@ -141,7 +142,7 @@ func (w Set) volumesByName() map[string]corev1.Volume {
 	return volumes
 }
 
-func (w Set) claimSource(name string) *corev1.PersistentVolumeClaimVolumeSource {
+func (w Set) pvcVolumeSource(name string) *corev1.PersistentVolumeClaimVolumeSource {
 	claim := corev1.PersistentVolumeClaimVolumeSource{ClaimName: name, ReadOnly: true}
 	for _, b := range w.bindings {
 		if b.PersistentVolumeClaim != nil && b.PersistentVolumeClaim.ClaimName == name {
@@ -164,17 +165,17 @@ func (w Set) Volumes() []corev1.Volume {
 	return volumes
 }
 
-// Mounts returns the mounts of a step or sidecar with these usages. A workspace that any container
-// lists is mounted only in the containers that list it; other workspaces are mounted everywhere.
+// Mounts returns the workspace mounts of a step or sidecar whose workspaces field is usages. If any
+// containers list a workspace, only they mount it. Otherwise all containers mount it.
 func (w Set) Mounts(spec *crds.TaskSpec, usages []crds.WorkspaceUsage) []corev1.VolumeMount {
 	volumes := w.volumesByName()
 	var mounts []corev1.VolumeMount
 	for _, b := range w.bindings {
 		usage, listed := findUsage(usages, b.Name)
-		if !listed && isIsolated(spec, b.Name) {
+		if !listed && isIsolatedWorkspace(spec, b.Name) {
 			continue
 		}
-		d, _ := w.declaration(b.Name)
+		d, _ := w.findDeclaration(b.Name)
 		path := d.Path()
 		if usage.MountPath != "" {
 			path = usage.MountPath
@@ -197,7 +198,7 @@ func findUsage(usages []crds.WorkspaceUsage, workspace string) (crds.WorkspaceUs
 	return usages[i], true
 }
 
-func isIsolated(spec *crds.TaskSpec, workspace string) bool {
+func isIsolatedWorkspace(spec *crds.TaskSpec, workspace string) bool {
 	lists := func(usages []crds.WorkspaceUsage) bool {
 		_, lists := findUsage(usages, workspace)
 		return lists
@@ -206,11 +207,10 @@ func isIsolated(spec *crds.TaskSpec, workspace string) bool {
 		slices.ContainsFunc(spec.Sidecars, func(s crds.Sidecar) bool { return lists(s.Workspaces) })
 }
 
-// setVariables defines the $(workspaces.<name>.*) variables.
-func setVariables(v variables.Set, w Set) {
+func setWorkspaceVariables(v variables.Set, w Set) {
 	volumes := w.volumesByName()
 	for _, d := range w.Declared {
-		b, bound := w.binding(d.Name)
+		b, bound := w.findBinding(d.Name)
 		path, claim := "", ""
 		if bound {
 			path = d.Path()
@@ -225,7 +225,7 @@ func setVariables(v variables.Set, w Set) {
 	}
 }
 
-// WithMountPaths returns the variables of a step or sidecar that overrides workspace mount paths.
+// WithMountPaths returns p with $(workspaces.<name>.path) set to a container's own mount paths.
 func WithMountPaths(p variables.Passes, usages []crds.WorkspaceUsage) variables.Passes {
 	paths := map[string]string{}
 	for _, usage := range usages {
@@ -254,15 +254,16 @@ func withDefaultBindings(declared []crds.WorkspaceDeclaration, bindings []crds.W
 	return bindings
 }
 
-// volumeName is deterministic, unlike Tekton's, so $(workspaces.x.volume) is stable. With Tekton's
-// five digits instead of ten, names would collide in one of 20,000 runs with ten workspaces.
+// volumeName returns a workspace's volume name. Unlike Tekton's, the name is deterministic, so
+// $(workspaces.x.volume) is stable. It has ten hex digits, because Tekton's five would collide in
+// one of 20,000 runs with ten workspaces.
 func volumeName(run types.UID, workspace string) string {
 	sum := sha256.Sum256([]byte(string(run) + "/" + workspace))
 	return "ws-" + hex.EncodeToString(sum[:])[:10]
 }
 
-// bindTemplates sets the PVC of each volumeClaimTemplate binding. All attempts share that PVC.
-func bindTemplates(run types.UID, bindings []crds.WorkspaceBinding, c Config) []crds.WorkspaceBinding {
+// bindVolumeClaimTemplates sets the PVC of each volumeClaimTemplate binding. All attempts share that PVC.
+func bindVolumeClaimTemplates(run types.UID, bindings []crds.WorkspaceBinding, c Config) []crds.WorkspaceBinding {
 	bound := make([]crds.WorkspaceBinding, len(bindings))
 	for i, b := range bindings {
 		if b.VolumeClaimTemplate != nil {

@@ -27,7 +27,7 @@ func IsComplete(pod *corev1.Pod) bool {
 	if pod.Status.Phase != corev1.PodRunning {
 		return false
 	}
-	return allStepsTerminated(pod) && collectorDone(pod) || blockingStep(pod) != ""
+	return allStepsTerminated(pod) && resultsSidecarDone(pod) || failedStepBlockingNext(pod) != ""
 }
 
 func allStepsTerminated(pod *corev1.Pod) bool {
@@ -40,15 +40,15 @@ func allStepsTerminated(pod *corev1.Pod) bool {
 	return len(statuses) > 0 && len(statuses) == countSteps(pod)
 }
 
-// blockingStep returns a step that failed without writing its post file, because it was killed,
-// never started or could not write to disk. The next step would wait until the timeout.
-func blockingStep(pod *corev1.Pod) string {
+// failedStepBlockingNext returns the name of a failed step that never signalled the next step, because it was
+// killed, never started or could not write to disk. The next step would wait until the timeout.
+func failedStepBlockingNext(pod *corev1.Pod) string {
 	for _, status := range stepStatuses(pod) {
 		terminated := status.State.Terminated
 		if terminated == nil || terminated.ExitCode == 0 {
 			continue
 		}
-		if report := parseReport(terminated.Message); report.startedAt == nil || report.reason == reasonPostFileFailed {
+		if report := parseStepReport(terminated.Message); report.startedAt == nil || report.reason == reasonPostFileFailed {
 			return status.Name
 		}
 	}
@@ -68,17 +68,18 @@ func NeedsStop(pod *corev1.Pod) bool {
 }
 
 // sidecarKeepsPodRunning reports whether a declared or injected sidecar would outlive the steps. A
-// supervised sidecar stops by itself, unless a failed step never wrote its post file.
+// sidecar that runs under the entrypoint stops by itself, but that is not certain after a step
+// fails.
 func sidecarKeepsPodRunning(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool {
-		return !layout.IsStep(s.Name) && s.State.Terminated == nil && (!isSupervised(pod, s.Name) || PodFailed(pod))
+		return !layout.IsStep(s.Name) && s.State.Terminated == nil && (!isSupervisedSidecar(pod, s.Name) || PodFailed(pod))
 	})
 }
 
-// PodFailed reports whether a complete pod fails its run. A pod whose steps all succeeded fails
-// only if it was stopped while a step ran.
+// PodFailed reports whether a completed pod fails its run. If all steps exited with 0, the run
+// fails only if a step was OOM-killed, or the pod was deleted, evicted or stopped while a step ran.
 func PodFailed(pod *corev1.Pod) bool {
-	if pod.Status.Phase == corev1.PodFailed && !allStepsTerminated(pod) || beingStopped(pod) && stepSignalled(pod) {
+	if pod.Status.Phase == corev1.PodFailed && !allStepsTerminated(pod) || isPodBeingStopped(pod) && anyStepReceivedSignal(pod) {
 		return true
 	}
 	for _, status := range stepStatuses(pod) {
@@ -89,7 +90,8 @@ func PodFailed(pod *corev1.Pod) bool {
 	return false
 }
 
-// stepFailed treats an OOM kill as a failure even with exit code 0, since a child process died.
+// stepFailed reports whether a step exited with an error or was OOM-killed. An OOM kill counts even
+// with exit code 0, because the kernel may have killed a child process.
 func stepFailed(terminated *corev1.ContainerStateTerminated) bool {
 	return terminated != nil && (terminated.ExitCode != 0 || terminated.Reason == reasonOOMKilled)
 }
@@ -117,7 +119,7 @@ func finalCondition(pod *corev1.Pod) crds.Condition {
 	return Failed(failureCause(pod))
 }
 
-// failureCause explains a failed pod. It checks the pod, then init containers, then steps.
+// failureCause returns why a pod failed. It checks the pod, then init containers, then steps.
 func failureCause(pod *corev1.Pod) (crds.TaskRunReason, string) {
 	if pod.Status.Reason == reasonEvicted {
 		return crds.TaskRunReasonPodEvicted, pod.Status.Message
@@ -125,17 +127,17 @@ func failureCause(pod *corev1.Pod) (crds.TaskRunReason, string) {
 	if message := deletionMessage(pod); message != "" {
 		return crds.TaskRunReasonPodDeleted, message
 	}
-	if reason, message, ok := firstFailure(initStatuses(pod), crds.TaskRunReasonInitContainerOOM, crds.TaskRunReasonInitContainerFailed); ok {
+	if reason, message, ok := firstFailure(initContainerStatuses(pod), crds.TaskRunReasonInitContainerOOM, crds.TaskRunReasonInitContainerFailed); ok {
 		return reason, "init container failed, " + message
 	}
-	if r := resultFailure(pod); r != nil {
+	if r := resultReportingFailure(pod); r != nil {
 		return r.Reason, r.Message
 	}
 	if reason, message, ok := firstFailure(stepStatuses(pod), crds.TaskRunReasonStepOOM, crds.TaskRunReasonStepFailed); ok {
 		if sidecarReason, detail, ok := sidecarFailure(pod); ok && (reason != crds.TaskRunReasonStepOOM || sidecarReason == crds.TaskRunReasonSidecarOOM) {
 			return sidecarReason, detail + "; " + message
 		}
-		return reason, message + sidecarCrashes(pod)
+		return reason, message + describeSidecarCrashes(pod)
 	}
 	if pod.Status.Message != "" {
 		return crds.TaskRunReasonFailed, pod.Status.Message
@@ -143,14 +145,15 @@ func failureCause(pod *corev1.Pod) (crds.TaskRunReason, string) {
 	return crds.TaskRunReasonFailed, "the pod failed without reporting a reason; check its events"
 }
 
-// initStatuses omits native sidecars, which normally exit with an error when they are stopped.
-func initStatuses(pod *corev1.Pod) []corev1.ContainerStatus {
+// initContainerStatuses returns the statuses of the init containers. It omits native sidecars,
+// which normally exit with an error when they are stopped.
+func initContainerStatuses(pod *corev1.Pod) []corev1.ContainerStatus {
 	var statuses []corev1.ContainerStatus
 	for _, container := range pod.Spec.InitContainers {
 		if isNativeSidecar(container) {
 			continue
 		}
-		if status, ok := findStatus(pod.Status.InitContainerStatuses, container.Name); ok {
+		if status, ok := findContainerStatus(pod.Status.InitContainerStatuses, container.Name); ok {
 			statuses = append(statuses, status)
 		}
 	}
@@ -174,7 +177,7 @@ func firstFailure(statuses []corev1.ContainerStatus, oom, failed crds.TaskRunRea
 
 func exitMessage(status corev1.ContainerStatus) string {
 	terminated := status.State.Terminated
-	report := parseReport(terminated.Message)
+	report := parseStepReport(terminated.Message)
 	if report.reason == reasonStepTimeout {
 		return fmt.Sprintf("%q exited because the step exceeded the specified timeout limit", status.Name)
 	}
@@ -182,16 +185,16 @@ func exitMessage(status corev1.ContainerStatus) string {
 	if report.reason == reasonPostFileFailed {
 		message += ": it could not signal the next step; check its log and the node's free disk space"
 	}
-	// A container that could not start has no log, so include its message.
-	if !hasRun(terminated) && report.userMessage != "" {
+	// A container that could not start has no log, so include its termination message.
+	if !ranBeforeTerminating(terminated) && report.userMessage != "" {
 		message += ": " + strings.TrimSpace(report.userMessage)
 	}
 	return message
 }
 
-// deletionMessage returns "" unless the pod was deleted before any step failed.
+// deletionMessage returns the message for a pod that was deleted before any step failed, or "".
 func deletionMessage(pod *corev1.Pod) string {
-	requestedAt, reason := deletionRequest(pod)
+	requestedAt, reason := deletionTimeAndReason(pod)
 	if requestedAt.IsZero() {
 		return ""
 	}
@@ -207,8 +210,8 @@ func deletionMessage(pod *corev1.Pod) string {
 	return message
 }
 
-// deletionRequest returns when the pod's deletion was requested, and any DisruptionTarget reason.
-func deletionRequest(pod *corev1.Pod) (requestedAt time.Time, reason string) {
+// deletionTimeAndReason returns when the pod's deletion was requested, and any DisruptionTarget reason.
+func deletionTimeAndReason(pod *corev1.Pod) (requestedAt time.Time, reason string) {
 	if pod.DeletionTimestamp == nil {
 		return time.Time{}, ""
 	}
@@ -224,7 +227,7 @@ func deletionRequest(pod *corev1.Pod) (requestedAt time.Time, reason string) {
 	return requestedAt, reason
 }
 
-// applyPipelineOnError changes a failure's reason if the pipeline task has onError: continue.
+// applyPipelineOnError sets the reason FailureIgnored if the pipeline task has onError: continue.
 func applyPipelineOnError(run *crds.TaskRun, condition crds.Condition) crds.Condition {
 	if condition.Status == corev1.ConditionFalse && run.Annotations[annotationOnError] == "continue" {
 		condition.Reason = string(crds.TaskRunReasonFailureIgnored)
@@ -234,28 +237,29 @@ func applyPipelineOnError(run *crds.TaskRun, condition crds.Condition) crds.Cond
 
 const annotationOnError = "pipeline.tekton.dev/pipeline-task-on-error" // set by the parent PipelineRun
 
-// stepSignalled reports whether a step received a signal. Such a step can still exit with 0, if it
+// anyStepReceivedSignal reports whether a step received a signal. Such a step can still exit with 0, if it
 // traps SIGTERM or has onError: continue.
 
-func stepSignalled(pod *corev1.Pod) bool {
+func anyStepReceivedSignal(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(stepStatuses(pod), func(s corev1.ContainerStatus) bool {
-		return s.State.Terminated != nil && parseReport(s.State.Terminated.Message).signalled
+		return s.State.Terminated != nil && parseStepReport(s.State.Terminated.Message).receivedSignal
 	})
 }
 
-// beingStopped reports a deletion, eviction, node shutdown or exceeded deadline.
-func beingStopped(pod *corev1.Pod) bool {
+// isPodBeingStopped reports whether the pod was deleted, evicted, shut down or ran past its deadline.
+func isPodBeingStopped(pod *corev1.Pod) bool {
 	return pod.DeletionTimestamp != nil || pod.Status.Reason != ""
 }
 
-// evictionDelay exceeds the termination grace period of a run's pod.
-const evictionDelay = (corev1.DefaultTerminationGracePeriodSeconds + 10) * time.Second
+// evictionReportWait is how long to wait for an eviction report: the grace period plus 10 s.
+const evictionReportWait = (corev1.DefaultTerminationGracePeriodSeconds + 10) * time.Second
 
-// EvictionWait returns how long to wait before a signalled step counts as successful. The kubelet
-// reports an eviction only with the final phase, after all containers have stopped.
+// EvictionWait returns how long to wait before a step that exited with 0 after a signal counts as
+// successful. The signal may be an eviction, which the kubelet reports only after all containers
+// stop.
 func EvictionWait(pod *corev1.Pod, now time.Time) time.Duration {
-	if pod.Status.Phase != corev1.PodRunning || !stepSignalled(pod) || PodFailed(pod) {
+	if pod.Status.Phase != corev1.PodRunning || !anyStepReceivedSignal(pod) || PodFailed(pod) {
 		return 0
 	}
-	return FinishedAt(pod).Add(evictionDelay).Sub(now)
+	return FinishedAt(pod).Add(evictionReportWait).Sub(now)
 }

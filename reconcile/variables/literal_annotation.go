@@ -14,29 +14,29 @@ import (
 	"millrace/crds"
 )
 
-// ErrTooManyLiterals means that Seal cannot fit the positions of results into an annotation.
+// ErrTooManyLiterals means that a child run uses too many results to list in LiteralsAnnotation.
 var ErrTooManyLiterals = errors.New("results are used in too many places")
 
-// LiteralsAnnotation records which text in a child run's spec came from results.
-// It describes that one object and must not be propagated to another.
+// LiteralsAnnotation records which text in a child run's spec came from results, and so must not be
+// expanded. It must not be copied to another object.
 const LiteralsAnnotation = "millrace.dev/literals"
 
-// maxLiteralsBytes is half of what Kubernetes allows for an object's annotations.
-const maxLiteralsBytes = 128 << 10
+// maxLiteralsAnnotationBytes is half of the size that Kubernetes allows for all annotations.
+const maxLiteralsAnnotationBytes = 128 << 10
 
-// literals maps the path of each marked string to the lengths of its unmarked pieces.
-type literals map[string][]int
+// markerPositions maps a string's JSON path to the lengths of the pieces between its markers.
+type markerPositions map[string][]int
 
-// Seal returns a child run's spec without the marks of Literal, and records their
-// positions in an annotation on meta so that Unseal can restore them.
+// Seal prepares a child run's spec for storage. It removes the markers that [Literal] inserted, and
+// records their positions in an annotation on meta so that Unseal can restore them.
 func Seal[T any](meta *metav1.ObjectMeta, spec T) (T, error) {
 	delete(meta.Annotations, LiteralsAnnotation)
-	positions, paramReferences := literals{}, false
+	positions, paramReferences := markerPositions{}, false
 	spec, err := rewriteStrings(spec, func(path, s string) string {
-		paramReferences = paramReferences || isParam(path) && strings.Contains(s, "$")
-		if isMarked(s) {
+		paramReferences = paramReferences || isParamPath(path) && strings.Contains(s, "$")
+		if hasLiteralMarker(s) {
 			var lengths []int
-			for piece := range strings.SplitSeq(s, marker) {
+			for piece := range strings.SplitSeq(s, literalMarker) {
 				lengths = append(lengths, len(piece))
 			}
 			positions[path] = lengths
@@ -50,41 +50,41 @@ func Seal[T any](meta *metav1.ObjectMeta, spec T) (T, error) {
 	if err != nil {
 		return spec, fmt.Errorf("encode annotation %s: %w", LiteralsAnnotation, err)
 	}
-	if len(raw) > maxLiteralsBytes {
-		return spec, fmt.Errorf("%w: their positions take %d bytes and the limit is %d; pass large data in a workspace", ErrTooManyLiterals, len(raw), maxLiteralsBytes)
+	if len(raw) > maxLiteralsAnnotationBytes {
+		return spec, fmt.Errorf("%w: their positions take %d bytes and the limit is %d; pass large data in a workspace", ErrTooManyLiterals, len(raw), maxLiteralsAnnotationBytes)
 	}
 	metav1.SetMetaDataAnnotation(meta, LiteralsAnnotation, string(raw))
 	return spec, nil
 }
 
-// Unseal returns a run's spec with the marks that Seal removed. It does not modify
-// its arguments.
+// Unseal returns a run's spec with the [Literal] markers that Seal removed. It does not modify its
+// arguments.
 //
-// A PipelineRun's child without a valid annotation may come from a version that
-// recorded none. Any of its params may hold a result, so none is expanded.
+// If a PipelineRun's child has no valid annotation, all of its params are treated as literal. An
+// older release may have created that child, and any param may hold a result.
 func Unseal[T any](meta *metav1.ObjectMeta, spec T) (T, error) {
 	raw, annotated := meta.Annotations[LiteralsAnnotation]
-	var positions literals
+	var positions markerPositions
 	if annotated && json.Unmarshal([]byte(raw), &positions) == nil {
-		return rewriteStrings(spec, func(path, s string) string { return restoreMarks(s, positions[path]) })
+		return rewriteStrings(spec, func(path, s string) string { return restoreMarkers(s, positions[path]) })
 	}
 	child := slices.ContainsFunc(meta.OwnerReferences, func(o metav1.OwnerReference) bool { return o.Kind == crds.KindPipelineRun })
 	if !annotated && !child {
 		return spec, nil
 	}
 	return rewriteStrings(spec, func(path, s string) string {
-		if isParam(path) && strings.Contains(s, "$") {
+		if isParamPath(path) && strings.Contains(s, "$") {
 			return Literal(s)
 		}
 		return s
 	})
 }
 
-func isParam(path string) bool { return strings.HasPrefix(path, "/params/") }
+func isParamPath(path string) bool { return strings.HasPrefix(path, "/params/") }
 
-// restoreMarks puts a mark between pieces of the given lengths. If they do not add up,
-// the string was edited after Seal and all of it is treated as literal.
-func restoreMarks(s string, lengths []int) string {
+// restoreMarkers splits s into pieces of the given lengths and joins them with literalMarker. If
+// the lengths do not add up, s was edited after Seal, and all of it is treated as literal.
+func restoreMarkers(s string, lengths []int) string {
 	if len(lengths) == 0 {
 		return s
 	}
@@ -98,17 +98,17 @@ func restoreMarks(s string, lengths []int) string {
 	if rest != "" {
 		return Literal(s)
 	}
-	return strings.Join(pieces, marker)
+	return strings.Join(pieces, literalMarker)
 }
 
-// rewriteStrings applies f to every string of value. It returns a copy if any changed.
+// rewriteStrings applies f to every string in value. If any string changes, it returns a copy.
 func rewriteStrings[T any](value T, f func(path, s string) string) (T, error) {
-	tree, err := toTree(value)
+	tree, err := toJSONTree(value)
 	if err != nil {
 		return value, err
 	}
 	changed := false
-	tree = rewriteTree(tree, "", func(path, s string) string {
+	tree = rewriteJSONStrings(tree, "", func(path, s string) string {
 		out := f(path, s)
 		changed = changed || out != s
 		return out
@@ -116,10 +116,10 @@ func rewriteStrings[T any](value T, f func(path, s string) string) (T, error) {
 	if !changed {
 		return value, nil
 	}
-	return fromTree[T](tree)
+	return fromJSONTree[T](tree)
 }
 
-func rewriteTree(tree any, path string, f func(path, s string) string) any {
+func rewriteJSONStrings(tree any, path string, f func(path, s string) string) any {
 	switch node := tree.(type) {
 	case string:
 		return f(path, node)
@@ -136,17 +136,17 @@ func rewriteTree(tree any, path string, f func(path, s string) string) any {
 				key += "#" + strconv.Itoa(seen[name])
 			}
 			seen[name]++
-			node[i] = rewriteTree(node[i], path+"/"+key, f)
+			node[i] = rewriteJSONStrings(node[i], path+"/"+key, f)
 		}
 	case map[string]any:
 		for key := range node {
-			node[key] = rewriteTree(node[key], path+"/"+key, f)
+			node[key] = rewriteJSONStrings(node[key], path+"/"+key, f)
 		}
 	}
 	return tree
 }
 
-func toTree(value any) (any, error) {
+func toJSONTree(value any) (any, error) {
 	raw, err := json.Marshal(value)
 	if err != nil {
 		return nil, fmt.Errorf("encode %T: %w", value, err)
@@ -160,7 +160,7 @@ func toTree(value any) (any, error) {
 	return tree, nil
 }
 
-func fromTree[T any](tree any) (T, error) {
+func fromJSONTree[T any](tree any) (T, error) {
 	var out T
 	raw, err := json.Marshal(tree)
 	if err != nil {
